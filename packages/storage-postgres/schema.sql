@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 8, checksum b639dc71fb2b8da504a5c8b38a6ebc4289b86abe0875bddf3e4b434ea1088c8d
+-- Version 8, checksum af50fb24220ac72561426f6f4d8ce5f81b0c2fc08df5f3ec59246a93c680d28d
 
 -- ======== 1. Sequences ========
 
@@ -367,6 +367,7 @@ CREATE TABLE litebus.timer (
   is_job boolean,                            -- For a trigger, whether its id has to lead to the job that it joins
   skips_overlap boolean,                     -- A tick is omitted while the previous one is unfinished
   tick_ids uuid[],                           -- Ids of the inbox messages of its previous tick
+  written_by bigint,                         -- Id of the transaction that last wrote it as pending
   PRIMARY KEY (key, contract_name, tenant)
 ) WITH (autovacuum_vacuum_scale_factor=0.02);
 
@@ -386,7 +387,7 @@ CASE
         ELSE ''::text
     END)
     ELSE ''::text
-END), trigger_key, contract_name, tenant) WHERE ((trigger_key IS NOT NULL) AND (body IS NOT NULL));
+END), due_at) WHERE ((trigger_key IS NOT NULL) AND (body IS NOT NULL));
 
 -- Finds the timer of a job.
 CREATE INDEX timer_message ON litebus.timer USING btree (message_id) WHERE (fired_at IS NULL);
@@ -406,9 +407,15 @@ END), due_at, set_at NULLS FIRST) WHERE (((fired_at IS NULL) OR (fired_at = 'inf
 -- The triggers of a timer, in the order of their calls.
 CREATE INDEX timer_triggers ON litebus.timer USING btree (trigger_key, contract_name, tenant, set_at) WHERE ((trigger_key IS NOT NULL) AND (message IS NOT NULL));
 
+-- Finds the pending timers and triggers that were written since a snapshot.
+CREATE INDEX timer_written ON litebus.timer USING btree (written_by) WHERE (((fired_at IS NULL) OR (fired_at = 'infinity'::timestamp with time zone)) AND (written_by IS NOT NULL));
+
 -- Makes Citus use two-phase commit. Its triggers are disabled on other servers.
 CREATE TRIGGER citus_mark BEFORE INSERT OR DELETE OR UPDATE ON litebus.timer FOR EACH STATEMENT EXECUTE FUNCTION litebus.citus_mark();
 ALTER TABLE litebus.timer DISABLE TRIGGER citus_mark;
+
+-- Sets written_by of a pending timer or trigger.
+CREATE TRIGGER timer_set_writer BEFORE INSERT OR UPDATE ON litebus.timer FOR EACH ROW WHEN (((new.fired_at IS NULL) OR (new.fired_at = 'infinity'::timestamp with time zone))) EXECUTE FUNCTION litebus.timer_set_writer();
 
 -- Fired timers whose handler has not started. The handler deletes the row and a cancel marks it; its lock decides between them.
 CREATE TABLE litebus.timer_firing (
@@ -540,8 +547,12 @@ CREATE TABLE litebus.inbox_wake_up (
   id uuid NOT NULL,                          -- Id of the job
   nonce uuid NOT NULL DEFAULT gen_random_uuid(), -- Keeps concurrent writers apart
   is_forced boolean NOT NULL,                -- Whether the job becomes due whatever its steps are
+  written_by bigint NOT NULL DEFAULT ((pg_current_xact_id())::text)::bigint, -- Id of its transaction, which is its place for scans
   PRIMARY KEY (group_name, id, nonce)
 ) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=1000, autovacuum_vacuum_cost_delay=0);
+
+-- The wake-ups of a group, from a scan position on.
+CREATE INDEX inbox_wake_up_written ON litebus.inbox_wake_up USING btree (((group_name || ''::text)), written_by);
 
 -- The service that owns this schema.
 CREATE TABLE litebus.service (
@@ -1100,7 +1111,7 @@ begin
 end $function$;
 
 -- Leases a batch from the front of the line.
-CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false, p_tells_aborts boolean DEFAULT false)
+CREATE OR REPLACE FUNCTION litebus.inbox_lease(p_group text, p_tenants text[], p_contracts text[], p_handles jsonb, p_except jsonb, p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer, p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint, p_priority integer DEFAULT 0, p_limits jsonb DEFAULT NULL::jsonb, p_turns text[] DEFAULT NULL::text[], p_starts bigint[] DEFAULT NULL::bigint[], p_runs_per_turn integer DEFAULT 1, p_passes_suspects boolean DEFAULT false, p_tells_aborts boolean DEFAULT false, p_wake_ups_from bigint DEFAULT 0, p_look_ahead_ms double precision DEFAULT NULL::double precision)
  RETURNS TABLE(o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text, o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -1155,6 +1166,7 @@ declare
   v_generation bigint;
   v_ended integer := 0;
   v_parked bigint := 0;
+  v_first_wake_up bigint;
   v_has_woken boolean := false;
 begin
   if current_setting('transaction_isolation') <> 'read committed' then
@@ -1184,7 +1196,8 @@ begin
           from "litebus"."inbox_message" m where m.seq = q.seq offset 0) m
         where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) between (timestamptz 'epoch' + p_from * interval '1 microsecond') and v_now and (p_limits is null or coalesce(q.tenant, q.line_tenant) is null) and m.is_wanted and (q.lease_expires_at <= case when q.owner = any (v_gone) then 'infinity' else v_now end) is not false
         order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
-    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
+    select coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) into v_next_due from "litebus"."inbox_queue" q where q.group_name = p_group and q.priority = p_priority and not q.is_asleep and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) > v_now
+      and coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)) <= coalesce(v_now + p_look_ahead_ms * interval '1 millisecond', 'infinity') order by coalesce(greatest(q.queued_at, case when not q.keeps_turn then q.due_at end), to_timestamp(q.seq::double precision / 1000000)), q.seq limit 1;
   end read_line;
 
   -- With tenant limits or fair shares, list the rows of the tenants in turn.
@@ -1680,8 +1693,9 @@ begin
   -- Make the workflows due that can continue. The next call leases them.
   <<apply_wake_ups>>
   begin
-    if exists (select from "litebus"."inbox_wake_up" w where w.group_name = p_group) then
-      v_has_woken := "litebus"."inbox_apply_wake_ups"(p_group);
+    select w.written_by into v_first_wake_up from "litebus"."inbox_wake_up" w where w.group_name || '' = p_group and w.written_by >= p_wake_ups_from order by w.written_by limit 1;
+    if found then
+      v_has_woken := "litebus"."inbox_apply_wake_ups"(p_group, v_first_wake_up);
       if v_has_woken then v_next_due := v_now; end if;
     end if;
   end apply_wake_ups;
@@ -1697,7 +1711,7 @@ begin
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
-      'hasEndedLeases', v_ended > 0,
+      'hasEndedLeases', v_ended > 0, 'firstWakeUp', v_first_wake_up,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;
   end return_header;
@@ -3069,8 +3083,88 @@ begin
   limit 1;
 end $function$;
 
+-- Finds the first timer and trigger of each share, starting from an earlier result.
+CREATE OR REPLACE FUNCTION litebus.timer_fronts(p_known json)
+ RETURNS json
+ LANGUAGE plpgsql
+ STABLE
+ SET enable_seqscan TO 'off'
+ SET enable_bitmapscan TO 'off'
+ SET enable_sort TO 'off'
+ SET jit TO 'off'
+ SET plan_cache_mode TO 'force_generic_plan'
+AS $function$
+declare
+  -- Transaction ids mean nothing after a failover, or a move of the table.
+  v_server text := (date_part('epoch', pg_postmaster_start_time()) * 1000000)::bigint::text || ':' || '"litebus"."timer"'::regclass::oid;
+  v_snapshot pg_snapshot := pg_current_snapshot();
+  v_known pg_snapshot := case when p_known ->> 'server' = v_server then p_known ->> 'snapshot' end;
+  v_ended bigint[] := array(select x::text::bigint from pg_snapshot_xip(v_known) x where pg_visible_in_snapshot(x, v_snapshot));
+  v_written json;
+  v_starts json;
+  v_timers json;
+  v_triggers json;
+begin
+  select json_agg(w) into v_written from (select u.is_trigger, u.name, min(u.due_at) as due_at from (
+      (select trigger_key is not null as is_trigger, (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) as name, due_at from "litebus"."timer"
+        where (fired_at is null or fired_at = 'infinity'::timestamptz) and written_by >= pg_snapshot_xmax(v_known)::text::bigint and written_by < pg_snapshot_xmax(v_snapshot)::text::bigint order by written_by)
+      union all (select trigger_key is not null as is_trigger, (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) as name, due_at from "litebus"."timer"
+        where (fired_at is null or fired_at = 'infinity'::timestamptz) and written_by = any (v_ended) order by written_by)
+    ) u group by u.is_trigger, u.name) w;
+  if v_known is null then
+    v_starts := (select json_agg(json_build_object('name', a.name, 'due_at', '-infinity')) from (with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where ((fired_at is null or fired_at = 'infinity'::timestamptz) and trigger_key is null)
+    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where ((fired_at is null or fired_at = 'infinity'::timestamptz) and trigger_key is null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null) a);
+  else
+    v_starts := p_known -> 'timers';
+  end if;
+  select json_agg(json_build_object('name', s.name, 'due_at', f.due_at, 'at', floor(extract(epoch from f.due_at) * 1000))) into v_timers
+  from (select u.name, min(u.due_at) as due_at from (
+      select k.name, k.due_at from json_to_recordset(v_starts) k (name text, due_at timestamptz) union all
+      select w.name, w.due_at from json_to_recordset(v_written) w (is_trigger boolean, name text, due_at timestamptz) where not w.is_trigger
+    ) u group by u.name) s,
+    lateral (select t.due_at from "litebus"."timer" t where ((fired_at is null or fired_at = 'infinity'::timestamptz) and trigger_key is null) and ((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at) >= (s.name, s.due_at) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) <= s.name order by (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at limit 1) f;
+  if v_known is null then
+    v_starts := (select json_agg(json_build_object('name', a.name, 'due_at', '-infinity')) from (with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null)
+    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null) a);
+  else
+    v_starts := p_known -> 'triggers';
+  end if;
+  select json_agg(json_build_object('name', s.name, 'due_at', f.due_at, 'at', floor(extract(epoch from f.due_at) * 1000))) into v_triggers
+  from (select u.name, min(u.due_at) as due_at from (
+      select k.name, k.due_at from json_to_recordset(v_starts) k (name text, due_at timestamptz) union all
+      select w.name, w.due_at from json_to_recordset(v_written) w (is_trigger boolean, name text, due_at timestamptz) where w.is_trigger
+    ) u group by u.name) s,
+    lateral (select t.due_at from "litebus"."timer" t where (trigger_key is not null and body is not null) and ((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at) >= (s.name, s.due_at) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) <= s.name order by (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at limit 1) f;
+  return json_build_object('server', v_server, 'snapshot', v_snapshot,
+    'timers', coalesce(v_timers, '[]'), 'triggers', coalesce(v_triggers, '[]'));
+end $function$;
+
+-- Sets written_by of a pending timer or trigger.
+CREATE OR REPLACE FUNCTION litebus.timer_set_writer()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  new.written_by := pg_current_xact_id()::text::bigint;
+  return new;
+end $function$;
+
 -- Merges one batch of triggers into their timers.
-CREATE OR REPLACE FUNCTION litebus.timer_merge()
+CREATE OR REPLACE FUNCTION litebus.timer_merge(p_fronts json DEFAULT NULL::json)
  RETURNS boolean
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3082,7 +3176,8 @@ CREATE OR REPLACE FUNCTION litebus.timer_merge()
 AS $function$
 declare
   r record;
-  v_share text;
+  v_front record;
+  v_met text[];
   v_count integer;
   v_has_more boolean;
 begin
@@ -3090,18 +3185,21 @@ begin
     raise exception using errcode = 'LB001',
       message = 'expected isolation level read committed, found ' || current_setting('transaction_isolation');
   end if;
-  if (select min(trigger_key) from "litebus"."timer" where (trigger_key is not null and message is not null)) is null then return false; end if;
+  if not exists (select f.name, f.due_at from json_to_recordset("litebus"."timer_fronts"(p_fronts) -> 'triggers') f (name text, due_at timestamptz)) then return false; end if;
   if not pg_try_advisory_xact_lock(hashtextextended('"litebus"."timer"', 0)) then return false; end if;
   begin
   v_has_more := false;
-  for v_share in with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null)
-    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null loop
+  for v_front in select f.name, f.due_at from json_to_recordset("litebus"."timer_fronts"(p_fronts) -> 'triggers') f (name text, due_at timestamptz) loop
     v_count := 0;
-    for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) = v_share loop
+    v_met := '{}';
+    for r in select t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t
+      where (trigger_key is not null and body is not null) and ((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at) >= (v_front.name, v_front.due_at) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) <= v_front.name order by (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at
+    loop
+      continue when r::text = any (v_met);
+      v_met := v_met || r::text;
       v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count);
       exit when v_count = 1000;
     end loop;
@@ -3110,14 +3208,17 @@ begin
   return v_has_more;
   exception when lock_not_available then
   v_has_more := false;
-  for v_share in with recursive s(name) as (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null)
-    union all select (select min((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end)) from "litebus"."timer" where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) > s.name) from s where s.name is not null) select name from s where name is not null loop
+  for v_front in select f.name, f.due_at from json_to_recordset("litebus"."timer_fronts"(p_fronts) -> 'triggers') f (name text, due_at timestamptz) loop
     v_count := 0;
-    for r in select distinct t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t where (trigger_key is not null and body is not null) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
-    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) = v_share loop
+    v_met := '{}';
+    for r in select t.trigger_key, t.contract_name, t.tenant from "litebus"."timer" t
+      where (trigger_key is not null and body is not null) and ((case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at) >= (v_front.name, v_front.due_at) and (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end) <= v_front.name order by (case when starts_with(coalesce(trigger_key, key), 'uniqueKey:') then contract_name || case when strpos(message, '"priority":"high"') > 0 then ' high'
+    when strpos(message, '"priority":"low"') > 0 then ' low' else '' end else '' end), t.due_at
+    loop
+      continue when r::text = any (v_met);
+      v_met := v_met || r::text;
       begin v_count := v_count + "litebus"."timer_merge_key"(r.trigger_key, r.contract_name, r.tenant, 1000 - v_count); exception when lock_not_available then null; end;
       exit when v_count = 1000;
     end loop;
@@ -3801,7 +3902,7 @@ begin
 end $function$;
 
 -- Makes the woken jobs of a group due if they can continue.
-CREATE OR REPLACE FUNCTION litebus.inbox_apply_wake_ups(p_group text)
+CREATE OR REPLACE FUNCTION litebus.inbox_apply_wake_ups(p_group text, p_from bigint DEFAULT 0)
  RETURNS boolean
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3823,7 +3924,7 @@ declare
 begin
   for v_job in
     select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce) as nonces
-    from (select w.* from "litebus"."inbox_wake_up" w where w.group_name = p_group order by w.id limit 1000) w group by w.id
+    from (select w.* from "litebus"."inbox_wake_up" w where w.group_name || '' = p_group and w.written_by >= p_from order by w.written_by limit 1000) w group by w.id
   loop
     v_seq := (select m.seq from "litebus"."inbox_message" m where m.id = v_job.id);
     perform from "litebus"."inbox_queue" q where q.seq = v_seq and q.generation is null for update skip locked;

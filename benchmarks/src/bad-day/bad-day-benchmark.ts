@@ -1,4 +1,5 @@
 import type { Benchmark, BenchmarkContext, BenchmarkResult } from '../harness/benchmark.ts'
+import { besideOpenTransaction, workloads } from './open-transaction.ts'
 import { besideBacklog, besideSchedules, idleStatements, overtaking } from './scenarios.ts'
 
 type CaseResult = Pick<BenchmarkResult, 'product' | 'floor' | 'unit' | 'details'>
@@ -33,12 +34,18 @@ const cases: Readonly<Record<string, (context: BenchmarkContext, keys: number) =
     const details = { oneGroup, twentyGroups, statementGrowth: twentyGroups / oneGroup }
     return { product: twentyGroups, floor: oneGroup, unit: 'statements/s', details }
   },
+  ...Object.fromEntries(
+    Object.keys(workloads).map((name) => [
+      `open-${name}`,
+      (context: BenchmarkContext) => compareWindows(context, name),
+    ]),
+  ),
 }
 
 /** What a default bus costs while work waits, piles up or is absent. `--case` selects a case, `--keys` sets the size. */
 export const badDayBenchmark: Benchmark = {
   summary:
-    'latency beside 2 000 waiting keys / beside 200 000; also blocked keys, overtaking, schedules and idle groups',
+    'latency beside 2 000 waiting keys / beside 200 000; also blocked keys, overtaking, schedules, idle groups and open transactions',
   bar: 1 / 1.5,
   async run(context) {
     const { case: wanted, keys = '200000' } = context.options
@@ -58,6 +65,15 @@ export const badDayBenchmark: Benchmark = {
       )
     return { ...first, ratio: first.floor / first.product, runs: context.rounds, details }
   },
+}
+
+/** `--messages` sets the units of a window. */
+async function compareWindows(context: BenchmarkContext, workload: string): Promise<CaseResult> {
+  const { messages = '300' } = context.options
+  if (!/^[1-9]\d*$/u.test(messages))
+    throw new Error(`expected --messages to be a positive integer, found ${messages}`)
+  const details = await besideOpenTransaction(context, workload, Number(messages))
+  return { product: details.last, floor: details.before, unit: 'buffers', details }
 }
 
 async function compareBacklogs(

@@ -404,6 +404,7 @@ function openStorage(
       names,
       lateCalls: lateCalls.inbox,
       binding,
+      monotonic: () => clock.monotonic(),
       ...schemaCheck,
       append: (run, messages) =>
         writeBatch(ownContext({ axis: names.inbox, checkedServers, binding }, run, messages), messages),

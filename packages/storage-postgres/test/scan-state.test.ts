@@ -8,6 +8,7 @@ function leased(sequence: number): DecodedLease {
   return {
     envelopes: Array.from({ length: 100 }, () => ({}) as LeasedEnvelope),
     server: 'one',
+    snapshot: { xmax: sequence, open: [] },
     unreadable: [],
     header: {
       generation: 1,
@@ -20,7 +21,7 @@ function leased(sequence: number): DecodedLease {
       tenant: null,
       suspects: null,
       xid: sequence,
-      xmin: sequence,
+      firstWakeUp: null,
       more: true,
       isFull: true,
       bytesLeft: 1,
@@ -54,7 +55,7 @@ describe('the range that scans have passed', () => {
   it('is rescanned on another server, whose clock and sequence may be ahead', () => {
     const state = afterScans()
     state.learn(state.begin(), { ...leased(2000), server: 'another' })
-    expect([state.begin().line.start, state.passed.low.value]).toEqual([0, 0])
+    expect([state.begin().line.start, state.passed.low.begin().start]).toEqual([0, 0])
   })
 
   it('is not restored by a scan that began before the reset', () => {
@@ -78,7 +79,7 @@ describe('the range that scans have passed', () => {
     const state = new ScanState()
     for (let sequence = 1000; sequence <= 100_000; sequence += 1000) {
       const lease = leased(sequence)
-      state.learn(state.begin(), { ...lease, envelopes: [], header: { ...lease.header, xmin: 5 } })
+      state.learn(state.begin(), { ...lease, envelopes: [], snapshot: { xmax: sequence, open: [5] } })
     }
     expect(state.begin().line.start).toBeGreaterThan(75_000)
   })

@@ -8,7 +8,7 @@ it.each([
   ['leaves the sweep to the leader, until that is gone', {}, 0],
   ['sweeps for unhandled rows, which its leader may filter differently', { except: [] }, 1],
 ])('a process that stands by %s', async (_, filter, sweeps) => {
-  const run = jest.fn(() => Promise.resolve([['{"low":0,"repair":null,"xmin":"1","xid":"1"}']]))
+  const run = jest.fn(() => Promise.resolve([['{"low":0,"repair":null,"xid":"1"}', '1:1:']]))
   const state = new ScanState()
   const sweep = (hasLeader: boolean) =>
     sweepWhenDue(

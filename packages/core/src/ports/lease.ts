@@ -82,6 +82,8 @@ export interface LeaseRequest {
   readonly runsPerTurn?: number
   /** How many messages a polling processor offers to start at once. While it has slots to spare, a store may let its peers poll less. */
   readonly freeSlots?: number
+  /** The caller polls again within this time, so `nextDueInMs` may omit later rows. @defaultValue no limit */
+  readonly lookAheadMs?: number
   /** Lets the store lease new messages under this request, until the next one. Requires `leaseFeatures.offer`. */
   readonly offer?: SlotOffer
   /** Asks for the messages that the store has leased under an `offer`, instead of a search. */

@@ -38,7 +38,7 @@ export type LeaseExcept = (except: readonly ContractSelector[], limit: number) =
 /** Leases batches, and queues their rows for the runner. */
 export interface Leaser {
   /** Leases the next batch of the loop, whose size follows the speed of the handlers. */
-  readonly leaseAhead: () => Promise<LeasedPass>
+  readonly leaseAhead: (lookAheadMs: number) => Promise<LeasedPass>
   /** Leases up to `limit` rows, for a pass without the loop. */
   readonly leaseUpTo: (limit: number) => Promise<LeasedPass>
   /** Leases rows that no instance handles. */
@@ -93,7 +93,7 @@ interface LeaserParts {
 }
 
 /** The size of one lease call. */
-interface BatchSize extends Pick<LeaseRequest, 'freeSlots' | 'offer' | 'claim'> {
+interface BatchSize extends Pick<LeaseRequest, 'freeSlots' | 'lookAheadMs' | 'offer' | 'claim'> {
   readonly limit: number
   readonly maxBytes: number
   /** Whether no row may wait behind another of its key. */
@@ -285,10 +285,11 @@ export function createLeaser<TTransaction>(
   }
 
   return {
-    leaseAhead: () =>
+    leaseAhead: (lookAheadMs) =>
       lease(() => ({
         limit: Math.min(demand.limit(clock.monotonic()), prefetch.limit()),
         freeSlots: offeredSlots(),
+        lookAheadMs,
         ...(makesOffers && { offer: offerSlots() }),
         onePerKey: terms.policies.forbidsPrefetch,
         maxBytes: bytes.nextBatchBytes(),

@@ -41,6 +41,8 @@ interface ProcessorLoopOptions {
  */
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   const { leaser, unhandled, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
+  // The cooldown and the wait each last up to `pollMs`.
+  const leaseAhead = () => leaser.leaseAhead(2 * pollMs)
   let faults = 0
   let emptyPolls = 0
   while (!stopping.aborted) {
@@ -54,10 +56,10 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
       const { batch } = await (unhandled?.interleave(
-        leaser.leaseAhead,
+        leaseAhead,
         leaser.leaseUnhandled,
         options.isDraining(),
-      ) ?? leaser.leaseAhead())
+      ) ?? leaseAhead())
       const tookMs = clock.monotonic() - startedAt
       errorLog.recovered('lease')
       faults = 0

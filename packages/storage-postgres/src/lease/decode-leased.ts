@@ -3,6 +3,7 @@ import { shortLived, type LeasedEnvelope } from '@litebus/core/adapter'
 import type { Row } from '../sql/statement.ts'
 import { createMetadataReader, decodeMessage, type BodiesAre } from '../sql/stored-message.ts'
 import type { UnreadableRow } from './parked-messages.ts'
+import { readSnapshot, type Snapshot } from './positions.ts'
 
 /**
  * What a lease found for a tenant before it took any row. `start` is the place of its first due row, if any. It is `busy` if
@@ -29,7 +30,8 @@ interface LeaseHeader {
   /** The same among rows without a tenant, if the call searched for them. */
   readonly unscopedFront: number | null
   readonly nextDue: number | null
-  readonly xmin: number
+  /** The place of the group's first wake-up. */
+  readonly firstWakeUp: number | null
   readonly xid: number | null
   readonly more: boolean
   /** Whether it met a key with several rows, or only rows behind a run. A row that a concurrent call takes does not count. */
@@ -53,6 +55,7 @@ export interface DecodedLease {
   readonly unreadable: readonly UnreadableRow[]
   /** Identifies the server by its start time. */
   readonly server: string
+  readonly snapshot: Snapshot
 }
 
 /** Refetches, in another format, bodies that the driver could not decode losslessly. */
@@ -92,7 +95,8 @@ export async function decodeLeased(
       firstFailure == null ? envelope : { ...envelope, firstFailureAt: new Date(Number(firstFailure)) },
     )
   }
-  return { envelopes, header, unreadable, server: rows.at(-1)?.[13] ?? '' }
+  const [server = '', snapshot] = rows.at(-1)?.[13]?.split(' ') ?? []
+  return { envelopes, header, unreadable, server, snapshot: readSnapshot(snapshot) }
 }
 
 /**

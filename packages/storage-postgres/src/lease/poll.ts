@@ -16,6 +16,7 @@ import {
   type LeaseContext,
   type LineRequest,
 } from './lease-context.ts'
+import { callArguments, lookbacks, readSnapshot, snapshotColumn } from './positions.ts'
 import type { Leasing, PassedRows, ScanState } from './scan-state.ts'
 import { sweepWhenDue } from './sweep.ts'
 import type { TenantRotation, Turn } from './tenant-rotation.ts'
@@ -160,35 +161,38 @@ async function scan(
     request.limit,
     maxPerKeyOf(request),
     request.maxBytes ?? null,
-    tickets.line.start,
+    tickets.line,
     // The position must pass the rows of limited tenants, although nothing is leased.
     tickets.needsXid || limits !== null,
     suspects ?? null,
     request.fairTenants === true ? state.lastTenant : null,
-    tickets.unscoped.start,
+    tickets.unscoped,
     request.priority === undefined ? null : priority,
     limits,
     turns?.map(({ tenant }) => tenant) ?? null,
     turns?.map(({ start }) => start) ?? null,
     request.runsPerTurn ?? 1,
     request.passesSuspects === true,
+    true,
+    tickets.wakeUps,
+    request.lookAheadMs ?? null,
   ]
   const leased = await callLease(context, request, values, suspects !== undefined)
   if (!state.learn(tickets, leased)) context.distrust()
   return { ...leased, more: leased.header.more }
 }
 
-/** Runs the SQL function `lease` with `values` as its arguments. `request` has the row limit of this call. */
+/** Runs the SQL function `lease` with the `given` arguments. `request` has the row limit of this call. */
 async function callLease(
   context: LeaseContext,
   request: LeaseRequest,
-  values: readonly unknown[],
+  given: readonly unknown[],
   suspect: boolean,
 ): Promise<DecodedLease> {
   const { database, axis, lostResponses } = context
-  const places = values.map((_, index) => `$${String(index + 1)}`).join(', ')
+  const { list, values } = callArguments(given)
   const { owner } = request
-  const call = { text: `${axis.fn('lease')}(${places}, true)`, values }
+  const call = { text: `${axis.fn('lease')}(${list})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
   // A table that has moved away and back is a new one, with rows that were placed by another clock.
@@ -196,7 +200,7 @@ async function callLease(
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
   // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
-  const text = `select l.*, case when l.o_seq is null then ${server} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
+  const text = `select l.*, case when l.o_seq is null then ${server} || ' ' || ${snapshotColumn} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await lostResponses.watch(
     owner,
     () => database.run('lease messages', text, source.values),
@@ -209,7 +213,6 @@ async function callLease(
 interface FoundTenants {
   readonly tenants: [tenant: string, place: number][]
   readonly now: number
-  readonly xmin: number
   readonly xid: number
 }
 
@@ -220,16 +223,22 @@ async function findTenants(
   request: LineRequest,
 ): Promise<void> {
   const { arrivals, rotation, progress } = passed
-  const ticket = { ...arrivals.begin(), ...(passed.isSwept && { start: arrivals.safe }) }
+  const ticket = arrivals.begin(passed.isSwept ? lookbacks.unlimited : undefined)
   passed.isSwept = false
   const [priority] = lineArguments(request)
-  const [row] = await database.run(
+  const { list, values } = callArguments([...filterArguments(request).slice(0, -1), priority, ticket])
+  const [[found, snapshot] = []] = await database.run(
     'find tenants with due messages',
-    `select ${axis.fn('find_tenants')}($1, $2, $3, $4, $5, $6, $7)`,
-    [...filterArguments(request).slice(0, -1), priority, ticket.start],
+    `select ${axis.fn('find_tenants')}(${list}), ${snapshotColumn}`,
+    values,
   )
-  const { tenants, now, xmin, xid } = JSON.parse(row?.[0] ?? '{}') as FoundTenants
+  const { tenants, now, xid } = JSON.parse(found ?? '{}') as FoundTenants
   for (const [tenant, place] of tenants.sort((a, b) => a[1] - b[1])) rotation.add(tenant, place)
-  arrivals.end(ticket, { value: now, xid, xmin, leased: progress.sequence - passed.arrivedSequence })
+  arrivals.end(ticket, {
+    value: now,
+    xid,
+    snapshot: readSnapshot(snapshot),
+    leased: progress.sequence - passed.arrivedSequence,
+  })
   passed.arrivedSequence = progress.sequence
 }

@@ -1,15 +1,59 @@
-/** A bound that becomes safe after a scan that starts once every transaction before `xid` has ended. */
-export interface Mark {
-  readonly value: number
-  readonly xid: number
+/** Which transactions had ended at some moment. */
+export interface Snapshot {
+  /** None from this id on had. */
+  readonly xmax: number
+  /** Of the smaller ids, only these had not. */
+  readonly open: readonly number[]
 }
+
+/** A column for {@link readSnapshot}. The functions that its statement calls see at least the same commits. */
+export const snapshotColumn = 'pg_current_snapshot()::text'
+
+/** Parses the text of a `pg_snapshot`. */
+export function readSnapshot(text: string | null | undefined): Snapshot {
+  const [, xmax = 0, ...open] = text?.match(/\d+/gu)?.map(Number) ?? []
+  return { xmax, open }
+}
+
+function hasEnded(xid: number, { xmax, open }: Snapshot): boolean {
+  return xid < xmax && !open.includes(xid)
+}
+
+/** The id of no transaction. It has ended in every snapshot. */
+const nobody = 0
 
 /** The starting state of a scan; passed back with its result. */
 export interface ScanTicket {
-  /** Where the scan starts. */
+  /** Where the scan starts, unless one of the writers has ended. */
   readonly start: number
+  /** By transaction id, the point to which the scan goes back if that transaction has ended. */
+  readonly writers: ReadonlyMap<number, number>
   /** The point that an earlier scan reached, if it is not a stored position yet. */
   readonly candidate: number | undefined
+}
+
+/** Passes values to a function. A ticket becomes the start of its scan, so the first scan after a late commit finds its rows. */
+export function callArguments(given: readonly unknown[]): {
+  readonly list: string
+  readonly values: unknown[]
+} {
+  const values = [...given]
+  const list = given.map((value, index) => {
+    const parameter = `$${String(index + 1)}`
+    if (!isTicket(value)) return parameter
+    const { start, writers } = value
+    values[index] =
+      writers.size === 0 ? start : JSON.stringify({ [nobody]: start, ...Object.fromEntries(writers) })
+    return writers.size === 0
+      ? parameter
+      : `(select min(w.value::bigint) from json_each_text(${parameter}::text::json) w
+        where pg_visible_in_snapshot(w.key::xid8, pg_current_snapshot()))`
+  })
+  return { list: list.join(', '), values }
+}
+
+function isTicket(value: unknown): value is ScanTicket {
+  return typeof value === 'object' && value !== null && 'writers' in value
 }
 
 /** The result of a scan. */
@@ -22,41 +66,49 @@ export interface ScanReport {
    * The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id.
    */
   readonly xid: number | undefined
-  /** Every transaction before this one had ended when the scan began. */
-  readonly xmin: number
+  /** The snapshot of the statement that got the ticket. */
+  readonly snapshot: Snapshot
 }
 
-interface Position extends Mark {
-  /** Total rows leased when this position was stored. */
+interface Point {
+  readonly value: number
+  /** Total rows leased when it was stored. */
   readonly leased: number
 }
 
-/** How far a scan goes back to find late commits; older ones are left to the sweep. */
+/** No transaction from `xid` on writes below this point. */
+interface Position extends Point {
+  readonly xid: number
+}
+
+/** How far a scan goes back to find a late commit; older ones are left to the sweep. */
 export interface Lookback {
   readonly rows: number
   readonly scans: number
 }
 
-/** Leased rows soon are dead index entries, which cost little. The rows of a tenant at its limit stay, and each scan fetches them. */
-export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits', Lookback>> = {
+/** A scan goes back whenever a long transaction ends. It then reads dead index entries, or fetches all rows of a tenant at its limit. */
+export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
   tenantLimits: { rows: 500, scans: 10 },
+  unlimited: { rows: Number.MAX_SAFE_INTEGER, scans: Infinity },
 }
 
 /**
  * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
  * below the point that scans have passed. Any such transaction got its id before the next scan did, because ids are
- * assigned before places in the line; so the point a scan reached is stored with the next scan's transaction id. Once all
- * transactions before that id have ended, one more scan from below finds their rows, and later scans start at that
- * point. (A snapshot's xmax cannot serve as that id: it follows the last transaction that ended, and younger ones may
- * be running.) If a transaction stays open for long, scans start a bounded number of rows back, and the sweep finds the
- * rest.
+ * assigned before places in the line; so the point a scan reached is stored with the next scan's transaction id. (A
+ * snapshot's xmax cannot serve as that id: it follows the last transaction that ended, and younger ones may be running.)
+ * After one more scan, later scans start at that point. The transactions before that id that are still open keep the
+ * previous position, to which scans go back when they have ended. Until then they cost nothing.
  */
 export class ScanPositions {
-  readonly #positions: Position[] = [{ value: 0, xid: 0, leased: 0 }]
+  #position: Position = { value: 0, xid: 0, leased: 0 }
+  readonly #next: Position[] = []
+  /** The transactions that may have unseen rows below the position. Those that ended beyond the lookback count as `nobody`. */
+  readonly #writers = new Map<number, Point>()
   #candidate: number | undefined
   #leased = 0
-  #xmin = 0
   readonly #lookback: Lookback
 
   /** Starts at the beginning of the line. */
@@ -64,77 +116,49 @@ export class ScanPositions {
     this.#lookback = lookback
   }
 
-  /** No row can appear below this point. */
-  get safe(): number {
-    return this.#positions[0]?.value ?? 0
-  }
-
-  /** Where the next scan starts. */
-  get start(): number {
-    const { safe } = this
-    if ((this.#positions[1]?.xid ?? Infinity) <= this.#xmin) return safe
-    const near = this.#positions.find(({ leased }) => this.#leased - leased <= this.#lookback.rows)
-    return (near ?? this.#positions.at(-1))?.value ?? safe
-  }
-
   /** Starts a scan. */
-  begin(): ScanTicket {
-    return { start: this.start, candidate: this.#candidate }
+  begin({ rows }: Lookback = this.#lookback): ScanTicket {
+    const writers = new Map<number, number>()
+    for (const [xid, { value, leased }] of this.#writers)
+      if (this.#leased - leased <= rows) writers.set(xid, value)
+    return { start: this.#position.value, writers, candidate: this.#candidate }
   }
 
   /** Records the result of a scan. */
   end(ticket: ScanTicket, report: ScanReport): void {
-    const { value, leased, xid, xmin } = report
-    const isFromBelow = ticket.start <= this.safe
-    while (isFromBelow) {
-      const next = this.#positions[1]
-      if (next === undefined || next.xid > xmin || next.value > value) break
-      this.#positions.shift()
-    }
-    const last = this.#positions.at(-1)?.value ?? 0
-    if (xid !== undefined && ticket.candidate !== undefined && ticket.candidate > last) {
-      this.#positions.push({ value: ticket.candidate, xid, leased: this.#leased })
-    }
+    const { value, leased, xid } = report
+    this.#followWriters(ticket, report)
+    this.#advance(report)
+    const last = this.#next.at(-1) ?? this.#position
+    if (xid !== undefined && ticket.candidate !== undefined && ticket.candidate > last.value)
+      this.#next.push({ value: ticket.candidate, xid, leased: this.#leased })
     this.#leased += Math.max(leased, this.#lookback.rows / this.#lookback.scans)
     this.#candidate = Math.max(this.#candidate ?? 0, value)
-    this.#xmin = Math.max(this.#xmin, xmin)
-    if (this.#positions.length > 256) this.#thin()
   }
 
-  /** Keeps every second position, the first and the last. */
-  #thin(): void {
-    const end = this.#positions.length - 1
-    const kept = this.#positions.filter((_, index) => index % 2 === 0 || index === end)
-    this.#positions.splice(0, this.#positions.length, ...kept)
-  }
-}
-
-/**
- * A lower bound on live rows, found by scans from below. A scan's result becomes safe once all transactions that were
- * writing at the time have ended and one more scan has seen their rows.
- */
-export class SafeMark {
-  #safe: number
-  #pending: Mark | undefined
-
-  /** `initial` must already be a safe bound. */
-  constructor(initial: number) {
-    this.#safe = initial
-  }
-
-  /** Where the next scan starts. */
-  get value(): number {
-    return this.#safe
-  }
-
-  /**
-   * Records the result of a scan from {@link SafeMark.value}; all transactions before `xmin` had ended when it began.
-   */
-  advance(mark: Mark, xmin: number): void {
-    if (this.#pending !== undefined && this.#pending.xid <= xmin) {
-      this.#safe = Math.min(this.#pending.value, mark.value)
-      this.#pending = undefined
+  /** Moves the writers that have ended along with the scan, and forgets them when they reach the position. */
+  #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {
+    let { start } = ticket
+    for (const [xid, from] of ticket.writers) if (hasEnded(xid, snapshot)) start = Math.min(start, from)
+    for (const [xid, point] of [...this.#writers]) {
+      if (!hasEnded(xid, snapshot)) continue
+      if (start > point.value) {
+        const missed = this.#writers.get(nobody) ?? point
+        this.#writers.delete(xid)
+        this.#writers.set(nobody, missed.value < point.value ? missed : point)
+      } else if (value < this.#position.value)
+        this.#writers.set(xid, { value: Math.max(point.value, value), leased: this.#leased })
+      else this.#writers.delete(xid)
     }
-    this.#pending ??= mark
+  }
+
+  #advance({ value, snapshot }: ScanReport): void {
+    for (let [next] = this.#next; next !== undefined; [next] = this.#next) {
+      if (next.xid > snapshot.xmax || next.value > value) return
+      for (const xid of snapshot.open)
+        if (xid < next.xid && !this.#writers.has(xid)) this.#writers.set(xid, this.#position)
+      this.#position = next
+      this.#next.shift()
+    }
   }
 }

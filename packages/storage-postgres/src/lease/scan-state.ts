@@ -1,7 +1,7 @@
 import type { PriorityTurns } from '@litebus/core/internal'
 import type { DecodedLease } from './decode-leased.ts'
 import { filterArguments, lineArguments, type LeaseContext, type LineRequest } from './lease-context.ts'
-import { lookbacks, SafeMark, ScanPositions, type Lookback, type ScanTicket } from './positions.ts'
+import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './positions.ts'
 import { TenantRotation } from './tenant-rotation.ts'
 
 /** How far idle scans may lead their position before one spends a transaction id on advancing it. */
@@ -15,6 +15,7 @@ interface ScanTickets {
   readonly passed: PassedRows
   readonly line: ScanTicket
   readonly unscoped: ScanTicket
+  readonly wakeUps: ScanTicket
   /** The server state known when the lease began. */
   readonly progress: DatabaseProgress
   readonly needsXid: boolean
@@ -41,8 +42,10 @@ export class PassedRows {
   /** The message sequence at the last search for tenants, and whether a sweep has run since. */
   arrivedSequence = 0
   isSwept = false
-  /** No row of the filter, waiting or leased, has a place below this mark. */
-  readonly low: SafeMark = new SafeMark(0)
+  /** The position of sweeps: no row of the filter, waiting or leased, has a place below it. */
+  readonly low: ScanPositions = new ScanPositions(lookbacks.unlimited)
+  /** The position among the wake-ups of the group, whose place is the id of their transaction. */
+  readonly wakeUps: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /** The latest server state that a lease has reported. */
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 
@@ -79,14 +82,21 @@ export class ScanState {
     const { passed } = this
     const line = passed.line.begin()
     const needsXid = (line.candidate ?? 0) - line.start > idleLeadMicros
-    return { passed, line, unscoped: passed.unscoped.begin(), progress: passed.progress, needsXid }
+    return {
+      passed,
+      line,
+      unscoped: passed.unscoped.begin(),
+      wakeUps: passed.wakeUps.begin(),
+      progress: passed.progress,
+      needsXid,
+    }
   }
 
   /**
    * Records a lease. Returns false if the server has changed, or its clock or sequence went backwards.
    */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
-    const { header, envelopes, server } = leased
+    const { header, envelopes, server, snapshot } = leased
     const { passed, progress } = tickets
     const { now, sequence } = header
     const isOther = progress.server !== '' && server !== progress.server
@@ -104,8 +114,12 @@ export class ScanState {
     this.lastTenant = header.tenant ?? this.lastTenant
     // A scan also passes the rows that others lease and that its filter excludes. The sequence estimates their number.
     const rows = Math.max(envelopes.length, sequence - progress.sequence)
-    const report = { xid: header.xid ?? undefined, xmin: header.xmin, leased: rows }
+    const report = { xid: header.xid ?? undefined, snapshot, leased: rows }
     passed.line.end(tickets.line, { ...report, value: header.front })
+    passed.wakeUps.end(tickets.wakeUps, {
+      ...report,
+      value: Math.min(header.firstWakeUp ?? Infinity, snapshot.xmax),
+    })
     if (header.unscopedFront !== null)
       passed.unscoped.end(tickets.unscoped, { ...report, value: header.unscopedFront })
     return true

@@ -1,5 +1,6 @@
 import type { LeaseRequest } from '@litebus/core/adapter'
 import { filterArguments, lineArguments, type LeaseContext, type LineRequest } from './lease-context.ts'
+import { callArguments, readSnapshot, snapshotColumn } from './positions.ts'
 import type { ScanState } from './scan-state.ts'
 
 /** Share of the time that sweeps may take. */
@@ -13,7 +14,6 @@ interface SweepHeader {
   readonly repair: { readonly woken: number; readonly repaired: number; readonly cursor: string } | null
   readonly full: boolean
   readonly hasEndedLeases: boolean
-  readonly xmin: string
   readonly xid: string
 }
 
@@ -40,21 +40,27 @@ export async function sweepWhenDue(
   if (startedMs < state.nextSweepMs || isLeftToLeader(context, request)) return
   state.nextSweepMs = startedMs + sweepIntervalMs(request)
   const { passed } = state
-  const [row] = await context.database.run(
+  const ticket = passed.low.begin()
+  const { list, values } = callArguments([
+    ...filterArguments(request),
+    ticket,
+    passed.line.begin(),
+    startedMs < state.nextRepairMs ? null : state.repairCursor,
+    ...lineArguments(request),
+  ])
+  const [[answer, snapshot] = []] = await context.database.run(
     'recover expired leases',
-    `select ${context.axis.fn('sweep_line')}($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)`,
-    [
-      ...filterArguments(request),
-      passed.low.value,
-      passed.line.start,
-      startedMs < state.nextRepairMs ? null : state.repairCursor,
-      ...lineArguments(request),
-    ],
+    `select ${context.axis.fn('sweep_line')}(${list}), ${snapshotColumn}`,
+    values,
   )
-  const header = JSON.parse(row?.[0] ?? '{}') as SweepHeader
+  const header = JSON.parse(answer ?? '{}') as SweepHeader
   if (header.hasEndedLeases) context.staleTransactions.end('all')
-  const xid = Number(header.xid)
-  passed.low.advance({ value: header.low, xid }, Number(header.xmin))
+  passed.low.end(ticket, {
+    value: header.low,
+    leased: 0,
+    xid: Number(header.xid),
+    snapshot: readSnapshot(snapshot),
+  })
   passed.isSwept = true
   const { repair } = header
   if (repair !== null) {

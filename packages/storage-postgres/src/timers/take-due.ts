@@ -1,7 +1,7 @@
 import type { FireOptions, NewMessage } from '@litebus/core/adapter'
 import { timerLimits } from '@litebus/core/internal'
-import { rowByRow } from '../schema/current/function-parts.ts'
 import { hasFieldText } from '../schema/current/message-columns.ts'
+import { frontsOf, isFromFront } from '../schema/current/timer-fronts.ts'
 import {
   allWorkers,
   countQueued,
@@ -9,11 +9,10 @@ import {
   isPending,
   ownerOf,
   share,
-  sharesOf,
 } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
-import { ms, timeOf } from '../sql/time-sql.ts'
+import { timeOf } from '../sql/time-sql.ts'
 
 /** Bytes of bodies per share of a batch, after the first. */
 const batchBytes = 8 * 1024 * 1024
@@ -24,6 +23,7 @@ type TakeDue = (
   run: Run,
   rowsOf: (message: NewMessage) => readonly NewMessage[],
   options: FireOptions,
+  fronts: string | null,
 ) => Promise<{ readonly count: number; readonly messages: readonly NewMessage[] }>
 
 /** Builds the step that marks a batch of due timers as fired, advances the recurring ones, and returns their number and messages. */
@@ -32,16 +32,16 @@ export function createTakeDue(names: Names): TakeDue {
   const order = 'order by due_at, set_at nulls first'
   const turnSql = `select pg_try_advisory_xact_lock(hashtextextended($1, 0))::text,
     (select bool_or(is_unique or deadline_at is not null)::text from (select is_unique, deadline_at from ${timer}
-      where ${isPending} and due_at <= now() ${order} limit ${String(timerLimits.batchSize)}) d),
+      where ${isPending} and due_at between (select min(f.due_at) from (${frontsOf(names, 'timers', '$2::text::json')}) f) and now() ${order} limit ${String(timerLimits.batchSize)}) d),
     ${disabled.map((name) => `set_config('${name}', 'off', true)`).join(', ')}`
   const fireSql = `with due as (
-      select s.name, key, contract_name, tenant, due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
+      select s.name, key, contract_name, tenant, t.due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
         case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
         case when fired_at is not null then recurrence end as recurrence
-      from (${sharesOf(names, isFirable)}) s, lateral (select * from ${timer} m
-        where ${isFirable} and ($2::boolean or fired_at is null) and ${share} >= s.name and (${share}, due_at) <= (s.name, now())
-          and (not $3::boolean or (is_unique and ${hasFieldText('m', `'"orderingKey":"unique:'`, 'message')}))
-        order by ${share}, due_at, set_at nulls first limit ${String(timerLimits.batchSize)} for update skip locked) t
+      from (${frontsOf(names, 'timers', '$4::text::json')}) s, lateral (select * from ${timer} t
+        where ${isFirable} and ($2::boolean or fired_at is null) and ${isFromFront('s')} and (${share}, t.due_at) <= (s.name, now())
+          and (not $3::boolean or (is_unique and ${hasFieldText('t', `'"orderingKey":"unique:'`, 'message')}))
+        order by ${share}, t.due_at, set_at nulls first limit ${String(timerLimits.batchSize)} for update skip locked) t
     ), batch as (
       select *, case when $1::boolean and ${allWorkers(names, 'startsTimers')} and not is_skipped then gen_random_uuid() end as firing_id
       from (select *, sum(octet_length(body)) over (partition by name ${order} rows unbounded preceding) as bytes from due) d
@@ -53,10 +53,7 @@ export function createTakeDue(names: Names): TakeDue {
       insert into ${timerFiring} (id, fired_at, timer_name, owner)
       select firing_id, now(), array[key, contract_name, tenant], case when recurrence is not null or deadline_at is not null then ${ownerOf('key', 'contract_name', 'tenant')} end
       from batch where firing_id is not null
-    ), forgotten as (
-      delete from ${timer} where ctid = any (array(select ctid from ${timer} t
-        where fired_at < now() - ${ms(timerLimits.firedMs)} and not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})
-        limit ${String(2 * timerLimits.batchSize)} for update skip locked)))
+    )
     select message, encode(body, 'base64'), firing_id::text, (is_unique or deadline_at is not null)::text,
       key, recurrence, tick_ms::text, is_skipped::text from batch ${order}`
   const advanceSql = `update ${timer} t set due_at = ${timeOf('n."dueAt"')}, tick_ms = n."tickAt", tick_ids = coalesce(n.ids, t.tick_ids)
@@ -65,10 +62,10 @@ export function createTakeDue(names: Names): TakeDue {
   const rowIdsSql = `update ${timerFiring} f set row_ids = n.ids
     from json_to_recordset($1::text::json) n (id uuid, ids uuid[]) where f.id = n.id`
 
-  return async (run, rowsOf, { isCancellable = false, onlyJobs = false, tickOf }) => {
-    const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined, onlyJobs])
+  return async (run, rowsOf, { isCancellable = false, onlyJobs = false, tickOf }, fronts) => {
+    const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined, onlyJobs, fronts])
     // One instance at a time, so that the timers of one ordering key enter it in the order of their due times.
-    const [[hasTurn, mayBeContended] = []] = await run(turnSql, [timer])
+    const [[hasTurn, mayBeContended] = []] = await run(turnSql, [timer, fronts])
     if (hasTurn !== 'true') return { count: 0, messages: [] }
     let rows = await take()
     if (rows.length === 0 && mayBeContended === 'true') {

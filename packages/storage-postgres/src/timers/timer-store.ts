@@ -3,8 +3,8 @@ import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/cor
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
-import { failureRecord } from '../schema/current/function-parts.ts'
-import { firstTrigger, isPending, standsForTimer } from '../schema/current/timer-tables.ts'
+import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
+import { standsForTimer } from '../schema/current/timer-tables.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -16,6 +16,7 @@ import {
   type GuardedText,
 } from '../transaction/callers-transaction.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
+import { KnownFronts } from './known-fronts.ts'
 import { createTakeDue } from './take-due.ts'
 import {
   cancelSql,
@@ -38,6 +39,8 @@ interface TimerParts extends SchemaCheck {
   readonly names: Names
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
+  /** Monotonic milliseconds. */
+  readonly monotonic: () => number
   /** Appends to the inbox in a transaction of the store. */
   readonly append: (run: Run, messages: readonly NewMessage[]) => Promise<unknown>
   /** Wakes the processors of this process. */
@@ -113,23 +116,30 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     trigger: triggerSql(names, { isAlone: false }),
     triggerAlone: triggerSql(names, { isAlone: true }),
   }
+  const fronts = new KnownFronts(parts.monotonic)
   const merge = async (): Promise<boolean> =>
-    (await database.run('merge triggers', `select ${names.fn('timer_merge')}()::text`, []))[0]?.[0] === 'true'
+    (
+      await database.run('merge triggers', `select ${names.fn('timer_merge')}($1::text::json)::text`, [
+        fronts.text,
+      ])
+    )[0]?.[0] === 'true'
   const takeDue = createTakeDue(names)
   const failure = failureRecord({ attempt: '0', category: '$2::text', code: '$3::text', at: 'now()' })
   const parkSql = `with q as (
       delete from ${inbox.queue} where seq = any (array(select seq from ${inbox.message} where id = any ($1::uuid[]))) returning seq, lane)
     insert into ${inbox.dead} (seq, ended_at, attempts, blocks, lane, category, code, first_failure_at, failures)
     select seq, now(), 0, true, lane, $2::text, $3::text, now(), jsonb_build_array(${failure} || jsonb_build_object('m', $4::text)) from q`
-  const expire = (table: string, column: string, before: string): string =>
-    `delete from ${table} where ctid = any (array(select ctid from ${table} where ${column} < ${before}
+  const expire = (table: string, column: string, before: string, condition = 'true'): string =>
+    `delete from ${table} where ctid = any (array(select ctid from ${table} t where ${column} < ${before} and ${condition}
       order by ${column} limit ${String(pruneBatch)} for update skip locked)) returning 1`
   // A cancelled firing has to outlast its message, which a pause or a dead letter can hold for any time.
   const oldestUnfinished = `(select created_at from ${inbox.message}
     where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
+  const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`
   const pruneSql = `with calls as (${expire(timerCall, 'called_at', `now() - ${ms(timerLimits.callMs)}`)}),
-      firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)})
-    select greatest((select count(*) from calls), (select count(*) from firings))::text`
+      firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)}),
+      timers as (${expire(timer, 'fired_at', `now() - ${ms(timerLimits.firedMs)}`, hasNoFiring)})
+    select greatest((select count(*) from calls), (select count(*) from firings), (select count(*) from timers))::text`
 
   const set = async (
     given: NewTimer | Promise<NewTimer>,
@@ -164,25 +174,25 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     },
     async state() {
       await migrated()
-      const [[now, next, schedules, trigger] = []] = await database.poll(
+      const known = fronts.text
+      const [[now, found, schedules] = []] = await database.poll(
         'read timers',
-        `select ${epochOf('now()')}::text, (select ${epochOf('min(due_at)')}::text from ${timer} where ${isPending}),
+        `select ${epochOf('now()')}::text, ${names.fn('timer_fronts')}($1::text::json)::text,
           (select json_strip_nulls(json_agg(json_build_object('name', name, 'expression', expression,
             'nextAt', ${epochOf('next_at')}, 'lastAt', ${epochOf('last_at')}, 'checkedAt', ${epochOf('checked_at')},
-            'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule}), ${firstTrigger(names)}`,
-        [],
+            'requestedAt', ${epochOf('requested_at')}, 'outcome', outcome)))::text from ${schedule})`,
+        [known],
       )
       return {
         now: Number(now),
-        nextTimerAt: next == null ? undefined : Number(next),
+        ...fronts.learn(known, String(found)),
         schedules: JSON.parse(schedules ?? '[]') as ScheduleRow[],
-        ...(trigger != null && { hasTriggers: true }),
       }
     },
     async fire(rowsOf, options = {}) {
       if (options.isMerged !== true) await merge()
       const fired = await database.transaction('fire timers', async (run) => {
-        const { count, messages } = await takeDue(run, rowsOf, options)
+        const { count, messages } = await takeDue(run, rowsOf, options, fronts.text)
         await appendTimers(messages, {
           ...options,
           rowsOf,

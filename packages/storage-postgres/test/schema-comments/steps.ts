@@ -38,6 +38,7 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
       id: 'Id of the job',
       nonce: 'Keeps concurrent writers apart',
       is_forced: 'Whether the job becomes due whatever its steps are',
+      written_by: 'Id of its transaction, which is its place for scans',
     },
   ],
 }

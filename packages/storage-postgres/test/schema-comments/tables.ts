@@ -211,6 +211,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       is_job: 'For a trigger, whether its id has to lead to the job that it joins',
       skips_overlap: 'A tick is omitted while the previous one is unfinished',
       tick_ids: 'Ids of the inbox messages of its previous tick',
+      written_by: 'Id of the transaction that last wrote it as pending',
     },
   ],
   timer_firing: [

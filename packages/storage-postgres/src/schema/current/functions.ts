@@ -30,6 +30,7 @@ import {
 import { sweepFunction } from './sweep.ts'
 import { findTenantsFunction, tenantFrontFunction } from './tenant-front.ts'
 import { unblockTimerFunction } from './timer-dead-letters.ts'
+import { frontFunctions } from './timer-fronts.ts'
 import { timerFunctions } from './timer-functions.ts'
 import { triggerFunctions } from './timer-triggers.ts'
 import { wakeUpFunctions } from './wake-ups.ts'
@@ -40,6 +41,7 @@ export function currentFunctions(names: Names): readonly string[] {
   return [
     ...axes.flatMap((axis) => axisFunctions(names, axis)),
     ...timerFunctions(names),
+    ...frontFunctions(names),
     ...triggerFunctions(names),
     unblockTimerFunction(names),
     announceFailureFunction(names),

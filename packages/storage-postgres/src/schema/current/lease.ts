@@ -27,6 +27,7 @@ import {
 } from './line.ts'
 import { goneOwners, parkExhausted } from './lost-leases.ts'
 import { chargeTenants } from './tenant-counters.ts'
+import { wakeUpsFrom } from './wake-ups.ts'
 
 /** Limit on the runs that one call leases, and on the rows that it takes out of the line without leasing them. */
 const maxSteps = '1000'
@@ -42,6 +43,7 @@ const maxSteps = '1000'
  * - `p_turns`, `p_starts`, `p_passes_suspects`: for tenant limits, see `tenant_front`.
  * - `p_runs_per_turn`: the runs that a key gets before it goes to the back.
  * - `p_tells_aborts`: append the aborted runs and the writer of steps, if any, to `o_attempts`. Released callers rely on the number of columns.
+ * - `p_wake_ups_from`: the scan position among the wake-ups. `p_look_ahead_ms`: how far to search for the next due row.
  */
 export function leaseFunction(shared: Names, names: AxisNames): string {
   return sql`
@@ -50,7 +52,8 @@ create or replace function ${names.fn('lease')}(
   p_policy text, p_owner text, p_lease_ms double precision, p_max_attempts integer, p_limit integer, p_per_key integer,
   p_max_bytes bigint, p_from bigint, p_needs_xid boolean, p_suspects bigint[], p_last_tenant text, p_unscoped_from bigint,
   ${lineParameters}, p_turns text[] default null, p_starts bigint[] default null,
-  p_runs_per_turn integer default 1, p_passes_suspects boolean default false, p_tells_aborts boolean default false
+  p_runs_per_turn integer default 1, p_passes_suspects boolean default false, p_tells_aborts boolean default false,
+  p_wake_ups_from bigint default 0, p_look_ahead_ms double precision default null
 ) returns table (o_seq text, o_attempts text, o_first_failure text, o_id text, o_created text, o_tenant text,
   o_contract text, o_version text, o_ordering_key text, o_key text, o_metadata text, o_trace text, o_body bytea)
 ${lineSettings}
@@ -87,6 +90,7 @@ declare
   v_generation bigint;
   v_ended integer := 0;
   v_parked bigint := 0;
+  v_first_wake_up bigint;
   v_has_woken boolean := false;
 begin
   ${isolationGuard}
@@ -124,7 +128,8 @@ function readLine(names: AxisNames): string {
     end if;
     select ${place}, q.behind_seq is not null into v_front, v_front_waits
     ${lineFrom(names, fromMicros('p_from'), isFree)} limit 1;
-    select ${place} into v_next_due from ${queue} q where ${isInLine} and ${place} > v_now order by ${lineOrder} limit 1;`,
+    select ${place} into v_next_due from ${queue} q where ${isInLine} and ${place} > v_now
+      and ${place} <= coalesce(v_now + p_look_ahead_ms * interval '1 millisecond', 'infinity') order by ${lineOrder} limit 1;`,
   )
 }
 
@@ -275,15 +280,16 @@ function endLostLeases(names: AxisNames): string {
   )
 }
 
-function applyWakeUps({ inbox, wakeUp }: Names): string {
+function applyWakeUps(names: Names): string {
   return block(
     {
       name: 'apply_wake_ups',
       purpose: 'Make the workflows due that can continue. The next call leases them.',
     },
     sql`
-    if exists (select from ${wakeUp} w where w.group_name = p_group) then
-      v_has_woken := ${inbox.fn('apply_wake_ups')}(p_group);
+    select w.written_by into v_first_wake_up ${wakeUpsFrom(names, 'p_wake_ups_from')} limit 1;
+    if found then
+      v_has_woken := ${names.inbox.fn('apply_wake_ups')}(p_group, v_first_wake_up);
       if v_has_woken then v_next_due := v_now; end if;
     end if;`,
   )
@@ -304,7 +310,7 @@ function returnHeader(): string {
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
-      'hasEndedLeases', v_ended > 0,
+      'hasEndedLeases', v_ended > 0, 'firstWakeUp', v_first_wake_up,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;`,
   )

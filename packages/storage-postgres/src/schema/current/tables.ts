@@ -17,7 +17,7 @@ export function currentTables(names: Names): readonly string[] {
     ...timerTables(names),
     ...sagaTables(names),
     stepTable(names),
-    wakeUpTable(names),
+    ...wakeUpTable(names),
     ...familyIndexes(names),
     ...operationTables(names),
     ...contentColumns(names).map(
@@ -167,14 +167,16 @@ function timerTables(names: Names): readonly string[] {
   is_job boolean,
   skips_overlap boolean,
   tick_ids uuid[],
+  written_by bigint,
   primary key (key, contract_name, tenant)
 ) with (autovacuum_vacuum_scale_factor = 0.02)`,
     `create index ${names.index('timer_fired')} on ${names.timer} (fired_at) where fired_at is not null`,
     `create index ${names.index('timer_due')} on ${names.timer} (due_at, set_at nulls first) where ${isPending}`,
     `create index ${names.index('timer_message')} on ${names.timer} (message_id) where fired_at is null`,
     `create index ${names.index('timer_triggers')} on ${names.timer} (trigger_key, contract_name, tenant, set_at) where ${isTrigger}`,
-    `create index ${names.index('timer_merging')} on ${names.timer} (${share}, trigger_key, contract_name, tenant) where ${isMergeable}`,
+    `create index ${names.index('timer_merging')} on ${names.timer} (${share}, due_at) where ${isMergeable}`,
     `create index ${names.index('timer_shares')} on ${names.timer} (${share}, due_at, set_at nulls first) where ${isFirable}`,
+    `create index ${names.index('timer_written')} on ${names.timer} (written_by) where ${isPending} and written_by is not null`,
     `create table ${names.timerFiring} (
   id uuid primary key,
   fired_at timestamptz not null,
@@ -262,14 +264,18 @@ function stepTable({ step }: Names): string {
 )`
 }
 
-function wakeUpTable({ wakeUp }: Names): string {
-  return `create table ${wakeUp} (
+function wakeUpTable(names: Names): readonly string[] {
+  return [
+    `create table ${names.wakeUp} (
   group_name text collate "C",
   id uuid,
   nonce uuid default gen_random_uuid(),
   is_forced boolean not null,
+  written_by bigint not null default pg_current_xact_id()::text::bigint,
   primary key (group_name, id, nonce)
-) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, autovacuum_vacuum_cost_delay = 0)`
+) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000, autovacuum_vacuum_cost_delay = 0)`,
+    `create index ${names.inbox.index('wake_up_written')} on ${names.wakeUp} ((group_name || ''), written_by)`,
+  ]
 }
 
 function operationTables(names: Names): readonly string[] {

@@ -52,11 +52,6 @@ export function withDeleted({ timer, timerCall }: Names, condition: string): str
       on conflict (id) do update set called_at = excluded.called_at, outcome = excluded.outcome where c.outcome = 'reserved')`
 }
 
-/** Null if there are no triggers. Unlike `exists`, it reads their index whatever the statistics say. */
-export function firstTrigger({ timer }: Names): string {
-  return `(select min(trigger_key) from ${timer} where ${isTrigger})`
-}
-
 /** True for one row `t` of each pending timer: its own, or else its first trigger. */
 export function standsForTimer({ timer }: Names): string {
   const others = `select from ${timer} o where o.contract_name = t.contract_name and o.tenant = t.tenant`

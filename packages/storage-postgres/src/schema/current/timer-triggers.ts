@@ -5,16 +5,8 @@
 import { literal, type Names } from '../../sql/names.ts'
 import { idSeries } from './free-id.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
-import {
-  areAllQueued,
-  firstTrigger,
-  isTimer,
-  isTriggerOfTimer,
-  isMergeable,
-  share,
-  sharesOf,
-  recurring,
-} from './timer-tables.ts'
+import { frontsOf, isFromFront } from './timer-fronts.ts'
+import { areAllQueued, isTimer, isTriggerOfTimer, isMergeable, share, recurring } from './timer-tables.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
 const settings = `language plpgsql volatile
@@ -175,26 +167,32 @@ function mergeFunction(names: Names): string {
   const { timer } = names
   const merge = `v_count := v_count + ${names.fn('timer_merge_key')}(r.trigger_key, r.contract_name, r.tenant, ${String(mergeLimit)} - v_count);`
   const forEachTimer = (step: string): string => `v_has_more := false;
-  for v_share in ${sharesOf(names, isMergeable)} loop
+  for v_front in ${frontsOf(names, 'triggers', 'p_fronts')} loop
     v_count := 0;
-    for r in select distinct t.trigger_key, t.contract_name, t.tenant from ${timer} t where ${isMergeable} and ${share} = v_share loop
+    v_met := '{}';
+    for r in select t.trigger_key, t.contract_name, t.tenant from ${timer} t
+      where ${isMergeable} and ${isFromFront('v_front')} order by ${share}, t.due_at
+    loop
+      continue when r::text = any (v_met);
+      v_met := v_met || r::text;
       ${step}
       exit when v_count = ${String(mergeLimit)};
     end loop;
     v_has_more := v_has_more or v_count = ${String(mergeLimit)};
   end loop;
   return v_has_more;`
-  return `create or replace function ${names.fn('timer_merge')}() returns boolean
+  return `create or replace function ${names.fn('timer_merge')}(p_fronts json default null) returns boolean
 ${settings}
 as $litebus$
 declare
   r record;
-  v_share text;
+  v_front record;
+  v_met text[];
   v_count integer;
   v_has_more boolean;
 begin
   ${isolationGuard}
-  if ${firstTrigger(names)} is null then return false; end if;
+  if not exists (${frontsOf(names, 'triggers', 'p_fronts')}) then return false; end if;
   if not pg_try_advisory_xact_lock(hashtextextended(${literal(timer)}, 0)) then return false; end if;
   begin
   ${forEachTimer(merge)}

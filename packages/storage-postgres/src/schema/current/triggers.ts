@@ -1,6 +1,7 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { stepTriggers } from './job-steps.ts'
+import { recurring } from './timer-tables.ts'
 
 /** The version that introduced a trigger, and its statements. */
 type Trigger = readonly [since: number, ...statements: string[]]
@@ -64,6 +65,8 @@ function jobTriggers(names: Names): readonly Trigger[] {
       8,
       `create or replace trigger keep_lifetime after update of lifetime on ${inbox.queue} for each row
   when (new.lifetime is distinct from old.lifetime) execute function ${inbox.fn('keep_lifetime')}()`,
+      `create or replace trigger timer_set_writer before insert or update on ${names.timer} for each row
+  when (new.fired_at is null or new.fired_at = ${recurring}) execute function ${names.fn('timer_set_writer')}()`,
     ],
   ]
 }

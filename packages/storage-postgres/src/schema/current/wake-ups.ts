@@ -22,6 +22,11 @@ export function unreceivedSignals({ step }: Names, id: string): string {
       and g.position <> all (array(select r.received from ${step} r where r.id = ${id} and r.received is not null))`
 }
 
+/** The `from` and later clauses for the wake-ups `w` of the group, from a scan position on. The expression matches only their index. */
+export function wakeUpsFrom({ wakeUp }: Names, start: string): string {
+  return `from ${wakeUp} w where w.group_name || '' = p_group and w.written_by >= ${start} order by w.written_by`
+}
+
 /** Selects the id for `JobStore.findByKey`. */
 export function selectByKey({ message }: AxisNames, contract: string, tenant: string, keys: string): string {
   return `select m.id from ${message} m
@@ -130,7 +135,7 @@ end $litebus$`
 function applyWakeUps(names: Names): string {
   const { inbox, step, wakeUp } = names
   const { message, queue } = inbox
-  return `create or replace function ${inbox.fn('apply_wake_ups')}(p_group text) returns boolean
+  return `create or replace function ${inbox.fn('apply_wake_ups')}(p_group text, p_from bigint default 0) returns boolean
 ${lineSettings}
 as $litebus$
 declare
@@ -143,7 +148,7 @@ declare
 begin
   for v_job in
     select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce) as nonces
-    from (select w.* from ${wakeUp} w where w.group_name = p_group order by w.id limit ${wakeUpsPerCall}) w group by w.id
+    from (select w.* ${wakeUpsFrom(names, 'p_from')} limit ${wakeUpsPerCall}) w group by w.id
   loop
     v_seq := (select m.seq from ${message} m where m.id = v_job.id);
     perform from ${queue} q where q.seq = v_seq and q.generation is null for update skip locked;
