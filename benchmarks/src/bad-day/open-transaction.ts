@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { createBus, defineWorkflow, sendSignal, type Bus } from '@litebus/bus'
+import { createBus, defineWorkflow, sendSignal, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -10,7 +10,7 @@ const flow = defineJob<number>({ name: 'flow', version: 1 })
 
 /** The ways to send one unit of work. */
 export const workloads: Readonly<
-  Record<string, (bus: Bus<PostgresTransaction>, n: number) => Promise<unknown>>
+  Record<string, (bus: MessageBus<PostgresTransaction>, n: number) => Promise<unknown>>
 > = {
   // Without a delay, its sender would claim it, and no scan would run.
   line: (bus, n) => bus.send(order, n, { afterMs: 200 }),
