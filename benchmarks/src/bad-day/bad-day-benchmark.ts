@@ -69,7 +69,7 @@ export const badDayBenchmark: Benchmark = {
 
 /** `--messages` sets the units of a window. */
 async function compareWindows(context: BenchmarkContext, workload: string): Promise<CaseResult> {
-  const { messages = '300' } = context.options
+  const { messages = '250' } = context.options
   if (!/^[1-9]\d*$/u.test(messages))
     throw new Error(`expected --messages to be a positive integer, found ${messages}`)
   const details = await besideOpenTransaction(context, workload, Number(messages))

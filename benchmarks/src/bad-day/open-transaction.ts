@@ -72,6 +72,8 @@ export async function besideOpenTransaction(
     while (handled < sent) await delay(20)
     return Math.round(((await buffers()) - before) / count)
   }
+  // The server's statistics lag by about a second. After one window, each has as much of the previous one as it lacks.
+  await window()
   const before = await window()
   await holder.query('begin isolation level repeatable read; select pg_current_xact_id()')
   const [first, , , last] = [await window(), await window(), await window(), await window()]

@@ -7,6 +7,9 @@ import type { LeaseContext } from './lease-context.ts'
 /** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
 const ownLeaseMs = 60_000
 
+/** A group is idle after this time without work. Until then it uses its scan positions, also when it wakes for a due row. */
+const busyMs = 2000
+
 /** The shared query has no scan positions, so an old snapshot slows it down. Beyond this time, groups poll separately. */
 const slowMs = 100
 
@@ -21,6 +24,7 @@ interface IdleGroups {
 /** Wake-ups, leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
 export function createIdleGroups({ database, axis, monotonic }: LeaseContext): IdleGroups {
   const idleUntil = new Map<string, number>()
+  const busyUntil = new Map<string, number>()
   let restsUntil = Number.NEGATIVE_INFINITY
   let slowReads = 0
   const { queue } = axis
@@ -61,8 +65,10 @@ export function createIdleGroups({ database, axis, monotonic }: LeaseContext): I
       }
     },
     leased(group, { envelopes, more, withheld = false }) {
-      if (envelopes.length > 0 || more || withheld) idleUntil.delete(group)
-      else idleUntil.set(group, monotonic() + ownLeaseMs)
+      const now = monotonic()
+      if (envelopes.length > 0 || more || withheld) busyUntil.set(group, now + busyMs)
+      if (now < (busyUntil.get(group) ?? now)) idleUntil.delete(group)
+      else idleUntil.set(group, now + ownLeaseMs)
     },
   }
 }

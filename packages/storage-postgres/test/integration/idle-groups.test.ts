@@ -1,5 +1,6 @@
 import { afterAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
+import { manualClock } from '@litebus/conformance'
 import { uuidV7 } from '@litebus/core'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
@@ -49,6 +50,26 @@ it('without notifications, the next poll of an idle group finds every kind of wo
   const batches = await poll(groups)
   expect(batches.map(({ envelopes }) => envelopes.length)).toEqual([1, 1, 1, 0, 0])
   expect(batches[3]?.nextDueInMs).toBeGreaterThan(3_000_000)
+})
+
+it('a group is not idle until two seconds after its last message', async () => {
+  const group = 'busy'
+  const clock = manualClock()
+  await using own = postgresStorage({ connection: databaseUrl(), schema, listen: false, clock })
+  const lease = () => own.inbox.lease({ ...request, owner: group, group })
+  const isIdleAfter = async (ms: number) => {
+    await clock.advance(ms)
+    await lease()
+    const waiting = own.inbox.waitForWork(new AbortController().signal, 1, group)
+    await clock.advance(1)
+    await waiting
+    return (await lease()).isGroupIdle
+  }
+  await other.inbox.append([
+    { id: uuidV7(), group, contractName: 'job', contractVersion: 1, body: Buffer.from('{}') },
+  ])
+  await own.inbox.settle((await lease()).envelopes.map((one) => ({ kind: 'succeeded', lease: one.lease })))
+  expect([await isIdleAfter(1000), await isIdleAfter(1000)]).toEqual([undefined, true])
 })
 
 it('a group is not idle while it has a row, even one that the filter excludes', async () => {

@@ -82,21 +82,21 @@ async function passOfScheduler(): Promise<number> {
 
 /** Each takes this many units from their start to their end, and returns how many have arrived. */
 const workloads = {
-  async messages(count: number) {
+  messages: async (count: number) => {
     await storage.inbox.append(many(count, messageOf))
     const leases = await lease()
     await succeed(leases)
     return leases.length
   },
-  async timers(count: number) {
+  timers: async (count: number) => {
     for (const timer of many(count, timerOf)) await storage.timers.set(timer)
     return passOfScheduler()
   },
-  async 'unique jobs'(count: number) {
+  'unique jobs': async (count: number) => {
     await storage.timers.trigger?.(many(count, uniqueOf))
     return passOfScheduler()
   },
-  async 'wake-ups'(count: number) {
+  'wake-ups': async (count: number) => {
     await wake(pool, await waitingJobs(count))
     const leases = [...(await lease()), ...(await lease())]
     await succeed(leases)
