@@ -39,7 +39,11 @@ async function startInstance() {
   const bus = scope.use(
     createBus({
       service: 'shop',
-      storage: { ...storage, forService: undefined, outbox: { ...storage.outbox, lease } } as typeof storage,
+      storage: {
+        ...storage,
+        forService: undefined,
+        outbox: { ...storage.outbox, lease },
+      } as unknown as typeof storage,
       transport: memoryTransport({ broker: memoryBroker() }),
       publishes: [placed],
       handlers: [defineHandler({ contract: placed, handle: (n) => void handled.push(n) })],
