@@ -138,7 +138,7 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     ])
   })
 
-  it('records a correction, which keeps the steps and deletes the accepted payload', async () => {
+  it('records a correction, which keeps the steps, and has the payload accepted anew', async () => {
     await using service = await open(kind, cleaning)
     const { inbox } = service.bus.storage
     const lifetime = inbox.steps?.workflows?.lifetime
@@ -165,7 +165,7 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     expect(await lifetime?.open(await leaseOne())).toMatchObject({
       revision: 2,
       isRepaired: true,
-      accepted: undefined,
+      accepted: { version: 0 },
       steps: [step],
     })
   })
