@@ -1,7 +1,12 @@
-import { expect, it, jest } from '@jest/globals'
+import { afterEach, expect, it, jest } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
 import type { Dispatcher } from '../src/index.ts'
 import { bench, succeed } from './arrange.ts'
+
+const started: AsyncDisposable[] = []
+afterEach(async () => {
+  for (const one of started.splice(0)) await one[Symbol.asyncDispose]()
+})
 
 /** A processor that has dispatched three messages, each from a batch of its own with the same `settleBy`. */
 async function afterThreeMessages(dispatch: Dispatcher['dispatch'] = succeed) {
@@ -19,6 +24,7 @@ async function afterThreeMessages(dispatch: Dispatcher['dispatch'] = succeed) {
     },
   }
   const subject = processor(dispatch, { store, pollMs: 400, concurrency: 8 })
+  started.push(subject)
   subject.start()
   for (const key of ['a', 'b', 'c']) {
     await add(key)
@@ -31,8 +37,7 @@ async function afterThreeMessages(dispatch: Dispatcher['dispatch'] = succeed) {
 const all = ['succeeded', 'succeeded', 'succeeded']
 
 it('stores successes together when their signal aborts, and later ones at once', async () => {
-  const { add, clock, subject, window, statements } = await afterThreeMessages()
-  await using _ = subject
+  const { add, clock, window, statements } = await afterThreeMessages()
   expect(statements()).toEqual([])
   window.abort()
   await add('d')
@@ -42,7 +47,6 @@ it('stores successes together when their signal aborts, and later ones at once',
 
 it.each(['drain', 'pause', 'stop'] as const)('stores them at once for a %s', async (method) => {
   const { clock, subject, statements } = await afterThreeMessages()
-  await using _ = subject
   const ended = subject[method]()
   await clock.advance(0)
   expect(statements()).toEqual([all])
@@ -61,16 +65,12 @@ it('does not defer a success that a stop waits for', async () => {
 
 it('does not defer a failure', async () => {
   const failure = { category: 'UNKNOWN', code: 'NO' } as const
-  const { subject, statements } = await afterThreeMessages(() =>
-    Promise.resolve({ kind: 'rejected', failure }),
-  )
-  await using _ = subject
+  const { statements } = await afterThreeMessages(() => Promise.resolve({ kind: 'rejected', failure }))
   expect(statements()).toEqual([['deadLettered'], ['deadLettered'], ['deadLettered']])
 })
 
 it('keeps offering its slots while only deferred successes are held', async () => {
-  const { clock, subject, offers } = await afterThreeMessages()
-  await using _ = subject
+  const { clock, offers } = await afterThreeMessages()
   await clock.advance(1200)
   expect(new Set(offers)).toEqual(new Set([8]))
 })

@@ -117,7 +117,8 @@ await describeWithServices(
         const isEmpty = async (pool: pg.Pool, table: string) =>
           (await pool.query(`select from ${table}`)).rowCount === 0
         const expected = (await orders.query('select key, n from orders order by key, n')).rows
-        const effects = async () => (await billing.query('select key, n from effects order by key, at')).rows
+        const effects = async () =>
+          (await billing.query<object>('select key, n from effects order by key, at')).rows
         await until(() => isEmpty(orders, 'litebus_shop.outbox_queue'), patiently)
         await until(async () => (await effects()).length >= expected.length, patiently)
         await until(() => isEmpty(billing, 'litebus_billing.inbox_queue'), patiently)

@@ -206,7 +206,8 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
         return bank.all([pay('a'), pay('b')])
       })
       bank.isBroken = false
-      for (const _ of [1, 2]) await service.redriveAll()
+      await service.redriveAll()
+      await service.redriveAll()
       expect([bank.paid, await service.job.status()]).toMatchObject([
         [],
         { state: 'failed', failure: { code: 'STEP_FAILED' } },
