@@ -110,6 +110,6 @@ export function injectFaults(inbox: MessageStore, jobOf: (id: string) => Faulty 
     runOf(lease.id).save((begin) =>
       plain.saveInTransaction(lease, (transaction) => work(transaction).then(begin), options),
     )
-  workflows.cancelChildren = (id, step) => write(id, () => plain.cancelChildren(id, step))
+  workflows.cancelChildren = (id, ...rest) => write(id, () => plain.cancelChildren(id, ...rest))
   lifetime.endAsCancelled = (lease) => write(lease.id, () => plain.endAsCancelled(lease))
 }
