@@ -16,8 +16,15 @@ import { timeOf } from '../sql/time-sql.ts'
 
 /** Bytes of bodies per share of a batch, after the first. */
 const batchBytes = 8 * 1024 * 1024
-/** The planner cannot estimate a batch, and must not read all timers for one. */
-const disabled = ['jit', 'enable_seqscan', 'enable_bitmapscan', 'enable_hashjoin', 'enable_mergejoin']
+/** The planner cannot estimate a batch, and must not read all timers for one, nor sort them from another index. */
+const disabled = [
+  'jit',
+  'enable_seqscan',
+  'enable_bitmapscan',
+  'enable_hashjoin',
+  'enable_mergejoin',
+  'enable_sort',
+]
 
 type TakeDue = (
   run: Run,

@@ -134,6 +134,9 @@ describe.each(Object.entries(holders))('beside an open transaction that %s', (_,
       }
       const [small, large] = [await costAfter(1), await costAfter(9)]
       expect(large).toBeLessThan(2 * small)
+      // Statistics show that no row is pending, so that every partial index seems equally cheap.
+      await pool.query('analyze')
+      expect(await costAfter(0)).toBeLessThan(2 * small)
     },
     120_000,
   )
