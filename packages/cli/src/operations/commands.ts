@@ -203,7 +203,10 @@ function addActions(add: Add): void {
       several('--send <contract>', 'send this contract again, and withhold all others; may be repeated'),
     )
     .addOption(
-      new Option('--send-nothing', 'withhold all messages, timer calls and child jobs').conflicts('send'),
+      new Option(
+        '--send-nothing',
+        'withhold the sends of repeated work; a step that never finished still sends',
+      ).conflicts('send'),
     )
     .option('--as-new', 'give them new ids; without --send, all follow-ups are then sent again')
     .option('--again', 'include those that an earlier rerun has copied')
