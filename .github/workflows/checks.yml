@@ -41,7 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [model, storage, bus, transports, conditions, delivery, compatibility, packages, versions, docs]
+        area: [compatibility, packages, versions, docs, transports, delivery, model, storage, bus, conditions]
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:

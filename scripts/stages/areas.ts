@@ -16,24 +16,27 @@ export const gateFiles: readonly string[] = [
 
 const tiers = '{extended,brokers,faults}'
 
-/** The folders of each area. Divide an area that takes more than about 15 minutes on two cores. */
+/**
+ * The folders of each area, in the order in which they run: first those that new versions can break.
+ * Divide an area that takes more than about 15 minutes on two cores.
+ */
 const folders = {
+  compatibility: ['integration-tests/test/packaging/compatibility'],
+  packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],
+  versions: ['integration-tests/test/packaging/versions'],
+  docs: ['integration-tests/test/packaging/{docs,console}'],
+  transports: [
+    `packages/transport-*/test/${tiers}`,
+    `integration-tests/test/${tiers}/{amqp,kafka,sqs,servicebus,postgres-transport,repository,services}`,
+  ],
+  delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
   model: ['integration-tests/test/extended/model'],
   storage: [
     `packages/{storage-*,saga,cli}/test/${tiers}`,
     `integration-tests/test/${tiers}/{store,operations,encryption}`,
   ],
   bus: [`integration-tests/test/${tiers}/{bus,contracts,examples,telemetry}`],
-  transports: [
-    `packages/transport-*/test/${tiers}`,
-    `integration-tests/test/${tiers}/{amqp,kafka,sqs,servicebus,postgres-transport,repository,services}`,
-  ],
   conditions: [`integration-tests/test/${tiers}/{conditions,kafka-clients}`],
-  delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
-  compatibility: ['integration-tests/test/packaging/compatibility'],
-  packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],
-  versions: ['integration-tests/test/packaging/versions'],
-  docs: ['integration-tests/test/packaging/{docs,console}'],
 }
 
 export type Area = keyof typeof folders

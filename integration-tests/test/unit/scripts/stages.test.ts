@@ -20,12 +20,12 @@ function listTests(...args: string[]): string[] {
 describe('the test command', () => {
   test('runs the tiers that need only Node by default, and names the other parts', () => {
     expect(namesFor()).toEqual(['build', 'unit', 'integration'])
-    expect(describeOtherParts(readSelection([]))).toContain('Not selected: check, gate, area:model')
+    expect(describeOtherParts(readSelection([]))).toContain('Not selected: check, gate, area:')
   })
 
   test('rejects an unknown part or area instead of running fewer tests', () => {
     expect(() => readSelection(['unit', 'broker'])).toThrow('found broker:')
-    expect(() => readSelection(['area:unit'])).toThrow(/the areas model, .*found unit:/)
+    expect(() => readSelection(['area:unit'])).toThrow(/the areas .*model, .*found unit:/)
   })
 
   test.each(['check', 'packaging', 'gate', 'area:packages'])('finishes the build before %s', (part) => {
