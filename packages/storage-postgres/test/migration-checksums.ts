@@ -12,6 +12,7 @@ export const releasedChecksums: Readonly<Record<string, string>> = {
   5: '2ebbd75062664e02383f89a2c7c3074e0f40e4c945f90ce7ea5dc248cbe05953',
   6: 'e2a803490ca5646865a6a3a58fe0654b5af18a99e44c8db90ee8214a9b3da391',
   7: 'a682450d2f70d094a95c0f54a449782e905ca101f16a259cdd019651cc27dcc4',
+  8: 'd612835f19874f4da9a2f8c9288aeec986ce23189601a9846d88352dcabbae09',
 }
 
 const [, version = '', checksum = ''] =
