@@ -57,6 +57,9 @@ function build() {
     copyCode(join(source, 'dist/cjs'), join(target, 'cjs/packages', name))
     writeEntries(name, exports, target)
   }
+  // The command reads its version from the manifest of its package, which is now the root's.
+  const command = join(target, 'esm/packages/cli/main.js')
+  write(command, readFileSync(command, 'utf8').replace('../package.json', '../../../../package.json'))
   write(join(target, 'cjs/package.json'), '{ "type": "commonjs" }\n')
 }
 

@@ -27,7 +27,7 @@ async function ask(question: string): Promise<string | undefined> {
 
 async function main(): Promise<number> {
   const { run } = await import('./run.ts')
-  // In an install from git the packages have no manifests of their own.
+  // A bundled copy has no manifest.
   const manifest = await readFile(new URL('../package.json', import.meta.url), 'utf8').catch(() => '{}')
   const { version = 'unreleased' } = JSON.parse(manifest) as { readonly version?: string }
   return run(process.argv.slice(2), {

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -15,6 +15,7 @@ import { snapshotRepository } from '../../../support/packaging/snapshot-reposito
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
 import { readmeExample } from '../../../support/readmes/readme-example.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { runCommand } from '../../../support/services/run-command.ts'
 
 await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (services) => {
   test('runs on an install from git, with an entry point for each package', async () => {
@@ -38,6 +39,11 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     const names = (await builtPackages()).map((name) => name.replace('@litebus/', 'litebus/'))
     await fromGit.add('load-all', names.map((name) => `import '${name}'\n`).join(''))
     await fromGit.run('load-all', {})
+    const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as {
+      version: string
+    }
+    const litebus = join(fromGit.folder, 'node_modules/.bin/litebus')
+    expect(await runCommand(process.execPath, [litebus, '--version'])).toBe(`${version}\n`)
     expect(await listDeadLetters(fromGit, services.postgres)).toBe('No dead letters.\n')
     await expect(checkContracts(fromGit)).rejects.toThrow('npm install jsoncompat')
     expect(await serveConsoleFrom(fromGit, 'litebus')).toEqual([consoleOutput, consoleOutput])
