@@ -30,7 +30,7 @@ it.each([
     write(`packages/${name}/package.json`, read(`packages/${name}/package.json`))
     write(`packages/${name}/dist/cjs/index.js`)
   }
-  for (const name of ['on-demand', 'usage-error']) {
+  for (const name of ['main', 'on-demand', 'usage-error']) {
     const code = stripTypeScriptTypes(read(`packages/cli/src/${name}.ts`))
     write(`packages/cli/dist/${name}.js`, code.replaceAll(".ts'", ".js'"))
   }
