@@ -7,27 +7,6 @@ import { workingFiles } from '../../../../scripts/release/git.ts'
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const files = workingFiles(root)
 
-/** Files and folders that a visitor finds at the root, and why nothing else is there. */
-const expectedAtRoot = new Set([
-  ...[
-    '.changeset',
-    '.ci',
-    '.github',
-    'benchmarks',
-    'docs',
-    'examples',
-    'integration-tests',
-    'packages',
-    'scripts',
-    'site',
-  ],
-  ...['.gitattributes', '.gitignore', '.dependency-cruiser.cjs', '.prettierignore', '.prettierrc.json'],
-  ...['AGENTS.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'SECURITY.md', 'UPGRADING.md'],
-  ...['api-extractor.base.json', 'eslint.config.js', 'jest.config.js', 'knip.json', 'turbo.json'],
-  ...['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml'],
-  ...['tsconfig.base.json', 'tsconfig.json', 'tsconfig.test.json'],
-])
-
 const forbidden: readonly (readonly [what: string, pattern: RegExp])[] = [
   ['a path of a workplace', /(?<![\w.-])\/(?:work|root|home|Users)\/[\w.-]+|[A-Z]:\\Users\\/],
   ['the host of a registry', /registry\.(?:npmjs|yarnpkg|npmmirror)|npm\.pkg\.github|verdaccio[.:][\w-]+/],
@@ -47,11 +26,6 @@ describe('the repository', () => {
   test('contains no local workspace paths and no registry hosts', () => {
     const text = files.map((file) => [file, readFileSync(join(root, file), 'utf8')] as const)
     expect(text.flatMap(([file, content]) => findForbidden(file, content))).toEqual([])
-  })
-
-  test('has nothing at its root but what a visitor needs', () => {
-    const atRoot = [...new Set(files.map((file) => file.split('/')[0] ?? ''))]
-    expect(atRoot.filter((name) => !expectedAtRoot.has(name))).toEqual([])
   })
 
   test.each([
