@@ -18,6 +18,7 @@ const entryPointCounts: Readonly<Record<LaterRelease, number>> = {
   fifth: 38,
   sixth: 38,
   seventh: 38,
+  eighth: 39,
 }
 
 /** Oldest first. */

@@ -68,6 +68,7 @@ it.each([
   ['fifth', expect.any(String)],
   ['sixth', 'unkeyed paid'],
   ['seventh', 'unkeyed paid'],
+  ['eighth', 'unkeyed paid'],
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {
