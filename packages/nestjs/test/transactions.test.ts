@@ -32,7 +32,8 @@ import { getTestBus, withTestBus } from '../src/testing.ts'
 import { invoiced, placed, start, type Order } from './fixture.ts'
 
 // Jest lets these CommonJS packages require Nest only after it has been evaluated.
-const { ClsPluginTransactional, Transactional, TransactionHost } = await import('@nestjs-cls/transactional')
+const { ClsPluginTransactional, Propagation, Transactional, TransactionHost } =
+  await import('@nestjs-cls/transactional')
 const { ClsModule } = await import('nestjs-cls')
 
 /** An application whose `TransactionHost` opens transactions of a storage in memory. */
@@ -92,6 +93,37 @@ it('joins a send to @Transactional(), and stores one outside of it alone', async
     'committed',
     'alone',
   ])
+})
+
+it('rejects the send of a branch that outlives a rolled-back @Transactional(), unless it has left that transaction', async () => {
+  const late = new Map<string, () => Promise<unknown>>()
+  class Ordering {
+    @Inject(LiteBusService) bus!: LiteBusService
+    @Transactional()
+    async place(id: string) {
+      await this.branch(id)
+      await this.audit(`audit of ${id}`)
+      if (id === 'bad') fail()
+    }
+    @Transactional(Propagation.NotSupported)
+    audit(id: string) {
+      return this.branch(id)
+    }
+    branch(id: string) {
+      late.set(
+        id,
+        AsyncLocalStorage.bind(() => this.bus.send(invoiced, { id })),
+      )
+      return Promise.resolve()
+    }
+  }
+  await using app = await application([Ordering]).start()
+  await app.get(Ordering).place('good')
+  await expect(app.get(Ordering).place('bad')).rejects.toThrow('failed')
+  await expect(late.get('bad')?.()).rejects.toMatchObject({ name: 'TransactionEndedError' })
+  const others = ['good', 'audit of good', 'audit of bad']
+  for (const id of others) await late.get(id)?.()
+  expect((await getTestBus(app).sent(invoiced)).map(({ payload }) => payload.id)).toEqual(others)
 })
 
 it.each([
