@@ -8,4 +8,5 @@ export {
 export { type PostgresConnection } from './pool/connection-config.ts'
 export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
 export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
+export { trackTransactions } from './transaction/track-transactions.ts'
 export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

@@ -172,6 +172,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...context,
     installation: parts.installation,
     binding: parts.binding,
+    lateCalls: parts.lateCalls,
     ready: parts.migrated,
     wake: () => {
       signals.raiseAll()

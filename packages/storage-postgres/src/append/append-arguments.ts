@@ -17,7 +17,28 @@ const batchBytes = 512 * 1024 * 1024
 /** A call of one of the functions that append. */
 export interface AppendCall {
   readonly name: string
+  /** The placeholders of the values, each with a cast. */
+  readonly parameters: string
   readonly values: readonly unknown[]
+}
+
+/** A library needs the type of each parameter, to send it as text (`library-client.ts`). */
+const parametersOf = (types: readonly string[]): string =>
+  types.map((type, index) => `$${String(index + 1)}::${type}`).join(', ')
+const repeat = (type: string, count: number): string[] => Array.from({ length: count }, () => type)
+const oneTypes = ['uuid', 'integer', 'text', 'bytea', ...repeat('text', 5)]
+const parameters = {
+  one: parametersOf(oneTypes),
+  full: parametersOf([
+    ...oneTypes,
+    ...repeat('text', 3),
+    ...['bigint', 'float8', 'boolean', 'boolean', 'text', 'text', 'smallint'],
+  ]),
+  batch: parametersOf([
+    ...['uuid[]', 'integer[]', ...repeat('text[]', 10)],
+    ...['smallint[]', 'text[]', 'bigint[]', 'float8[]', 'integer[]', 'integer[]', 'bytea', 'boolean[]'],
+    ...repeat('boolean', 3),
+  ]),
 }
 
 /** How a batch is written. */
@@ -50,6 +71,7 @@ export function appendCall(
   const offsets = messages.map(({ body }) => offsetOf.get(body) ?? 1)
   return {
     name: waits ? 'append_waiting' : 'append',
+    parameters: parameters.batch,
     values: [
       plainArray(messages.map((message) => message.id)),
       plainArray(messages.map((message) => message.contractVersion)),
@@ -103,7 +125,11 @@ export function appendOneCall(
     locksOf(message) === 0 &&
     (orderingKey ?? visibility ?? causationId ?? sourceId ?? priority) === undefined
   ) {
-    return { name: trustsNewIds ? 'append_one_new' : 'append_one', values: common }
+    return {
+      name: trustsNewIds ? 'append_one_new' : 'append_one',
+      parameters: parameters.one,
+      values: common,
+    }
   }
   const lane = laneOf(message)
   const key = idempotency?.key ?? null
@@ -111,6 +137,7 @@ export function appendOneCall(
   const rest = [orderingKey, lane, key, atMicros(message), afterMs(message), isGiven(message), turn]
   return {
     name: 'append_one_full',
+    parameters: parameters.full,
     values: [...common, ...rest, storedId(causationId), storedId(sourceId), priorityOf(message)],
   }
 }

@@ -28,7 +28,6 @@ import {
   evaluate,
   HeldTransactionEnded,
   HeldTransactionUnknown,
-  holdTransaction,
   type HeldTransaction,
 } from '../transaction/callers-transaction.ts'
 import { runWithClaims, WrittenMessages } from '../transaction/commit-claims.ts'
@@ -102,7 +101,7 @@ async function appendInCallersTransaction(
   const { ready, isReady, pending } = target
   const isPrepared = !(messages instanceof Promise)
   const atOnce = isPrepared && isReady() && (pending === undefined || pending.isFresh())
-  const held = holdTransaction(options.transaction, { doing, atOnce })
+  const held = target.lateCalls.hold(options.transaction, { doing, atOnce })
   try {
     const batch = isPrepared ? messages : await messages
     if (!atOnce) await ready(held.run)
@@ -120,7 +119,7 @@ async function appendInCallersTransaction(
     return await target.lateCalls.finish(error, {
       doing,
       again: () => appendInOwnTransaction(target, batch, options),
-      dropped: { messageId: batch.at(-1)?.id, place: target.axis.axis, count: batch.length },
+      subject: { messageId: batch.at(-1)?.id, place: target.axis.axis, count: batch.length },
     })
   } finally {
     held.release()

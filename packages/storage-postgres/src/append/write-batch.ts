@@ -63,8 +63,8 @@ export async function writeIfAllNew(
   messages: readonly NewMessage[],
 ): Promise<readonly AppendResult[] | undefined> {
   assertStorable(messages)
-  const { values } = appendCall(messages, { inCommitOrder })
-  const answer = await write(...sqlOf(axis, { name: 'append_new', values }))
+  const call = appendCall(messages, { inCommitOrder })
+  const answer = await write(...sqlOf(axis, { ...call, name: 'append_new' }))
   if (Object.values(answers).some((sign) => answer.startsWith(sign))) return undefined
   const createdAt = new Date(Number(answer))
   return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
@@ -229,16 +229,11 @@ export function takesLock(message: NewMessage | undefined): boolean {
   return message !== undefined && locksOf(message) > 0
 }
 
-function sqlOf(axis: AxisNames, { name, values }: AppendCall): Parameters<Write> {
+function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
   // What a batch has written may have to be undone.
   const marks = !name.startsWith('append_one')
-  return [`${axis.fn(name)}(${placeholders[values.length] ?? ''})`, values, { marks }]
+  return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }
-
-/** Placeholder lists (`$1, $2, …`) indexed by argument count; no function takes more. */
-const placeholders: readonly string[] = Array.from({ length: 24 }, (_, count) =>
-  Array.from({ length: count }, (_, index) => `$${String(index + 1)}`).join(', '),
-)
 
 /** Resolves the skipped slots in order; returns those that have to be inserted again. */
 async function resolveTaken(

@@ -11,11 +11,7 @@ import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
-import {
-  HeldTransactionEnded,
-  holdTransaction,
-  type GuardedText,
-} from '../transaction/callers-transaction.ts'
+import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import { completeWith } from '../transaction/complete-with.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { isMarked } from '../transaction/lent-transaction.ts'
@@ -57,7 +53,7 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
         return (await database.run(completing, sql.complete, values)).length > 0 ? 'applied' : 'leaseLost'
       }
       if (transaction === undefined) return alone()
-      const held = holdTransaction(transaction, { doing: completing, atOnce: parts.isReady() })
+      const held = parts.lateCalls.hold(transaction, { doing: completing, atOnce: parts.isReady() })
       try {
         if (!parts.isReady()) await parts.ready(held.run)
         const answer = await held.write(completeWithin, values)
@@ -67,7 +63,7 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
         return await parts.lateCalls.finish(error, {
           doing: completing,
           again: alone,
-          dropped: { place: 'dedup' },
+          subject: { place: 'dedup' },
         })
       } finally {
         held.release()

@@ -9,6 +9,7 @@ import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-t
 import { selectByKey } from '../schema/current/wake-ups.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
+import type { LateCalls } from '../transaction/late-calls.ts'
 
 /** Dependencies of the stores of jobs and steps. */
 export interface JobParts {
@@ -16,6 +17,7 @@ export interface JobParts {
   readonly axis: AxisNames
   readonly installation: Names
   readonly binding: PartitionBinding
+  readonly lateCalls: LateCalls
   /** Rejects while the schema is not migrated. */
   readonly ready: (run?: Run) => Promise<void>
   /** Wakes the processors of this process. */

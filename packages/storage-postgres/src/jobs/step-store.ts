@@ -1,4 +1,3 @@
-import { TransactionEndedError } from '@litebus/core'
 import type { Lease, StepRecord, StepStore } from '@litebus/core/adapter'
 import { sqlStateOf } from '../errors/translate-error.ts'
 import type { LeaseContext } from '../lease/lease-context.ts'
@@ -29,7 +28,7 @@ export function createStepStore(
     try {
       return await held.write(evaluate(save), values)
     } catch (error) {
-      throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+      throw error instanceof HeldTransactionEnded ? error.refusal : error
     } finally {
       held.release()
     }

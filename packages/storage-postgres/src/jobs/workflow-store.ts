@@ -1,4 +1,3 @@
-import { TransactionEndedError } from '@litebus/core'
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
@@ -7,7 +6,7 @@ import { unreceivedSignals } from '../schema/current/wake-ups.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
-import { evaluate, HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
+import { evaluate, HeldTransactionEnded } from '../transaction/callers-transaction.ts'
 import type { JobParts } from './job-store.ts'
 import { createWorkflowLifetime, isLeased, leaseValues } from './workflow-lifetime.ts'
 
@@ -132,23 +131,29 @@ export function signalValues(signal: NewSignal): (string | null)[] {
 }
 
 async function sendSignal(
-  { database, axis, binding, ready, wake }: JobParts,
+  { database, axis, binding, lateCalls, ready, wake }: JobParts,
   signal: Promise<NewSignal>,
   transaction: PostgresTransaction | undefined,
 ): Promise<string> {
   const doing = 'send a signal'
   const call = signalCall(axis)
-  const held = transaction && holdTransaction(transaction, { doing, atOnce: false })
-  try {
+  const alone = async (): Promise<string> => {
     const values = signalValues(await signal)
-    await ready(held?.run)
-    if (held !== undefined) return await held.write(...binding.guard([evaluate(call), values], [], 'callers'))
+    await ready()
     const [[answer] = []] = await database.transaction(doing, (run) => run(`select ${call}`, values))
     wake()
     return String(answer)
+  }
+  if (transaction === undefined) return alone()
+  const held = lateCalls.hold(transaction, { doing, atOnce: false })
+  try {
+    const values = signalValues(await signal)
+    await ready(held.run)
+    return await held.write(...binding.guard([evaluate(call), values], [], 'callers'))
   } catch (error) {
-    throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+    if (!(error instanceof HeldTransactionEnded)) throw error
+    return await lateCalls.finish(error, { doing, again: alone, subject: { place: 'signals' } })
   } finally {
-    held?.release()
+    held.release()
   }
 }

@@ -4,7 +4,9 @@ import { isClientOfPg } from '../pool/client-state.ts'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { RunInLibrary } from '../transaction/library-client.ts'
-import { storageFor, type LibraryStorage } from './library.ts'
+import { openScope, scopeOf } from '../transaction/scope.ts'
+import { trackHandle } from '../transaction/track-transactions.ts'
+import { storageFor, untrackedScope, type LibraryStorage } from './library.ts'
 
 /** The `tx` of `db.transaction(async (tx) => …)`, on `pg` or postgres.js. */
 export interface DrizzleTransaction {
@@ -21,7 +23,7 @@ export interface DrizzleDatabase<TTransaction> {
 }
 
 /**
- * Stores that take the transactions of Drizzle.
+ * Stores that take the transactions of Drizzle. Also pass your database to `trackTransactions`.
  *
  * @param open - `(client) => drizzle(client, { schema })`, for transactional handlers: they get its transaction.
  */
@@ -29,18 +31,25 @@ export function drizzleStorage<TTransaction extends DrizzleTransaction = Drizzle
   storage: PostgresStorage,
   open?: (client: PoolClient) => DrizzleDatabase<TTransaction>,
 ): LibraryStorage<TTransaction> {
+  const untracked = untrackedScope('Drizzle', 'const db = trackTransactions(drizzle(…))')
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of db.transaction(async (tx) => …) of Drizzle',
     // Read only properties, since a proxy may not forward the prototype.
-    isOpen: (handle) =>
+    isTransaction: (handle) =>
       typeof handle.rollback === 'function' &&
       kindsOf((handle as TTransaction & { readonly dialect: object }).dialect).includes('PgDialect'),
+    scopeOf: (handle) => scopeOf(handle) ?? scopeOf(postgresJsBehind(handle)) ?? untracked,
     isCommittedWhole: () => false,
     clientOf: (handle) => clientBehind(handle) ?? runIn(handle),
     ...(open === undefined
       ? {}
       : {
-          lend: (pool, work) => open(pool as unknown as PoolClient).transaction(work),
+          lend: (pool, work) =>
+            open(pool as unknown as PoolClient).transaction((handle) => {
+              // The store's transaction outlasts this callback, and the store itself refuses statements after its end.
+              trackHandle(handle, openScope)
+              return work(handle)
+            }),
         }),
   })
 }
@@ -58,10 +67,19 @@ function kindsOf(handle: object): readonly unknown[] {
   return kinds
 }
 
+function driverOf(handle: object): unknown {
+  return (handle as { readonly session?: { readonly client?: unknown } }).session?.client
+}
+
+/** The underlying transaction of postgres.js, if any. It has a scope if the application has tracked its `sql`. */
+function postgresJsBehind(handle: object): unknown {
+  const driver = driverOf(handle)
+  return typeof driver === 'function' ? driver : undefined
+}
+
 /** The underlying `pg` client, if any: only it reports whether the transaction is still open. */
 function clientBehind(handle: object): PostgresTransaction | undefined {
-  const { session } = handle as { readonly session?: { readonly client?: unknown } }
-  const client = session?.client
+  const client = driverOf(handle)
   return typeof client === 'object' && client !== null && isClientOfPg(client)
     ? (client as PostgresTransaction)
     : undefined

@@ -1,8 +1,8 @@
 /* `@litebus/storage-postgres/knex` */
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { RunInLibrary, SavepointWatch } from '../transaction/library-client.ts'
+import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { notifyWatches, watchStatements } from './savepoint-watch.ts'
+import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
 export interface KnexTransaction {
@@ -32,11 +32,12 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
-    isOpen: isOpenKnex,
+    isTransaction: isKnexTransaction,
+    hasEnded: (handle) => handle.isCompleted(),
     clientOf: runInKnex,
     isCommittedWhole: (handle) =>
       (handle as { readonly parentTransaction?: unknown }).parentTransaction === undefined,
-    watchSavepoints: watchKnex,
+    watch: watchKnex,
     ...(knex === undefined ? {} : { lend: (pool, work) => knex.transaction(work, { connection: pool }) }),
   })
 }
@@ -49,7 +50,7 @@ interface TransactionClient {
 const watchedClients = new WeakSet<TransactionClient>()
 
 /** Watches statements, since a Knex transaction does not expose whether a nested one is open. */
-function watchKnex(handle: KnexTransaction): SavepointWatch {
+function watchKnex(handle: KnexTransaction): TransactionWatch {
   const { client } = handle as unknown as { readonly client: TransactionClient }
   if (!watchedClients.has(client)) {
     watchedClients.add(client)
@@ -60,13 +61,13 @@ function watchKnex(handle: KnexTransaction): SavepointWatch {
   return watchStatements(client)
 }
 
-/** Whether a transaction of Knex on PostgreSQL has not ended. */
-export function isOpenKnex(handle: KnexTransaction): boolean {
+/** Whether a value is a transaction of Knex on PostgreSQL. */
+export function isKnexTransaction(handle: KnexTransaction): boolean {
   const { isTransaction, client } = handle as {
     readonly isTransaction?: unknown
     readonly client?: { readonly dialect?: unknown }
   }
-  return isTransaction === true && client?.dialect === 'postgresql' && !handle.isCompleted()
+  return isTransaction === true && client?.dialect === 'postgresql'
 }
 
 /** Sends SQL in a transaction of Knex, converting `$n` placeholders to `?` with one binding each. */

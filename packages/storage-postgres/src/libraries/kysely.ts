@@ -1,7 +1,7 @@
 /* `@litebus/storage-postgres/kysely` */
 import type { Pool } from 'pg'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { RunInLibrary } from '../transaction/library-client.ts'
+import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
@@ -30,9 +30,11 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
-    isOpen: isOpenKysely,
+    isTransaction: isKyselyTransaction,
+    hasEnded: hasKyselyEnded,
+    watch: watchKysely,
     // A manually started transaction may be inside a savepoint, and does not report it.
-    isCommittedWhole: (handle) => (handle as { readonly isCommitted?: unknown }).isCommitted === undefined,
+    isCommittedWhole: (handle) => (handle as KyselyState).isCommitted === undefined,
     clientOf: runInKysely,
     ...(open === undefined
       ? {}
@@ -45,14 +47,31 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
   })
 }
 
-/** Only manually controlled transactions report that they have ended; others just reject statements. */
-export function isOpenKysely(handle: KyselyTransaction): boolean {
-  const { isTransaction, isCommitted, isRolledBack } = handle as {
-    readonly isTransaction?: unknown
-    readonly isCommitted?: boolean
-    readonly isRolledBack?: boolean
+/** What a transaction of Kysely shows of itself. Only one that was started manually has the last two members. */
+interface KyselyState {
+  readonly isTransaction?: unknown
+  readonly isCommitted?: boolean
+  readonly isRolledBack?: boolean
+}
+
+/** Whether a value is a transaction of Kysely. */
+export function isKyselyTransaction(handle: KyselyState): boolean {
+  return handle.isTransaction === true
+}
+
+/** Whether a transaction reports that it has ended. One that runs a callback does not; it only refuses statements. */
+export function hasKyselyEnded({ isCommitted, isRolledBack }: KyselyState): boolean {
+  return isCommitted === true || isRolledBack === true
+}
+
+/** Kysely accepts statements until its commit is answered. Afterwards, it names the outcome when it refuses one. */
+export function watchKysely(handle: KyselyState): TransactionWatch {
+  return {
+    isRolledBack: () => false,
+    isCommitted: (refusal) =>
+      handle.isCommitted ?? (refusal as Error | undefined)?.message === 'Transaction is already committed',
+    stop: () => undefined,
   }
-  return isTransaction === true && isCommitted !== true && isRolledBack !== true
 }
 
 /** Sends SQL in a transaction of Kysely. */

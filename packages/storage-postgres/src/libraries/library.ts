@@ -14,15 +14,20 @@ import {
   lentBehind,
   LibraryClient,
   type RunInLibrary,
-  type SavepointWatch,
+  type TransactionWatch,
 } from '../transaction/library-client.ts'
+import { endedScope, openScope, scopeOf, withScope, type Scope } from '../transaction/scope.ts'
 
 /** The adapter that each library's entry point provides. */
 interface TransactionLibrary<TTransaction> {
   /** The expected handle, for error messages, such as `the tx of db.transaction(async (tx) => …) of Drizzle`. */
   readonly expected: string
-  /** Whether a value is an open transaction of the library. Not by `instanceof`: there may be several copies of it. */
-  readonly isOpen: (handle: TTransaction) => boolean
+  /** Whether a value is a transaction of the library. Not by `instanceof`: there may be several copies of the library. */
+  readonly isTransaction: (handle: TTransaction) => boolean
+  /** Whether the library reports that this transaction has ended. @defaultValue it never does */
+  readonly hasEnded?: (handle: TTransaction) => boolean
+  /** The scope that `trackTransactions` has given to this transaction. @defaultValue that of the handle itself */
+  readonly scopeOf?: (handle: TTransaction) => Scope | undefined
   /** How statements are sent in an open transaction; or the client of `pg` behind it, where the library has one. */
   readonly clientOf: (handle: TTransaction) => RunInLibrary | PostgresTransaction
   /**
@@ -32,11 +37,11 @@ interface TransactionLibrary<TTransaction> {
    */
   readonly isCommittedWhole?: (handle: TTransaction) => boolean
   /**
-   * Tracks savepoints for a call that begins now. Needed where a handle does not expose that a nested transaction is
-   * open, or where a rollback can overtake a statement.
+   * Follows the transaction for a call that begins now. Needed where a handle does not expose that a nested transaction is
+   * open, or where a rollback or commit can overtake a statement.
    * @defaultValue no watch
    */
-  readonly watchSavepoints?: (handle: TTransaction) => SavepointWatch | undefined
+  readonly watch?: (handle: TTransaction) => TransactionWatch | undefined
   /**
    * Set if the library rejects every statement after the end of a transaction: the usual reason why one runs outside the
    * open transaction, for the error message.
@@ -84,19 +89,22 @@ export function storageFor<TTransaction extends object>(
 ): LibraryStorage<TTransaction> {
   const lentClients = new WeakMap<object, PostgresTransaction>()
   const clientOf = (handle: TTransaction): PostgresTransaction => {
-    if (!isOpen(library, handle)) {
+    const state = stateOf(library, handle)
+    if (state === 'foreign') {
       throw new InvalidOperationError(
         `expected an open transaction: ${library.expected}; found ${foundIn(handle)}. Nothing was written`,
       )
     }
+    const scope = state === 'ended' ? endedScope : (library.scopeOf ?? scopeOf)(handle)
     // Never cache by handle: a proxy, as in nestjs-cls, stands for another transaction in each request.
     const behind = library.clientOf(handle)
     const client =
       typeof behind !== 'function'
-        ? behind
+        ? withScope(behind, scope ?? openScope)
         : new LibraryClient(behind, {
             isCommittedWhole: () => library.isCommittedWhole?.(handle) ?? true,
-            watchSavepoints: () => library.watchSavepoints?.(handle),
+            watchSavepoints: () => library.watch?.(handle),
+            scope,
             escapeCause: library.escapeCause,
           })
     const lentClient = lentClients.get(handle)
@@ -146,7 +154,7 @@ export function storageFor<TTransaction extends object>(
     const stepsOf = ({ workflows, ...plain }: StepStore<PostgresTransaction>): StepStore<TTransaction> => ({
       ...plain,
       isLost: async (transaction) =>
-        !isOpen(library, transaction) || (plain.isLost?.(clientOf(transaction)) ?? false),
+        stateOf(library, transaction) !== 'open' || (plain.isLost?.(clientOf(transaction)) ?? false),
       save: async (lease, step, transaction) =>
         plain.save(lease, step, transaction === undefined ? undefined : clientOf(transaction)),
       saveInTransaction: (lease, work, options) => plain.saveInTransaction(lease, lent(work), options),
@@ -251,12 +259,35 @@ export function storageFor<TTransaction extends object>(
   return wrapped
 }
 
+/**
+ * The scope for the untracked handles of a library whose handle is only a connection. It warns at the first write.
+ * `line` is the code that tracks this library.
+ */
+export function untrackedScope(library: string, line: string): Scope {
+  let hasWarned = false
+  return {
+    ...openScope,
+    warn(logger) {
+      if (hasWarned) return
+      hasWarned = true
+      logger.warn(
+        `the transactions of ${library} are not tracked, so a write that outlives its transaction can join another one: ` +
+          `import trackTransactions from @litebus/storage-postgres, and write ${line}`,
+      )
+    },
+  }
+}
+
 /** Never throws, since a handle can be any value. */
-function isOpen<TTransaction>(library: TransactionLibrary<TTransaction>, handle: TTransaction): boolean {
+function stateOf<TTransaction>(
+  library: TransactionLibrary<TTransaction>,
+  handle: TTransaction,
+): 'open' | 'ended' | 'foreign' {
   try {
-    return library.isOpen(handle)
+    if (!library.isTransaction(handle)) return 'foreign'
+    return library.hasEnded?.(handle) === true ? 'ended' : 'open'
   } catch {
-    return false
+    return 'foreign'
   }
 }
 

@@ -1,7 +1,14 @@
 /* `@litebus/storage-postgres/mikro-orm` */
 import type { PostgresStorage } from '../postgres-storage.ts'
-import { isOpenKnex, runInKnex, type KnexTransaction } from './knex.ts'
-import { isOpenKysely, runInKysely, type KyselyTransaction } from './kysely.ts'
+import { scopeOf } from '../transaction/scope.ts'
+import { isKnexTransaction, runInKnex, type KnexTransaction } from './knex.ts'
+import {
+  hasKyselyEnded,
+  isKyselyTransaction,
+  runInKysely,
+  watchKysely,
+  type KyselyTransaction,
+} from './kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 
 /** The `em` of `em.transactional(async (em) => …)`. */
@@ -18,18 +25,31 @@ export function mikroOrmStorage<TTransaction extends MikroOrmTransaction = Mikro
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the em of em.transactional(async (em) => …) of MikroORM',
-    isOpen(handle) {
+    isTransaction(handle) {
       if (!handle.isInTransaction()) return false
-      const context = handle.getTransactionContext()
-      return isKnex(context) ? isOpenKnex(context) : isOpenKysely(context as KyselyTransaction)
+      const context = contextOf(handle)
+      return isKnex(context) ? isKnexTransaction(context) : isKyselyTransaction(context)
+    },
+    hasEnded(handle) {
+      const context = contextOf(handle)
+      return isKnex(context) ? context.isCompleted() : hasKyselyEnded(context)
+    },
+    scopeOf: (handle) => scopeOf(contextOf(handle)),
+    watch(handle) {
+      const context = contextOf(handle)
+      return isKnex(context) ? undefined : watchKysely(context)
     },
     // A context has an `index` once a savepoint was created in it; a savepoint's own context always has one.
-    isCommittedWhole: (handle) => !('index' in (handle.getTransactionContext() as object)),
+    isCommittedWhole: (handle) => !('index' in contextOf(handle)),
     clientOf(handle) {
-      const context = handle.getTransactionContext()
-      return isKnex(context) ? runInKnex(context) : runInKysely(context as KyselyTransaction)
+      const context = contextOf(handle)
+      return isKnex(context) ? runInKnex(context) : runInKysely(context)
     },
   })
+}
+
+function contextOf(handle: MikroOrmTransaction): KnexTransaction | KyselyTransaction {
+  return handle.getTransactionContext() as KnexTransaction | KyselyTransaction
 }
 
 function isKnex(context: unknown): context is KnexTransaction {

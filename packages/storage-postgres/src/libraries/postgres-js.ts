@@ -1,6 +1,7 @@
 /* `@litebus/storage-postgres/postgres-js` */
 import type { PostgresStorage } from '../postgres-storage.ts'
-import { storageFor, type LibraryStorage } from './library.ts'
+import { scopeOf } from '../transaction/scope.ts'
+import { storageFor, untrackedScope, type LibraryStorage } from './library.ts'
 
 /** The `tx` of `sql.begin(async (tx) => …)`. */
 export interface PostgresJsTransaction {
@@ -10,13 +11,15 @@ export interface PostgresJsTransaction {
   savepoint(work: never): unknown
 }
 
-/** Stores that take the transactions of postgres.js. */
+/** Stores that take the transactions of postgres.js. Also pass your `sql` to `trackTransactions`. */
 export function postgresJsStorage<TTransaction extends PostgresJsTransaction = PostgresJsTransaction>(
   storage: PostgresStorage,
 ): LibraryStorage<TTransaction> {
+  const untracked = untrackedScope('postgres.js', 'const sql = trackTransactions(postgres(…))')
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of sql.begin(async (tx) => …) of postgres.js',
-    isOpen: (handle) => typeof handle.savepoint === 'function' && typeof handle.unsafe === 'function',
+    isTransaction: (handle) => typeof handle.savepoint === 'function' && typeof handle.unsafe === 'function',
+    scopeOf: (handle) => scopeOf(handle) ?? untracked,
     // The handle of a savepoint looks like that of its transaction.
     isCommittedWhole: () => false,
     // A query is sent only once `then` is called.

@@ -2,9 +2,9 @@
 import { consoleLogger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { SavepointWatch } from '../transaction/library-client.ts'
+import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { notifyWatches, watchEvents } from './savepoint-watch.ts'
+import { notifyWatches, watchEvents } from './transaction-watch.ts'
 
 /** The `tx` of `prisma.$transaction(async (tx) => …)`. */
 export interface PrismaTransaction {
@@ -24,11 +24,12 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
-    isOpen: (handle) => typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function',
+    isTransaction: (handle) =>
+      typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function',
     escapeCause:
       'a client extension whose $allOperations calls $transaction does this; use a client without it, and set the tenant inside the transaction',
     isCommittedWhole: (handle) => scopesOf(handle).open.length <= 1,
-    watchSavepoints: watchPrisma,
+    watch: watchPrisma,
     clientOf: (handle) => (text, values) =>
       handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
   })
@@ -57,7 +58,7 @@ const watchedEngines = new WeakSet<Engine>()
  * Prisma defers a statement until the next tick, so the rollback of a nested transaction can overtake it. There is no
  * rollback event, so the first call from a nested transaction wraps the engine's `transaction` method.
  */
-function watchPrisma(handle: PrismaTransaction): SavepointWatch | undefined {
+function watchPrisma(handle: PrismaTransaction): TransactionWatch | undefined {
   const { id, open } = scopesOf(handle)
   const nested = open.slice(1)
   if (nested.length === 0) return undefined

@@ -1,8 +1,8 @@
 /* `@litebus/storage-postgres/sequelize` */
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { SavepointWatch } from '../transaction/library-client.ts'
+import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { notifyWatches, watchStatements } from './savepoint-watch.ts'
+import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
 /** The `transaction` of `sequelize.transaction(async (transaction) => …)`. */
 export interface SequelizeTransaction {
@@ -53,15 +53,13 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the transaction of sequelize.transaction(async (transaction) => …) of Sequelize',
-    isOpen(handle) {
-      const { finished, sequelize } = handle as unknown as Internals
-      return finished === undefined && typeof sequelize.query === 'function'
-    },
+    isTransaction: (handle) => typeof (handle as unknown as Internals).sequelize.query === 'function',
+    hasEnded: (handle) => (handle as unknown as Internals).finished !== undefined,
     isCommittedWhole(handle) {
       const { parent, savepoints } = handle as unknown as Internals
       return parent == null && savepoints?.every(({ finished }) => finished !== undefined) !== false
     },
-    watchSavepoints: watchSequelize,
+    watch: watchSequelize,
     clientOf: (transaction) => async (text, values) => {
       const { sequelize } = transaction as unknown as Internals
       const options = { ...plainQuery, transaction, ...(values.length === 0 ? {} : { bind: values }) }
@@ -74,7 +72,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
 const watchedHooks = new WeakSet<Hooks>()
 
 /** Watches statements, since a version 7 transaction does not expose whether a nested one is open. */
-function watchSequelize(handle: SequelizeTransaction): SavepointWatch | undefined {
+function watchSequelize(handle: SequelizeTransaction): TransactionWatch | undefined {
   const { id, savepoints, sequelize } = handle as unknown as Internals
   const { hooks } = sequelize
   if (savepoints !== undefined || hooks === undefined) return undefined

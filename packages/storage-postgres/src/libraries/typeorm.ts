@@ -1,6 +1,8 @@
 /* `@litebus/storage-postgres/typeorm` */
 import type { PostgresStorage } from '../postgres-storage.ts'
+import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { notifyWatches, watchEvents } from './transaction-watch.ts'
 
 /** The `manager` of `dataSource.transaction(async (manager) => …)`. */
 export interface TypeOrmTransaction {
@@ -24,8 +26,13 @@ export function typeOrmStorage<TTransaction extends TypeOrmTransaction = TypeOrm
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the manager of dataSource.transaction(async (manager) => …) of TypeORM',
-    isOpen: ({ '@instanceof': kind, queryRunner }) =>
-      kind === entityManager && queryRunner?.isTransactionActive === true && !queryRunner.isReleased,
+    // A query runner that is neither in a transaction nor released may never have had a transaction.
+    isTransaction: ({ '@instanceof': kind, queryRunner }) =>
+      kind === entityManager &&
+      queryRunner !== undefined &&
+      (queryRunner.isTransactionActive || queryRunner.isReleased),
+    hasEnded: ({ queryRunner }) => queryRunner?.isReleased === true,
+    watch: watchTypeOrm,
     isCommittedWhole: ({ queryRunner }) =>
       (queryRunner as { readonly transactionDepth?: number } | undefined)?.transactionDepth === 1,
     clientOf:
@@ -35,6 +42,33 @@ export function typeOrmStorage<TTransaction extends TypeOrmTransaction = TypeOrm
         return result?.records ?? []
       },
   })
+}
+
+/** Reports the command tag of each statement. The tag matters, because the server may answer `COMMIT` with `ROLLBACK`. */
+const subscriber = {
+  afterQuery(event: {
+    readonly queryRunner: object
+    readonly rawResults?: { readonly command?: unknown }
+  }): void {
+    notifyWatches(event.queryRunner, event.rawResults?.command ?? 'ERROR')
+  },
+}
+
+/** The tags after which the transaction of a call has ended, or another one may have begun. */
+const endingTags: ReadonlySet<string> = new Set(['COMMIT', 'ROLLBACK', 'ERROR', 'START', 'BEGIN'])
+
+/** TypeORM accepts statements while its commit is in progress, and does not keep the outcome, so a subscriber observes it. */
+function watchTypeOrm(handle: TypeOrmTransaction): TransactionWatch {
+  // Before version 1, the data source is called `connection`.
+  const manager = handle as unknown as Partial<Record<string, { readonly subscribers: object[] }>>
+  const subscribers = (manager.dataSource ?? manager.connection)?.subscribers ?? []
+  if (!subscribers.includes(subscriber)) subscribers.push(subscriber)
+  let end: string | undefined
+  const watch = watchEvents(handle.queryRunner, (tag) => {
+    if (endingTags.has(tag)) end ??= tag
+    return false
+  })
+  return { ...watch, isCommitted: () => end === 'COMMIT' }
 }
 
 export type { LibraryStorage } from './library.ts'

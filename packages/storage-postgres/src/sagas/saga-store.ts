@@ -1,4 +1,3 @@
-import { TransactionEndedError } from '@litebus/core'
 import {
   isUuid,
   type SagaKey,
@@ -231,7 +230,7 @@ async function call(
   try {
     return await held.write(evaluate(expression), values)
   } catch (error) {
-    throw error instanceof HeldTransactionEnded ? new TransactionEndedError() : error
+    throw error instanceof HeldTransactionEnded ? error.refusal : error
   } finally {
     held.release()
   }

@@ -1,5 +1,5 @@
 /* Completes a message in a transaction that the application has begun. For one of the store, see `complete-in-transaction.ts`. */
-import { TransactionEndedError, type Clock } from '@litebus/core'
+import type { Clock } from '@litebus/core'
 import type { Lease, OpenCompletion } from '@litebus/core/adapter'
 import { runTimeOf } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
@@ -7,11 +7,7 @@ import type { PartitionBinding } from '../partition/binding.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import {
-  HeldTransactionEnded,
-  holdTransaction,
-  type GuardedText,
-} from '../transaction/callers-transaction.ts'
+import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import { outcomeOfTransaction, type LateCalls } from '../transaction/late-calls.ts'
 import { settle } from './settle.ts'
 
@@ -35,7 +31,7 @@ export async function completeIn(
   lease: Lease,
   transaction: PostgresTransaction,
 ): Promise<OpenCompletion | undefined> {
-  const held = holdTransaction(transaction, { doing, atOnce: isReady() })
+  const held = lateCalls.hold(transaction, { doing, atOnce: isReady() })
   try {
     if (!isReady()) await ready(held.run)
     const values = [
@@ -65,11 +61,16 @@ export async function completeIn(
     }
   } catch (error) {
     if (!(error instanceof HeldTransactionEnded)) throw error
-    const fields = { messageId: lease.id, place: axis.axis }
-    if (!(await lateCalls.isCommitted(error, doing, fields))) throw new TransactionEndedError()
-    // The effects of the handler are committed: another attempt would repeat them.
-    const [result] = await settle(database, axis, [{ kind: 'succeeded', lease }])
-    return result === 'applied' ? { outcome: () => Promise.resolve('committed') } : undefined
+    return await lateCalls.finish(error, {
+      doing,
+      subject: { messageId: lease.id, place: axis.axis },
+      isCompletion: true,
+      // The effects of the handler are committed: another attempt would repeat them.
+      async again(): Promise<OpenCompletion | undefined> {
+        const [result] = await settle(database, axis, [{ kind: 'succeeded', lease }])
+        return result === 'applied' ? { outcome: () => Promise.resolve('committed') } : undefined
+      },
+    })
   } finally {
     held.release()
   }

@@ -10,11 +10,7 @@ import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
-import {
-  HeldTransactionEnded,
-  holdTransaction,
-  type GuardedText,
-} from '../transaction/callers-transaction.ts'
+import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { KnownFronts } from './known-fronts.ts'
 import { createTakeDue } from './take-due.ts'
@@ -79,7 +75,7 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
       return String((await runAlone(given))[0]?.[0])
     }
     if (transaction === undefined) return alone()
-    const held = holdTransaction(transaction, { doing, atOnce: false })
+    const held = lateCalls.hold(transaction, { doing, atOnce: false })
     try {
       // Does not wait for earlier writes: the savepoint of this call may be holding them back.
       const { values, rows } = await inOrder(await held.id(), () => prepared)
@@ -87,8 +83,8 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
       return await held.write(...binding.guard([textOf, values], rows, 'callers'))
     } catch (error) {
       if (!(error instanceof HeldTransactionEnded)) throw error
-      return await inOrder(error.transactionId, () =>
-        lateCalls.finish(error, { doing, again: alone, dropped: { place: 'timers' } }),
+      return await inOrder(error.deciding?.transactionId, () =>
+        lateCalls.finish(error, { doing, again: alone, subject: { place: 'timers' } }),
       )
     } finally {
       held.release()

@@ -1,5 +1,34 @@
-import { randomBytes } from 'node:crypto'
-import { InvalidOperationError } from '@litebus/core'
+/*
+ * Writes in a transaction that the application has begun, and decides what happens to a write that comes too late.
+ *
+ * The problem. An application does not always wait for its call. It may forget `await`, or another branch of a `Promise.all`
+ * may fail first. Its transaction then ends while the call is still under way. A statement that we send afterwards
+ * commits on its own, or runs in the transaction of the connection's next user. We call such a write late.
+ *
+ * The rule. A late write is stored, in a transaction of the store, only if there is proof that its own transaction
+ * committed. Every other late write is rejected and logged, and writes nothing (`late-calls.ts`).
+ *
+ * A call follows the rule in three steps:
+ *
+ * 1. If the handle is known to have ended, the call sends nothing. Its library or its scope (`scope.ts`) says so.
+ * 2. Otherwise the call marks the transaction, before it awaits anything (`marks.ts`). Its write carries a condition that is
+ *    true only in the marked transaction, so the write does nothing anywhere else.
+ * 3. If that condition is false, the server is asked whether the marked transaction committed. The answer is proof only if
+ *    the marked transaction was the caller's, and the call was not in a savepoint that may have been rolled back.
+ *
+ * Example. Kysely accepts statements until the server has answered its ROLLBACK:
+ *
+ *     application                          server
+ *     BEGIN, INSERT an order               transaction 700 begins
+ *     a branch throws: ROLLBACK is sent    700 is rolled back
+ *     another branch calls send: the mark  the mark runs alone, as transaction 701, and commits
+ *     the write                            Kysely refuses it by now
+ *
+ * Transaction 701 has committed, but that proves nothing about the order. So the mark also reports whether it ran inside an
+ * older transaction. Here it did not, and then only the library's own report of a commit counts. Kysely reports a rollback,
+ * and the send is rejected. After a COMMIT in the same place, Kysely would report a commit, and the message would be stored.
+ */
+import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import { sqlStateOf, translateError } from '../errors/translate-error.ts'
 import { isClientOfPg, statusOf } from '../pool/client-state.ts'
@@ -8,10 +37,8 @@ import { statement, type Run } from '../sql/statement.ts'
 import { handleFault } from './foreign-handles.ts'
 import { LentTransactionOver } from './lent-transaction.ts'
 import { LibraryClient } from './library-client.ts'
-
-const refusal =
-  'expected a client with an open transaction (run BEGIN on it first), found one without: the message would be ' +
-  'stored even if the other writes fail'
+import { createMark, isInTransactionColumn, type Guard, type Mark } from './marks.ts'
+import { scopeOf } from './scope.ts'
 
 /**
  * The caller's transaction as of the start of a call. A caller that does not await the call may end the transaction
@@ -21,7 +48,7 @@ export interface HeldTransaction {
   /**
    * Runs a statement that writes nothing.
    *
-   * @throws HeldTransactionEnded when a library no longer accepts statements in the transaction.
+   * @throws HeldTransactionEnded when the transaction had ended before the call, or its library no longer accepts statements.
    */
   readonly run: Run
   /**
@@ -61,18 +88,25 @@ export interface WriteHow {
   readonly marks?: boolean
 }
 
+/** A transaction whose commit would prove that a late write belongs to committed work. */
+export interface DecidingTransaction {
+  readonly transactionId: string
+  /** Its commit or rollback may be in progress, so the server may not know the outcome yet. */
+  readonly isEnding: boolean
+}
+
 /** The held transaction has ended. Internal only. */
 export class HeldTransactionEnded extends Error {
-  /** The transaction id; undefined if a commit would not prove that this call's part was committed too. */
-  readonly transactionId: string | undefined
-  /** The commit or rollback is in progress, so the server may not know the outcome yet. */
-  readonly isEnding: boolean
+  /** Undefined if nothing can prove that the call belongs to committed work. */
+  readonly deciding: DecidingTransaction | undefined
+  /** The error for the caller, if the write is not stored. */
+  readonly refusal: Error
 
-  /** Stores the transaction id, with which the outcome can be queried. */
-  constructor(transactionId: string | undefined, { isEnding = false }: { readonly isEnding?: boolean } = {}) {
+  /** Without arguments, the write is rejected with a `TransactionEndedError`. */
+  constructor({ deciding, refusal }: Partial<Pick<HeldTransactionEnded, 'deciding' | 'refusal'>> = {}) {
     super('the transaction has ended')
-    this.transactionId = transactionId
-    this.isEnding = isEnding
+    this.deciding = deciding
+    this.refusal = refusal ?? new TransactionEndedError()
   }
 }
 
@@ -80,43 +114,25 @@ export class HeldTransactionEnded extends Error {
 export class HeldTransactionUnknown extends Error {}
 
 /** How a transaction is held. */
-interface HoldOptions {
+export interface HoldOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /** The first statement is a write that is sent before anything is awaited. */
   readonly atOnce: boolean
 }
 
-/** How later statements recognize the transaction. */
-interface Guard {
-  readonly transactionId: string
-  /** SQL that is true in the transaction, unless the savepoint of the call was rolled back. */
-  readonly condition: string
-  /** SQL for an extra column: not null if the transaction has ended and its outcome applies to the call. */
-  readonly fate: string
+/** The result of a mark. */
+interface Marked extends Guard {
+  /** False if the mark may have run behind the end of the caller's transaction, in a transaction of its own. */
+  readonly wasInTransaction: boolean
 }
-
-/**
- * Session setting that holds the marks of calls. PostgreSQL reverts a mark when its savepoint or transaction rolls back
- * and keeps it after a commit, so a late call can tell whether its scope was committed. Each copy of this package uses
- * its own setting, because a pooler shares one session among many processes.
- */
-const setting = `litebus.calls_${randomBytes(6).toString('hex')}`
-const marks = `coalesce(current_setting('${setting}', true), '')`
-/**
- * Characters of earlier marks to keep while other calls are open and may need theirs: a base, plus an amount per call.
- */
-const keptMarks = { length: 8000, perCall: 20 }
-const currentId = 'pg_current_xact_id()::text'
-let calls = 0
-let openCalls = 0
 
 /**
  * Pins the caller's transaction. This is free if the client is idle in a transaction and the first statement is sent at
  * once: that statement precedes whatever the caller does next, and can return the id by which later ones recognize the
  * transaction. Otherwise a statement sent before any await marks the transaction, at the cost of a round trip.
  *
- * @throws InvalidOperationError when the handle is no client of `pg`, or has no open transaction.
+ * @throws InvalidOperationError when the handle is no client of `pg`.
  */
 export function holdTransaction(
   client: PostgresTransaction,
@@ -125,8 +141,10 @@ export function holdTransaction(
   const isOfPg = isClientOfPg(client)
   const fault = isOfPg ? undefined : handleFault(client)
   if (fault !== undefined) throw new InvalidOperationError(fault)
+  const scope = scopeOf(client)
+  if (scope?.hasEnded() === true) return endedTransaction(new HeldTransactionEnded())
   const status = statusOf(client)
-  if (status === 'I') throw new InvalidOperationError(refusal)
+  if (status === 'I') return endedTransaction(withoutTransaction())
   const send: Run = async (text, values) => {
     try {
       return (await statement(client, text, values)).rows
@@ -134,23 +152,22 @@ export function holdTransaction(
       throw translateError(error, doing)
     }
   }
-  let hasMark = false
-  const nextMark = (): Mark => {
-    hasMark = true
-    return newMark()
-  }
-  // Libraries reject late statements, or run them outside the transaction that they report as open.
   const library = !isOfPg && client instanceof LibraryClient ? client : undefined
   const isWhole = library?.isCommittedWhole() ?? true
   const watch = library?.watchSavepoints()
-  const isRolledBack = (): boolean => watch?.isRolledBack() === true
-  const endedIfRefused = (error: unknown, { transactionId }: Guard): unknown =>
-    error instanceof LibraryTransactionOver
-      ? new HeldTransactionEnded(isWhole && !isRolledBack() ? transactionId : undefined, { isEnding: true })
-      : error
-  let guard = !atOnce || status !== 'T' ? markTransaction(client, nextMark(), doing) : undefined
-  // Avoids an unhandled rejection if the call fails before it awaits the guard.
-  guard?.catch(() => undefined)
+  const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
+  /** Step 3 of the rule. `refusal` is the error with which the library has refused a statement, if it has. */
+  const ended = ({ transactionId, wasInTransaction }: Marked, refusal?: LibraryTransactionOver): Error => {
+    const isOwn = wasInTransaction || watch?.isCommitted?.(refusal?.cause) === true
+    if (!isOwn || !isWhole || isRolledBack()) return new HeldTransactionEnded()
+    return new HeldTransactionEnded({ deciding: { transactionId, isEnding: refusal !== undefined } })
+  }
+  const endedIfRefused = (error: unknown, known: Marked): unknown =>
+    error instanceof LibraryTransactionOver ? ended(known, error) : error
+  let mark = !atOnce || status !== 'T' ? createMark() : undefined
+  let marked = mark && markTransaction(client, mark, { doing, isWhole })
+  // Avoids an unhandled rejection if the call fails before it awaits the mark.
+  marked?.catch(() => undefined)
   // True while nothing else was sent since the call began, as shown by the client being idle right after each response.
   let isAlone = true
   const look = (): void => {
@@ -158,51 +175,62 @@ export function holdTransaction(
   }
   return {
     async run(text, values) {
-      if (guard === undefined) {
+      if (marked === undefined) {
         look()
         return send(text, values)
       }
-      const known = await guard
+      const known = await marked
       return send(text, values).catch((error: unknown) => {
         throw endedIfRefused(error, known)
       })
     },
     async write(textOf, values, { marks: isMarking = false } = {}) {
-      if (guard === undefined) {
+      if (marked === undefined) {
         look()
         if (!isAlone) throw new HeldTransactionUnknown()
         if (!isMarking) return (await send(textOf('true', ''), values))[0]?.[0] ?? ''
-        const mark = nextMark()
-        const first = send(textOf('true', `, ${mark.columns}`), values)
-        guard = first.then(([row]) => guardOf(mark, row?.slice(1)))
-        guard.catch(() => undefined)
+        const own = (mark = createMark())
+        const first = send(textOf('true', `, ${own.columns}`), values)
+        marked = first.then(([row]) => ({ ...own.guardOf(row?.slice(1)), wasInTransaction: true }))
+        marked.catch(() => undefined)
         return (await first)[0]?.[0] ?? ''
       }
-      const known = await guard
+      const known = await marked
       // The rollback may have overtaken the mark, which then is outside of the savepoint.
-      if (isRolledBack()) throw new HeldTransactionEnded(undefined)
-      const { condition, fate, transactionId } = known
-      const [row] = await send(textOf(condition, `, ${fate}`), values).catch((error: unknown) => {
+      if (isRolledBack()) throw new HeldTransactionEnded()
+      const { condition, endedColumn } = known
+      const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
           // If the session can no longer be queried, the transaction's outcome decides, as it does behind a pooler.
-          return error.readAfterwards(`select null, ${fate}`).then((row) => [row ?? [null, 'shared']])
+          return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
-      if (row?.[0] == null) {
-        if (row?.[1] != null) await refuseEscaped(client)
-        throw new HeldTransactionEnded(
-          row?.[1] != null && isWhole && !isRolledBack() ? transactionId : undefined,
-        )
-      }
-      return row[0]
+      if (row?.[0] != null) return row[0]
+      if (row?.[1] == null) throw new HeldTransactionEnded()
+      await refuseEscaped(client)
+      throw ended(known)
     },
-    id: async () => (await guard)?.transactionId,
+    id: async () => (await marked)?.transactionId,
     release() {
       watch?.stop()
-      if (hasMark) openCalls -= 1
-      hasMark = false
+      mark?.release()
+      mark = undefined
     },
   }
+}
+
+/** Stands for a transaction that had ended before the call began. It sends nothing. */
+function endedTransaction(ended: HeldTransactionEnded): HeldTransaction {
+  const refuse = (): Promise<never> => Promise.reject(ended)
+  return { run: refuse, write: refuse, id: refuse, release: () => undefined }
+}
+
+/** A client of `pg` does not show whether its transaction has ended or was never begun, so the error covers both. */
+function withoutTransaction(options?: { readonly cause: unknown }): HeldTransactionEnded {
+  const text =
+    'expected a client with an open transaction (run BEGIN on it first), found one without: the message would be ' +
+    'stored even if the other writes fail'
+  return new HeldTransactionEnded({ refusal: new InvalidOperationError(text, options) })
 }
 
 /** A statement ran in another transaction. If the handle still works, its own has not ended, and may yet roll back. */
@@ -218,57 +246,27 @@ async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   )
 }
 
-/** A marker that a call sets in its transaction. */
-interface Mark {
-  readonly text: string
-  /** SQL columns that set the marker; the first two are the transaction id and the backend pid. */
-  readonly columns: string
-}
-
-/** A mark that no other call has. */
-function newMark(): Mark {
-  const text = `;${(calls += 1).toString(36)};`
-  const kept = String(keptMarks.length + keptMarks.perCall * openCalls)
-  const all = openCalls === 0 ? `'${text}'` : `right(${marks}, ${kept}) || '${text}'`
-  openCalls += 1
-  return {
-    text,
-    columns: `${currentId}, pg_backend_pid()::text, length(set_config('${setting}', ${all}, false))`,
-  }
-}
-
-function guardOf({ text }: Mark, [id, session]: readonly unknown[] = []): Guard {
-  if (!isNumber(id) || !isNumber(session)) {
-    throw new InvalidOperationError(
-      'expected a client of pg as transaction, found one that returns rows in another format; nothing was written',
-    )
-  }
-  const isSame = `coalesce(pg_current_xact_id_if_assigned()::text = '${id}', false)`
-  const isThere = `position('${text}' in ${marks}) > 0`
-  return {
-    transactionId: id,
-    condition: `(${isSame} and ${isThere})`,
-    // A pooler may have given the client another session, which knows of no mark.
-    fate: `case when not ${isSame} and (${isThere} or pg_backend_pid() <> ${session}) then 'shared' end as fate`,
-  }
-}
-
-function isNumber(value: unknown): value is string {
-  return typeof value === 'string' && /^\d+$/.test(value)
-}
-
 /** Marks the transaction, by a statement that is sent before this returns. */
-async function markTransaction(client: PostgresTransaction, mark: Mark, doing: string): Promise<Guard> {
-  // A savepoint is refused outside of a transaction. Libraries know themselves whether theirs is open.
-  const test = client instanceof LibraryClient ? [] : ['savepoint litebus', 'release savepoint litebus']
-  const texts = [...test, `select ${mark.columns}`]
+async function markTransaction(
+  client: PostgresTransaction,
+  mark: Mark,
+  { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
+): Promise<Marked> {
+  // The server refuses a savepoint outside of a transaction, which proves that the mark is inside one. Through a library,
+  // that test would take two more round trips, so a column answers instead, provided that a commit can be proof at all.
+  const isLibrary = client instanceof LibraryClient
+  const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
+  const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`
+  const texts = [...test, `select ${inside}, ${mark.columns}`]
   try {
     // `pg` clients accept several statements in one query; other clients with the same `query` method may not.
     const sent = (isClientOfPg(client) ? [texts.join('; ')] : texts).map((text) => statement(client, text))
-    return guardOf(mark, (await Promise.all(sent)).at(-1)?.rows[0])
+    const row: unknown = (await Promise.all(sent)).at(-1)?.rows[0]
+    const [wasInside, ...values] = Array.isArray(row) ? (row as unknown[]) : []
+    return { ...mark.guardOf(values), wasInTransaction: wasInside === 'true' }
   } catch (error) {
-    if (sqlStateOf(error) === '25P01' || error instanceof LibraryTransactionOver)
-      throw new InvalidOperationError(refusal, { cause: error })
-    throw translateError(error, doing)
+    if (sqlStateOf(error) === '25P01') throw withoutTransaction({ cause: error })
+    if (!(error instanceof LibraryTransactionOver)) throw translateError(error, doing)
+    throw new HeldTransactionEnded({ refusal: Object.assign(new TransactionEndedError(), { cause: error }) })
   }
 }

@@ -1,5 +1,5 @@
 /** An object of unknown type. */
-type Handle = Readonly<Record<PropertyKey, unknown>>
+export type Handle = Readonly<Record<PropertyKey, unknown>>
 
 /** A library whose transactions are no clients of `pg`. */
 interface Library {
@@ -47,10 +47,7 @@ const libraries: readonly Library[] = [
   },
   {
     name: 'a Drizzle object',
-    isOf: (handle) =>
-      typeof handle.constructor === 'function' &&
-      Symbol.for('drizzle:entityKind') in handle.constructor &&
-      has(handle, 'execute'),
+    isOf: isDrizzle,
     instead: storesOf('drizzleStorage', 'drizzle'),
   },
   {
@@ -70,7 +67,7 @@ const libraries: readonly Library[] = [
   },
   {
     name: 'a postgres.js object',
-    isOf: (handle) => typeof handle === 'function' && has(handle, 'unsafe'),
+    isOf: isPostgresJs,
     instead: storesOf('postgresJsStorage', 'postgres-js'),
   },
   {
@@ -98,6 +95,26 @@ export function handleFault(handle: unknown): string | undefined {
     : 'expected a client of pg as transaction, found another value: pass the client on which BEGIN was run'
 }
 
-function has(handle: Handle, ...methods: readonly string[]): boolean {
+/** Names a value for an error message, by its library where that is known. */
+export function describeHandle(value: unknown): string {
+  if (value === null) return 'null'
+  if (typeof value !== 'object' && typeof value !== 'function') return typeof value
+  return libraries.find(({ isOf }) => isOf(value as Handle))?.name ?? 'another object'
+}
+
+/** Recognizes a database or transaction of Drizzle by its class, or else by its dialect, since `withReplicas` returns a plain object. */
+export function isDrizzle(handle: Handle): boolean {
+  const hasEntityKind = ({ constructor }: object): boolean =>
+    typeof constructor === 'function' && Symbol.for('drizzle:entityKind') in constructor
+  return has(handle, 'execute') && (hasEntityKind(handle) || hasEntityKind(Object(handle.dialect) as object))
+}
+
+/** Recognizes the `sql` of postgres.js, or one of its transactions. Behind a proxy, it need not be a function. */
+export function isPostgresJs(handle: Handle): boolean {
+  return has(handle, 'unsafe')
+}
+
+/** Whether an object has all these methods. */
+export function has(handle: Handle, ...methods: readonly string[]): boolean {
   return methods.every((method) => typeof handle[method] === 'function')
 }

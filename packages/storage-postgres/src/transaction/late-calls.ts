@@ -1,7 +1,15 @@
-import { TransactionEndedError, type Clock, type LogFields, type Logger } from '@litebus/core'
+/* Stores or rejects a call that came too late for its transaction, by the rule in `callers-transaction.ts`. */
+import type { Clock, Logger } from '@litebus/core'
 import { sleep, type GivenUpLog, type GivenUpMessage } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import type { HeldTransactionEnded } from './callers-transaction.ts'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import {
+  holdTransaction,
+  type HeldTransaction,
+  type HeldTransactionEnded,
+  type HoldOptions,
+} from './callers-transaction.ts'
+import { scopeOf } from './scope.ts'
 
 /** A call that came too late for its transaction. */
 interface LateCall<T> {
@@ -9,20 +17,22 @@ interface LateCall<T> {
   readonly doing: string
   /** Repeats the whole call in a transaction of the store's own. */
   readonly again: () => Promise<T>
-  /** What to report as dropped if the transaction was rolled back. */
-  readonly dropped: Pick<GivenUpMessage, 'messageId' | 'place' | 'count'>
+  /** Identifies the call in the log. */
+  readonly subject: Pick<GivenUpMessage, 'messageId' | 'place' | 'count'>
+  /** Whether the call completes a message. Its rejection drops no message, because the handler runs again. @defaultValue false */
+  readonly isCompletion?: boolean
 }
 
-/** Handles calls whose caller ended the transaction without awaiting them. */
+/** Handles the calls to which the application passes its transaction, and which it may fail to await. */
 export interface LateCalls {
+  /** Calls `holdTransaction`, after a warning if the end of this handle's transaction cannot be seen. */
+  hold(transaction: PostgresTransaction, options: HoldOptions): HeldTransaction
   /**
-   * Runs the call late if its transaction committed, and drops it if the transaction rolled back.
+   * Repeats the call if there is proof that its transaction committed. Otherwise logs the call, and rejects it.
    *
-   * @throws TransactionEndedError when it was rolled back.
+   * @throws InvalidOperationError without such proof; usually a `TransactionEndedError`.
    */
   finish<T>(ended: HeldTransactionEnded, call: LateCall<T>): Promise<T>
-  /** Only whether the transaction was committed, for calls that drop no message; `fields` are for the warning. */
-  isCommitted(ended: HeldTransactionEnded, doing: string, fields: LogFields): Promise<boolean>
 }
 
 /** Dependencies of {@link createLateCalls}. */
@@ -38,23 +48,28 @@ interface LateCallParts {
 /** Warns only about the first late write, since repeats usually come from the same line of application code. */
 export function createLateCalls({ database, clock, logger, givenUp, epoch }: LateCallParts): LateCalls {
   let told = false
-  const isCommitted: LateCalls['isCommitted'] = async ({ transactionId, isEnding }, doing, fields) => {
-    if (transactionId === undefined) return false
+  const isCommitted = async ({ deciding }: HeldTransactionEnded, doing: string): Promise<boolean> => {
+    if (deciding === undefined) return false
     const before = epoch?.()
-    const status = await outcomeOfTransaction({ database, clock }, { transactionId, isEnding, doing })
+    const status = await outcomeOfTransaction({ database, clock }, { ...deciding, doing })
     // On another server, the id is that of an unrelated transaction.
-    if (status !== 'committed' || epoch?.() !== before) return false
-    if (!told)
-      logger.warn('written after its transaction had committed: await writes before the commit', fields)
-    told = true
-    return true
+    return status === 'committed' && epoch?.() === before
   }
   return {
-    isCommitted,
-    async finish(ended, { doing, again, dropped }) {
-      if (await isCommitted(ended, doing, { ...dropped })) return again()
-      givenUp.report({ ...dropped, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
-      throw new TransactionEndedError()
+    hold(transaction, options) {
+      scopeOf(transaction)?.warn?.(logger)
+      return holdTransaction(transaction, options)
+    },
+    async finish(ended, { doing, again, subject, isCompletion = false }) {
+      if (await isCommitted(ended, doing)) {
+        if (!told)
+          logger.warn('written after its transaction had committed: await writes before the commit', subject)
+        told = true
+        return again()
+      }
+      if (isCompletion) logger.warn('completeIn was rejected, because its transaction had ended', subject)
+      else givenUp.report({ ...subject, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
+      throw ended.refusal
     },
   }
 }

@@ -2,6 +2,7 @@ import { processWide } from '@litebus/core/internal'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'
+import { scopeKey, scopeOf, type Scope } from './scope.ts'
 
 /** For the client of a library's handle in a transactional handler, the client that the store has lent to that library. */
 export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
@@ -12,10 +13,15 @@ export const lentBehind: WeakMap<object, PostgresTransaction> = processWide(
 /** Sends one statement in a library's transaction before returning. Resolves with rows as objects keyed by column. */
 export type RunInLibrary = (text: string, values: readonly unknown[]) => PromiseLike<readonly object[]>
 
-/** Tracks a transaction's savepoints during one call, for cases where the call's marker cannot reveal a rollback. */
-export interface SavepointWatch {
+/** What a library reports about its transaction during one call, where the call's mark cannot show it. */
+export interface TransactionWatch {
   /** Whether a savepoint that was open when the call began has been rolled back. */
   isRolledBack(): boolean
+  /**
+   * Whether the library has seen the transaction commit. Needed if the library accepts statements while its commit is in
+   * progress. `refusal` is the error with which it has refused a statement of the call, if it has.
+   */
+  isCommitted?(refusal: unknown): boolean
   /** Has to be called at the end of the call. */
   stop(): void
 }
@@ -28,16 +34,19 @@ export class LibraryClient implements PostgresTransaction {
   readonly #run: RunInLibrary
   /** Whether a commit of the transaction proves that what this handle writes now was committed. */
   readonly isCommittedWhole: () => boolean
-  /** Follows the savepoints for a call that begins now, where the library needs that. */
-  readonly watchSavepoints: () => SavepointWatch | undefined
+  /** Starts a watch for a call that begins now, where the library needs one. Other releases of this package use this name. */
+  readonly watchSavepoints: () => TransactionWatch | undefined
   /** Set if the library rejects all late statements: why a statement may run outside the open transaction. */
   readonly escapeCause: string | undefined
 
   /** `run` belongs to one transaction. */
   constructor(
     run: RunInLibrary,
-    traits: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'>,
+    traits: Pick<LibraryClient, 'isCommittedWhole' | 'watchSavepoints' | 'escapeCause'> & {
+      readonly scope: Scope | undefined
+    },
   ) {
+    Object.assign(this, { [scopeKey]: traits.scope })
     this.#run = run
     this.escapeCause = traits.escapeCause
     this.isCommittedWhole = traits.isCommittedWhole
@@ -58,17 +67,30 @@ export class LibraryClient implements PostgresTransaction {
     query: string | PostgresQuery,
     values: readonly unknown[] = [],
   ): Promise<PostgresResult | { rows: Record<string, unknown>[]; rowCount: number | null }> {
+    // postgres.js 3 never answers a statement that comes after its transaction and finds the connection busy.
+    if (scopeOf(this)?.hasEnded() === true) throw new LibraryTransactionOver(undefined)
     try {
       if (typeof query === 'string') {
         const rows = await this.#run(query, values)
         return { rows: rows as Record<string, unknown>[], rowCount: rows.length }
       }
-      const rows = await this.#run(query.text, query.values.map(valueOf))
+      const rows = await this.#run(withTextParameters(query.text), query.values.map(valueOf))
       return { rows: rows.map((row) => Object.values(row).map(textOf)), command: '' }
     } catch (error) {
       throw serverErrorOf(error)
     }
   }
+}
+
+/** A parameter with a cast to any type but `text` and `bytea`. */
+const typedParameter = /(\$\d+)::(?!(?:text|bytea)\b(?!\[))/g
+
+/**
+ * Turns `$1::boolean[]` into `$1::text::boolean[]`. postgres.js asks the server for the type of each parameter, and applies
+ * the application's serializer for that type, which would treat our text as a value that still has to be formatted.
+ */
+function withTextParameters(text: string): string {
+  return text.replaceAll(typedParameter, '$1::text::')
 }
 
 /** Arrays are sent as text literals, since each library encodes them differently. */

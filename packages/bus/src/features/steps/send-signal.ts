@@ -17,6 +17,7 @@ import {
   isUuid,
   liteBusNamespace,
   optionFaults,
+  toCaller,
   uuidV5,
   type JobRecord,
   type NewSignal,
@@ -89,19 +90,25 @@ type SendSignal<TTransaction> = (
  *
  * @throws ArgumentError if the job has another tenant, and InvalidOperationError if it has too many signals or is still a timer.
  */
-export async function sendSignal<TTransaction, T, TInput = T>(
+export function sendSignal<TTransaction, T, TInput = T>(
   sender: Pick<BusContext<TTransaction>, 'send'>,
   signal: MessageContract<T> | ContractWithInput<unknown, TInput>,
   payload: Payload<TInput>,
   options: SignalOptions<NoInfer<TTransaction>> | SignalByKeyOptions<NoInfer<TTransaction>>,
 ): Promise<SignalOutcome> {
+  const sending = async (): Promise<SignalOutcome> =>
+    signalSenderOf<TTransaction>(sender)(signal, payload, options)
+  return toCaller(sending())
+}
+
+function signalSenderOf<TTransaction>(sender: object): SendSignal<TTransaction> {
   const source = (Object(sender) as { unwrap?: () => object }).unwrap?.() ?? sender
   const { [signalKey]: send } = Object(source) as { readonly [signalKey]?: SendSignal<TTransaction> }
   if (send === undefined)
     throw new ArgumentError(
       'expected a bus, or the whole context of a handler or step, found another value; pass that first',
     )
-  return send(signal, payload, options)
+  return send
 }
 
 /** The store of a partition, or the only one. */

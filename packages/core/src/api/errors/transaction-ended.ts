@@ -4,8 +4,8 @@ import { isLiteBusError, keepName } from './litebus-error.ts'
 const name = 'TransactionEndedError'
 
 /**
- * A write came too late: the caller's transaction, or the savepoint in which the call was made, was rolled back before
- * it. Nothing was written.
+ * A write came too late: the caller's transaction, or the savepoint in which the call was made, had ended, and there is no
+ * proof that it committed. Nothing was written.
  */
 export class TransactionEndedError extends InvalidOperationError {
   static {
@@ -15,7 +15,7 @@ export class TransactionEndedError extends InvalidOperationError {
   /** Builds the error with code `INVALID_OPERATION`. */
   constructor() {
     super(
-      'expected the transaction of this write to stay open until the write completes, found it already rolled back; await the write first. Nothing was written',
+      'expected the transaction of this write to stay open until the write completes, found it rolled back, or ended without proof of a commit; await the write first. Nothing was written',
     )
     this.name = name
   }

@@ -1,4 +1,4 @@
-import type { SavepointWatch } from '../transaction/library-client.ts'
+import type { TransactionWatch } from '../transaction/library-client.ts'
 
 /** Listeners of the calls that are under way, by transaction. */
 const listeners = new Map<unknown, Set<(event: string) => void>>()
@@ -10,7 +10,7 @@ export function notifyWatches(transaction: unknown, event: unknown): void {
 }
 
 /** Watches for an event that rolls back a savepoint of the call. */
-export function watchEvents(transaction: unknown, rollsBack: (event: string) => boolean): SavepointWatch {
+export function watchEvents(transaction: unknown, rollsBack: (event: string) => boolean): TransactionWatch {
   let isRolledBack = false
   const listener = (event: string): void => {
     isRolledBack ||= rollsBack(event)
@@ -28,7 +28,7 @@ export function watchEvents(transaction: unknown, rollsBack: (event: string) => 
 const savepointStatement = /^\s*(savepoint|release|rollback\s+to)\s+(?:savepoint\s+)?([^\s;]+)/i
 
 /** Watches statements for a rollback to a savepoint that is older than the call. */
-export function watchStatements(transaction: unknown): SavepointWatch {
+export function watchStatements(transaction: unknown): TransactionWatch {
   const newer: string[] = []
   return watchEvents(transaction, (sql) => {
     const [, command, name] = savepointStatement.exec(sql) ?? []

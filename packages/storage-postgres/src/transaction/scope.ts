@@ -1,0 +1,71 @@
+/*
+ * Records when the work that received a transaction handle has ended.
+ *
+ * Some handles are only a connection: they look the same after their transaction, and accept statements that then run in
+ * the transaction of the connection's next user. Only the callback that received such a handle shows when it must no
+ * longer be used. `track-transactions.ts` wraps those callbacks, and gives each handle the scope of its callback.
+ */
+import type { Logger } from '@litebus/core'
+
+/** What is known about the work that received a handle: one transaction, one savepoint, or one checkout from a pool. */
+export interface Scope {
+  /** Whether this work, or the work around it, has failed, so that its writes are rolled back. */
+  isRolledBack(): boolean
+  /** Whether the handle must no longer be used. A released savepoint lasts as long as its transaction. */
+  hasEnded(): boolean
+  /** Present if the handle is not tracked although it should be. Logs how to track it, at the first call only. */
+  warn?(logger: Logger): void
+}
+
+/** The scope of work that `trackTransactions` follows. */
+export class TrackedScope implements Scope {
+  readonly #parent: Scope | undefined
+  #end: 'returned' | 'failed' | undefined
+
+  /** `parent` is the scope around a savepoint. */
+  constructor(parent?: Scope) {
+    this.#parent = parent
+  }
+
+  /** Records the end of the work. A failure after a return, as of the release of a savepoint, replaces that return. */
+  end(how: 'returned' | 'failed'): void {
+    if (this.#end !== 'failed') this.#end = how
+  }
+
+  isRolledBack(): boolean {
+    return this.#end === 'failed' || this.#parent?.isRolledBack() === true
+  }
+
+  hasEnded(): boolean {
+    return this.#end === 'failed' || (this.#parent?.hasEnded() ?? this.#end === 'returned')
+  }
+}
+
+/** The scope of a handle whose end something else guards: the library, or the store that has lent the transaction. */
+export const openScope: Scope = { isRolledBack: () => false, hasEnded: () => false }
+
+/** The scope of a handle whose library reports that its transaction has ended. */
+export const endedScope: Scope = { isRolledBack: () => false, hasEnded: () => true }
+
+/**
+ * The property of a handle that holds its scope. A `WeakMap` would not find a handle behind a proxy, such as that of
+ * `nestjs-cls`. Other copies of this package read the same property, so the members of `Scope` must stay compatible.
+ */
+export const scopeKey: unique symbol = Symbol.for('litebus.transactionScope')
+
+/** The scope of a handle, or undefined if the handle is not tracked. */
+export function scopeOf(handle: unknown): Scope | undefined {
+  return (handle as { readonly [scopeKey]?: Scope } | undefined)?.[scopeKey]
+}
+
+/** Gives a scope to a handle that belongs to one transaction or savepoint. */
+export function setScope(handle: object, scope: Scope): void {
+  Object.defineProperty(handle, scopeKey, { value: scope, configurable: true })
+}
+
+/** Returns a view of a client that has the given scope. The client itself serves many transactions, so it cannot have one. */
+export function withScope<TClient extends object>(client: TClient, scope: Scope): TClient {
+  return new Proxy(client, {
+    get: (target, name) => (name === scopeKey ? scope : (Reflect.get(target, name) as unknown)),
+  })
+}

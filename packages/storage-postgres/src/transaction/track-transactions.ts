@@ -1,0 +1,207 @@
+/* `trackTransactions`: wraps the methods with which a library begins transactions, so that each handle gets a scope. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { ArgumentError } from '@litebus/core'
+import { describeHandle, has, isDrizzle, isPostgresJs, type Handle } from './foreign-handles.ts'
+import { openScope, scopeKey, scopeOf, setScope, TrackedScope, withScope, type Scope } from './scope.ts'
+
+type Method = (this: unknown, ...values: unknown[]) => unknown
+
+/** Marks an object whose methods are wrapped already. */
+const trackedKey = Symbol.for('litebus.tracksTransactions')
+
+/**
+ * Lets LiteBus see where the transactions and savepoints of a library end. A write that comes after that end is then
+ * rejected, even if its connection is in another transaction by then.
+ *
+ * Call it once, before the first transaction. It changes the given object and no class, and returns that object.
+ *
+ * @param database - A database of Drizzle, the `sql` of postgres.js, a `DataSource` of TypeORM, the `orm` or `orm.em` of
+ * MikroORM, or a pool of `pg` on whose clients you run `BEGIN` yourself. Kysely, Knex, Prisma and Sequelize need no tracking.
+ * @throws ArgumentError for any other value.
+ *
+ * @example
+ * ```ts
+ * import { trackTransactions } from '@litebus/storage-postgres'
+ * import { drizzle } from 'drizzle-orm/node-postgres'
+ *
+ * export const db = trackTransactions(drizzle(process.env.DATABASE_URL ?? ''))
+ * ```
+ */
+export function trackTransactions<TDatabase extends object>(database: TDatabase): TDatabase {
+  const given = Object(database) as Handle
+  if (isDrizzle(given) && has(given, 'transaction') && !has(given, 'rollback')) once(given, trackCallbacks)
+  else if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint')) once(given, trackCallbacks)
+  else if (given['@instanceof'] === Symbol.for('DataSource')) once(given, trackTypeOrm)
+  else if (has(given, 'connect') && typeof given.totalCount === 'number') once(given, trackPool)
+  else once(connectionOfMikroOrm(given) ?? refuse(database), trackMikroOrm)
+  return database
+}
+
+function refuse(found: unknown): never {
+  throw new ArgumentError(
+    'expected trackTransactions to get a database of Drizzle, the sql of postgres.js, a DataSource of TypeORM, the orm of ' +
+      `MikroORM or a pool of pg, found ${describeHandle(found)}; pass the object that begins your transactions, and not ` +
+      'a transaction or a promise. Kysely, Knex, Prisma and Sequelize need no tracking, and a single client of pg cannot be tracked',
+  )
+}
+
+function once(target: Handle, track: (target: Handle) => void): void {
+  if (target[trackedKey] === true) return
+  track(target)
+  Reflect.set(target, trackedKey, true)
+}
+
+/** Replaces a method on this object only. An assignment, unlike a definition, passes through the proxies of `nestjs-cls`. */
+function wrap(target: Handle, name: string, around: (original: Method) => Method): void {
+  const original = target[name]
+  if (typeof original === 'function') Reflect.set(target, name, around(original as Method))
+}
+
+/** How the callback of one transaction or savepoint gets its scope. */
+interface Tracking {
+  /** The scope around a savepoint; undefined for a whole transaction. */
+  readonly parent: Scope | undefined
+  /** Connects the scope with the handle, and runs the callback. */
+  readonly enter: (scope: Scope, handle: Handle, callback: () => unknown) => unknown
+}
+
+/** Wraps a method that runs a callback in a transaction or savepoint, so that the end of the callback ends a new scope. */
+function wrapBegin(target: Handle, name: string, trackingOf: (values: readonly unknown[]) => Tracking): void {
+  wrap(
+    target,
+    name,
+    (begin) =>
+      function (...values) {
+        // The savepoint of postgres.js can also be a tagged template, whose values are no callbacks.
+        const at = Array.isArray(values[0]) ? -1 : values.findIndex((value) => typeof value === 'function')
+        if (at === -1) return begin.apply(this, values)
+        const { parent, enter } = trackingOf(values)
+        const scope = new TrackedScope(parent)
+        const callback = values[at] as Method
+        const tracked = (handle: Handle, ...rest: unknown[]): Promise<unknown> =>
+          endAfter(scope, () => enter(scope, handle, () => callback(handle, ...rest)))
+        const outcome = begin.apply(this, values.with(at, tracked)) as Promise<unknown>
+        // postgres.js 4 returns a promise with further methods, and itself refuses statements after a failure.
+        if ('cancel' in outcome) return outcome
+        // A transaction can fail although its callback does not, for example if the connection is lost.
+        return outcome.catch((error: unknown) => {
+          scope.end('failed')
+          throw error
+        })
+      },
+  )
+}
+
+async function endAfter(scope: TrackedScope, work: () => unknown): Promise<unknown> {
+  try {
+    const result = await work()
+    // A call in one of the next microtasks can still get ahead of the commit. The server's answer to the commit, after
+    // which the connection may serve another transaction, cannot arrive before the next tick.
+    process.nextTick(() => {
+      scope.end('returned')
+    })
+    return result
+  } catch (error) {
+    scope.end('failed')
+    throw error
+  }
+}
+
+/** Drizzle and postgres.js give each transaction and savepoint a handle of its own, which begins further savepoints. */
+function trackCallbacks(target: Handle): void {
+  const enter: Tracking['enter'] = (scope, handle, callback) => {
+    trackHandle(handle, scope)
+    const result = callback()
+    // postgres.js runs the queries of an array that a callback returns.
+    return isPostgresJs(handle) && Array.isArray(result) ? Promise.all(result) : result
+  }
+  for (const name of isPostgresJs(target) ? ['begin', 'savepoint'] : ['transaction'])
+    wrapBegin(target, name, () => ({ parent: scopeOf(target), enter }))
+}
+
+/** Gives a scope to a transaction of Drizzle or postgres.js, and tracks the savepoints that are begun through it. */
+export function trackHandle(handle: object, scope: Scope): void {
+  setScope(handle, scope)
+  once(handle as Handle, trackCallbacks)
+}
+
+/** The scope of each manager of TypeORM whose `transaction` callback is running in the current asynchronous context. */
+const managerScopes = new AsyncLocalStorage<ReadonlyMap<object, Scope>>()
+
+/**
+ * TypeORM refuses statements after the end of a transaction, so only its savepoints are tracked. A savepoint gets the
+ * same manager as its transaction. The scope of a manager therefore depends on the asynchronous context of the call.
+ */
+function trackTypeOrm(dataSource: Handle): void {
+  wrap(
+    dataSource,
+    'createEntityManager',
+    (create) =>
+      function (...values) {
+        const manager = create.apply(this, values) as Handle
+        if (manager.queryRunner === undefined) return manager
+        Object.defineProperty(manager, scopeKey, {
+          get: () => managerScopes.getStore()?.get(manager),
+          configurable: true,
+        })
+        const enter: Tracking['enter'] = (scope, _, callback) =>
+          managerScopes.run(new Map(managerScopes.getStore()).set(manager, scope), callback)
+        wrapBegin(manager, 'transaction', () => ({ parent: scopeOf(manager) ?? openScope, enter }))
+        return manager
+      },
+  )
+}
+
+/** The connection of the `orm` or an `em` of MikroORM. All forks of the `em` begin their transactions through it. */
+function connectionOfMikroOrm(given: Handle): Handle | undefined {
+  const em = Object(given.em ?? given) as Handle
+  return has(em, 'getTransactionContext', 'getConnection')
+    ? ((em.getConnection as Method).call(em, 'write') as Handle)
+    : undefined
+}
+
+/**
+ * In MikroORM, the context of a savepoint does not learn that its transaction has ended, so it gets a scope. The context
+ * of a whole transaction does learn that, and has to stay usable for the hooks that run between the callback and the commit.
+ */
+function trackMikroOrm(connection: Handle): void {
+  const scopes = new WeakMap<object, Scope>()
+  wrapBegin(connection, 'transactional', ([, options]) => {
+    const { ctx: outer } = Object(options) as { readonly ctx?: object }
+    const parent = outer && scopes.get(outer)
+    // A savepoint that such a hook begins ends with its own callback.
+    const isInHook = parent?.hasEnded() === true && scopeOf(outer) === undefined
+    return {
+      parent: isInHook ? undefined : parent,
+      enter(scope, context, callback) {
+        scopes.set(context, scope)
+        if (outer !== undefined) setScope(context, scope)
+        return callback()
+      },
+    }
+  })
+}
+
+/**
+ * A pool hands out the same client again and again, so each checkout gets a view of it whose scope ends with `release`.
+ * `pool.query` and the storage take their clients with a callback, and get the client itself.
+ */
+function trackPool(pool: Handle): void {
+  wrap(
+    pool,
+    'connect',
+    (connect) =>
+      function (...values) {
+        if (values.length > 0) return connect.apply(this, values)
+        return (connect.call(this) as Promise<Handle>).then((client) => {
+          const scope = new TrackedScope()
+          // The pool gives the client a new `release` for each checkout.
+          wrap(client, 'release', (release) => (...given) => {
+            scope.end('returned')
+            return release.apply(client, given)
+          })
+          return withScope(client, scope)
+        })
+      },
+  )
+}
