@@ -4,7 +4,7 @@ import { drizzle, type NodePgDatabase } from 'drizzle-orm/node-postgres'
 import { drizzle as drizzleOnPostgresJs, type PostgresJsDatabase } from 'drizzle-orm/postgres-js'
 import { pgTable, text } from 'drizzle-orm/pg-core'
 import pg from 'pg'
-import postgres from 'postgres'
+import type postgres3 from 'postgres'
 import { library } from './tested-library.ts'
 
 const orders = pgTable('orders', { id: text('id').primaryKey() })
@@ -15,9 +15,9 @@ type Handle<Database extends { transaction(work: never): unknown }> = Parameters
 type DrizzleTransaction = Handle<NodePgDatabase<typeof schema>>
 type PostgresJsTransaction = Handle<PostgresJsDatabase>
 
-export const drizzleOnPg = library<DrizzleTransaction>((url) => {
-  const pool = new pg.Pool({ connectionString: url })
-  const db = drizzle(pool, { schema })
+export const drizzleOnPg = library<DrizzleTransaction>((url, { max, track }) => {
+  const pool = new pg.Pool({ connectionString: url, max })
+  const db = track(drizzle(pool, { schema }))
   return Promise.resolve({
     storage: (storage) => drizzleStorage(storage, (client) => drizzle(client, { schema })),
     plain: db,
@@ -28,15 +28,17 @@ export const drizzleOnPg = library<DrizzleTransaction>((url) => {
   })
 })
 
-export const drizzleOnPostgres = library<PostgresJsTransaction>((url) => {
-  const client = postgres(url, { onnotice: () => undefined })
-  const db = drizzleOnPostgresJs(client)
-  return Promise.resolve({
-    storage: (storage) => drizzleStorage<PostgresJsTransaction>(storage),
-    plain: db,
-    transaction: (work) => db.transaction(work),
-    nested: (transaction, work) => transaction.transaction(work),
-    insert: (transaction, id) => transaction.execute(sql`insert into orders (id) values (${id})`),
-    close: () => client.end(),
+/** `postgres` is the default export of a version of postgres.js. */
+export const drizzleOnPostgres = (postgres: typeof postgres3) =>
+  library<PostgresJsTransaction>((url, { max, track }) => {
+    const client = postgres(url, { max, onnotice: () => undefined })
+    const db = track(drizzleOnPostgresJs(client))
+    return Promise.resolve({
+      storage: (storage) => drizzleStorage<PostgresJsTransaction>(storage),
+      plain: db,
+      transaction: (work) => db.transaction(work),
+      nested: (transaction, work) => transaction.transaction(work),
+      insert: (transaction, id) => transaction.execute(sql`insert into orders (id) values (${id})`),
+      close: () => client.end({ timeout: 1 }),
+    })
   })
-})

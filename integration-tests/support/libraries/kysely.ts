@@ -13,16 +13,16 @@ interface Database {
   orders: { id: string }
 }
 
-const connect = (url: string): Kysely<Database> =>
+const connect = (url: string, max: number): Kysely<Database> =>
   new Kysely<Database>({
-    dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString: url }) }),
+    dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString: url, max }) }),
     plugins: [new ParseJSONResultsPlugin()],
   })
 const insert = (transaction: Transaction<Database>, id: string): Promise<unknown> =>
   transaction.insertInto('orders').values({ id }).execute()
 
-export const kysely = library<Transaction<Database>>((url) => {
-  const db = connect(url)
+export const kysely = library<Transaction<Database>>((url, { max }) => {
+  const db = connect(url, max)
   return Promise.resolve({
     storage: (storage) =>
       kyselyStorage<Transaction<Database>>(
@@ -36,8 +36,8 @@ export const kysely = library<Transaction<Database>>((url) => {
   })
 })
 
-export const kyselyByHand = library<ControlledTransaction<Database>>((url) => {
-  const db = connect(url)
+export const kyselyByHand = library<ControlledTransaction<Database>>((url, { max }) => {
+  const db = connect(url, max)
   return Promise.resolve({
     storage: (storage) => kyselyStorage<ControlledTransaction<Database>>(storage),
     plain: db,

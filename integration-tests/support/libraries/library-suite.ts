@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger, type HandlingContext, type Outbox } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
@@ -80,6 +81,29 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
       })
       expect(await isStored(id)).toBe(true)
       expect((await messages()).filter((each) => each === id)).toHaveLength(3)
+    })
+
+    it('stores a batch whose messages have ids, keys, delays and priorities', async () => {
+      const inbox = createInbox({ store: stores.inbox, contracts })
+      const options = {
+        orderingKey: 'key',
+        priority: 'high',
+        visibility: { afterMs: backoff.maxDelayMs },
+      } as const
+      const items = [randomUUID(), randomUUID()].map((id) => ({
+        contract: placed,
+        message: { id },
+        options: { messageId: id, ...options },
+      }))
+      await library.transaction(async (transaction) => {
+        await inbox.acceptBatch(items, { transaction })
+        // A repeated batch is compared with the stored one.
+        await inbox.acceptBatch(items, { transaction })
+      })
+      for (const { id } of items)
+        expect(await storage.inbox.get(id)).toMatchObject({
+          message: { id, orderingKey: 'key', priority: 'high' },
+        })
     })
 
     it('writes to a partition only in a transaction on its database', async () => {
@@ -266,7 +290,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         })
         resolve(undefined)
         const [result] = await Promise.allSettled([late])
-        const saysNothing = name.endsWith('postgres.js') || name === 'Kysely by hand'
+        const saysNothing = name.includes('postgres.js') || name === 'Kysely by hand'
         expect(result).toMatchObject(
           saysNothing
             ? { status: 'rejected', reason: { code: 'INVALID_OPERATION' } }
@@ -324,7 +348,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         await outbox.enqueue(placed, { id: nextId() }, { transaction })
         // With Drizzle on pg, the store uses the pg client directly.
         expect(sent.mock.calls.length).toBeLessThanOrEqual(name === 'Drizzle on pg' ? 1 : 2)
-        expect(sent.mock.calls.length > 0).toBe(!name.endsWith('postgres.js'))
+        expect(sent.mock.calls.length > 0).toBe(!name.includes('postgres.js'))
       })
       sent.mockRestore()
     })

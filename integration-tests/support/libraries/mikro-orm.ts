@@ -8,8 +8,15 @@ const order = new EntitySchema<{ id: string }>({
   properties: { id: { type: 'string', primary: true } },
 })
 
-export const mikroOrm = library<EntityManager>(async (url) => {
-  const orm = await MikroORM.init({ clientUrl: url, entities: [order], debug: false })
+export const mikroOrm = library<EntityManager>(async (url, { max, track }) => {
+  const orm = track(
+    await MikroORM.init({
+      clientUrl: url,
+      entities: [order],
+      pool: { min: 0, max },
+      logger: () => undefined,
+    }),
+  )
   return {
     storage: mikroOrmStorage,
     plain: orm.em.fork(),

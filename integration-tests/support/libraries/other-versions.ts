@@ -3,8 +3,10 @@ import { join } from 'node:path'
 import { mikroOrmStorage, type MikroOrmTransaction } from '@litebus/storage-postgres/mikro-orm'
 import { sequelizeStorage, type SequelizeTransaction } from '@litebus/storage-postgres/sequelize'
 import type pg from 'pg'
+import type { DataSource } from 'typeorm'
 import { cachedPackage } from '../services/cached-packages.ts'
 import { library, type TestedLibrary } from './tested-library.ts'
+import { typeorm } from './typeorm.ts'
 
 /* As far as tests use them: their types are those of another version than the one that is installed. */
 interface MikroOrm {
@@ -33,15 +35,17 @@ async function load(name: string, version: string): Promise<(module: string) => 
   return (module) => require(module) as unknown
 }
 
-const mikroOrm6 = library<MikroManager>(async (url) => {
+const mikroOrm6 = library<MikroManager>(async (url, { max, track }) => {
   const moduleOf = await load('@mikro-orm/postgresql', '6.6.16')
   const { MikroORM } = moduleOf('@mikro-orm/postgresql') as MikroModule
   const orm = await MikroORM.init({
     clientUrl: url,
     entities: [],
     discovery: { warnWhenNoEntities: false },
-    debug: false,
+    pool: { min: 0, max },
+    logger: () => undefined,
   })
+  track(orm.em)
   return {
     storage: mikroOrmStorage,
     driver: moduleOf('pg') as typeof pg,
@@ -53,11 +57,11 @@ const mikroOrm6 = library<MikroManager>(async (url) => {
   }
 })
 
-const sequelize7 = library<SequelizeTransaction>(async (url) => {
+const sequelize7 = library<SequelizeTransaction>(async (url, { max }) => {
   const moduleOf = await load('@sequelize/postgres', '7.0.0-alpha.48')
   const { Sequelize } = moduleOf('@sequelize/core') as SequelizeModule
   const { PostgresDialect } = moduleOf('@sequelize/postgres') as { readonly PostgresDialect: unknown }
-  const db = new Sequelize({ dialect: PostgresDialect, url, logging: false })
+  const db = new Sequelize({ dialect: PostgresDialect, url, logging: false, pool: { max } })
   return {
     storage: sequelizeStorage,
     driver: moduleOf('pg') as typeof pg,
@@ -69,8 +73,13 @@ const sequelize7 = library<SequelizeTransaction>(async (url) => {
   }
 })
 
+const typeorm03 = typeorm(
+  async () => (await load('typeorm', '0.3.31'))('typeorm') as { DataSource: typeof DataSource },
+)
+
 /** Widely used or upcoming versions, besides those installed for the tests. */
 export const otherVersions: readonly TestedLibrary[] = [
   { name: 'MikroORM 6', open: mikroOrm6 },
+  { name: 'TypeORM 0.3', open: typeorm03 },
   { name: 'Sequelize 7', open: sequelize7 },
 ]

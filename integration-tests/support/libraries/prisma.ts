@@ -3,12 +3,12 @@ import { PrismaPg } from '@prisma/adapter-pg'
 import { PrismaClient, type Client } from './prisma-client.ts'
 import { library } from './tested-library.ts'
 
-export const prisma = library<PrismaTransaction>((url) => {
-  const db = new PrismaClient({ adapter: new PrismaPg({ connectionString: url }) })
+export const prisma = library<PrismaTransaction>((url, { max }) => {
+  const db = new PrismaClient({ adapter: new PrismaPg({ connectionString: url, max }) })
   return Promise.resolve({
     storage: prismaStorage,
     plain: db,
-    transaction: (work) => db.$transaction(work),
+    transaction: (work) => db.$transaction(work, { maxWait: 60_000, timeout: 60_000 }),
     nested: (transaction, work) => (transaction as unknown as Client).$transaction(work),
     insert: (transaction, id) =>
       Promise.resolve(

@@ -2,9 +2,10 @@ import { sequelizeStorage } from '@litebus/storage-postgres/sequelize'
 import { Sequelize, type Transaction } from 'sequelize'
 import { library } from './tested-library.ts'
 
-export const sequelize = library<Transaction>((url) => {
+export const sequelize = library<Transaction>((url, { max }) => {
   const db = new Sequelize(url, {
     logging: false,
+    pool: { max },
     query: { raw: true, nest: true },
     dialectOptions: { prependSearchPath: true },
   })

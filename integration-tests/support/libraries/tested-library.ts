@@ -1,4 +1,4 @@
-import type { PostgresStorage } from '@litebus/storage-postgres'
+import { trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
 import type { LibraryStorage } from '@litebus/storage-postgres/drizzle'
 import type pg from 'pg'
 
@@ -19,8 +19,16 @@ export interface OpenLibrary<T> {
   readonly close: () => Promise<unknown>
 }
 
+/** How a library is connected. */
+export interface OpenOptions {
+  /** The size of its pool. @defaultValue 10 */
+  readonly max?: number
+  /** Whether `trackTransactions` is called, if the library needs it. @defaultValue true */
+  readonly isTracked?: boolean
+}
+
 /** Connects a library. */
-export type OpenOne = (url: string) => Promise<OpenLibrary<never>>
+export type OpenOne = (url: string, options?: OpenOptions) => Promise<OpenLibrary<never>>
 
 /** A library, or a way to use it. */
 export interface TestedLibrary {
@@ -29,6 +37,15 @@ export interface TestedLibrary {
 }
 
 /** Keeps the types of one library together, and hides them from tests that run with all. */
-export function library<T>(open: (url: string) => Promise<OpenLibrary<T>>): OpenOne {
-  return open as unknown as OpenOne
+export function library<T>(
+  open: (
+    url: string,
+    options: { readonly max: number; readonly track: typeof trackTransactions },
+  ) => Promise<OpenLibrary<T>>,
+): OpenOne {
+  return async (url, { max = 10, isTracked = true } = {}) =>
+    (await open(url, {
+      max,
+      track: isTracked ? trackTransactions : (database) => database,
+    })) as unknown as OpenLibrary<never>
 }

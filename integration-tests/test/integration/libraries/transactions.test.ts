@@ -15,7 +15,7 @@ import type { NodePgDatabase } from 'drizzle-orm/node-postgres'
 import type { Knex } from 'knex'
 import pg from 'pg'
 import { describeLibrary } from '../../../support/libraries/library-suite.ts'
-import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import { onPostgresJs4, testedLibraries } from '../../../support/libraries/tested-libraries.ts'
 import type { OpenLibrary } from '../../../support/libraries/tested-library.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 
@@ -24,7 +24,7 @@ const contracts = [placed]
 const backoff = { initialDelayMs: 3_600_000, maxDelayMs: 3_600_000, jitter: 'none' } as const
 
 await describeWithServices('a transaction of', ['postgres'], ({ postgres }) => {
-  for (const library of testedLibraries) describeLibrary(library, postgres)
+  for (const library of [...testedLibraries, ...onPostgresJs4]) describeLibrary(library, postgres)
 
   describe.each(testedLibraries.filter(({ name }) => ['Drizzle on pg', 'Kysely', 'Knex'].includes(name)))(
     '$name that a transactional handler is given',

@@ -1,7 +1,11 @@
+import { describeLateWrites } from '../../../support/libraries/late-writes.ts'
 import { describeLibrary } from '../../../support/libraries/library-suite.ts'
 import { otherVersions } from '../../../support/libraries/other-versions.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 
 await describeWithServices('a transaction of another version,', ['postgres'], ({ postgres }) => {
-  for (const library of otherVersions) describeLibrary(library, postgres)
+  for (const library of otherVersions) {
+    describeLibrary(library, postgres)
+    describeLateWrites(library, postgres, 'all')
+  }
 })

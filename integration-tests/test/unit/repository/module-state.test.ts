@@ -19,8 +19,8 @@ const ofOneCopy = [
   'saga/src/compat/read-saga.ts',
   'storage-memory/src/partition.ts',
   'storage-postgres/src/append/write-batch.ts',
-  'storage-postgres/src/transaction/callers-transaction.ts',
-  'storage-postgres/src/libraries/savepoint-watch.ts',
+  'storage-postgres/src/transaction/{marks,track-transactions}.ts',
+  'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',

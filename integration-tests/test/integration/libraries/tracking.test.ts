@@ -1,0 +1,346 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { afterAll, describe, expect, it } from '@jest/globals'
+import { createBus, type BusStorage } from '@litebus/bus'
+import { defineContract, handlersFor, silentLogger, type MessageHandler } from '@litebus/core'
+import { postgresStorage, trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
+import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
+import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
+import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
+import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
+import { MikroORM, TransactionPropagation, type EntityManager } from '@mikro-orm/postgresql'
+import { Module } from '@nestjs/common'
+import { NestFactory } from '@nestjs/core'
+import { drizzle, NodePgSession, NodePgTransaction } from 'drizzle-orm/node-postgres'
+import { PgDatabase, withReplicas } from 'drizzle-orm/pg-core'
+import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
+import createKnex from 'knex'
+import pg from 'pg'
+import postgres3 from 'postgres'
+import postgres4 from 'postgres-4'
+import { DataSource } from 'typeorm'
+import { pgClients } from '../../../support/libraries/pg-clients.ts'
+import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import { postgres } from '../../../support/services/index.ts'
+
+// Jest lets these CommonJS packages require Nest only after it has been evaluated.
+const { ClsPluginTransactional, getTransactionToken, Propagation, TransactionHost } =
+  await import('@nestjs-cls/transactional')
+const { TransactionalAdapterDrizzleOrm } = await import('@nestjs-cls/transactional-adapter-drizzle-orm')
+const { TransactionalAdapterTypeOrm } = await import('@nestjs-cls/transactional-adapter-typeorm')
+const { ClsModule } = await import('nestjs-cls')
+
+const database = await (await postgres()).migratedDatabase()
+const { url } = database
+const pool = new pg.Pool({ connectionString: url })
+afterAll(async () => {
+  await pool.end()
+  await database[Symbol.asyncDispose]()
+})
+
+const ship = defineContract<string>({ name: 'ship', version: 1 })
+const undone = new Error('undone')
+const ended = { name: 'TransactionEndedError' }
+
+/** Starts a bus on an empty inbox. */
+async function start<T>(
+  wrap: (plain: PostgresStorage) => BusStorage<T>,
+  handlers: MessageHandler<string, T>[] = [],
+) {
+  await pool.query('delete from litebus.inbox_queue; delete from litebus.inbox_message')
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
+  const bus = createBus({
+    storage: wrap(postgresStorage({ connection: url, logger })),
+    logger: silentLogger,
+    sends: [ship],
+    handlers,
+  })
+  await bus.start()
+  return {
+    bus,
+    warnings,
+    send: (id: string, transaction: unknown) => bus.send(ship, id, { transaction: transaction as T }),
+    async shipped(): Promise<unknown[]> {
+      const { rows } = await pool.query<{ id: string }>(
+        "select convert_from(body, 'UTF8')::json as id from litebus.inbox_message where contract_name = 'ship' order by seq",
+      )
+      return rows.map(({ id }) => id)
+    },
+    [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose](),
+  }
+}
+
+describe('trackTransactions', () => {
+  it.each([
+    ['undefined', undefined],
+    ['string', url],
+    ['another object', new pg.Client()],
+    ['another object', Promise.resolve()],
+    ['a Knex object', createKnex({ client: 'pg' })],
+  ])('rejects %s', (found, value) => {
+    expect(() => trackTransactions(value as object)).toThrow(
+      `or a pool of pg, found ${found}; pass the object`,
+    )
+  })
+
+  it('rejects a transaction in place of its database', async () => {
+    await drizzle(pool).transaction((transaction) => {
+      expect(() => trackTransactions(transaction)).toThrow('found a Drizzle object')
+      return Promise.resolve()
+    })
+  })
+
+  it('changes no class, and wraps a method only once', async () => {
+    const methods = () =>
+      [PgDatabase, NodePgSession, NodePgTransaction].map(({ prototype }): unknown =>
+        Reflect.get(prototype, 'transaction'),
+      )
+    const before = methods()
+    await using app = await start(drizzleStorage)
+    const db = trackTransactions(drizzle(pool))
+    const wrapped: unknown = Reflect.get(db, 'transaction')
+    await trackTransactions(db).transaction((outer) => outer.transaction((inner) => app.send('a', inner)))
+    expect(methods()).toEqual(before)
+    expect(Reflect.get(db, 'transaction')).toBe(wrapped)
+  })
+
+  it('tracks a database of Drizzle with replicas', async () => {
+    await using app = await start(drizzleStorage)
+    const db = trackTransactions(withReplicas(drizzle(pool), [drizzle(pool)]))
+    const first = await db.transaction((transaction) => Promise.resolve(transaction))
+    await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
+    expect(await app.shipped()).toEqual([])
+  })
+
+  it.each([
+    ['3', postgres3],
+    ['4', postgres4 as unknown as typeof postgres3],
+  ])('keeps the other forms of a transaction of postgres.js %s', async (version, connect) => {
+    const sql = trackTransactions(connect(url))
+    const running = sql.begin('read only', (tx) => [tx`select 1 as n`, tx`show transaction_read_only`])
+    expect('cancel' in running).toBe(version === '4')
+    expect((await running).flat()).toEqual([{ n: 1 }, { transaction_read_only: 'on' }])
+    expect(
+      await sql.begin((tx) => tx.savepoint('named', async (inner) => (await inner`select 2 as n`).at(0))),
+    ).toEqual({ n: 2 })
+    await sql.end()
+  })
+
+  it('sees a savepoint that postgres.js rolls back although its callback has returned', async () => {
+    await using app = await start(postgresJsStorage)
+    const sql = trackTransactions(postgres3(url))
+    await sql.begin(async (tx) => {
+      let inner: unknown
+      const failing = tx.savepoint((own) => (inner = own)`select 1 / 0`.catch(() => undefined))
+      await expect(failing).rejects.toThrow('division by zero')
+      await expect(app.send('late', inner)).rejects.toMatchObject(ended)
+    })
+    await sql.end()
+    expect(await app.shipped()).toEqual([])
+  })
+
+  it('leaves a query runner of TypeORM usable after one of its savepoints has failed', async () => {
+    await using app = await start(typeOrmStorage)
+    const source = trackTransactions(await new DataSource({ type: 'postgres', url }).initialize())
+    const runner = source.createQueryRunner()
+    await runner.startTransaction()
+    let late = (): Promise<unknown> => Promise.resolve()
+    const failing = runner.manager.transaction((manager) => {
+      late = AsyncLocalStorage.bind(() => app.send('late', manager))
+      return Promise.reject(undone)
+    })
+    await expect(failing).rejects.toBe(undone)
+    await expect(late()).rejects.toMatchObject(ended)
+    await app.send('afterwards', runner.manager)
+    await runner.commitTransaction()
+    await runner.release()
+    await source.destroy()
+    expect(await app.shipped()).toEqual(['afterwards'])
+  })
+
+  it('lets MikroORM send after a joined callback has failed, and in the hook before its commit', async () => {
+    await using app = await start(mikroOrmStorage)
+    const orm = trackTransactions(
+      await MikroORM.init({ clientUrl: url, entities: [], discovery: { warnWhenNoEntities: false } }),
+    )
+    await orm.em.fork().transactional(async (em) => {
+      const joined = em.transactional(() => Promise.reject(undone), {
+        propagation: TransactionPropagation.REQUIRED,
+      })
+      await expect(joined).rejects.toBe(undone)
+      await app.send('afterwards', em)
+      let isFirst = true
+      em.getEventManager().registerSubscriber({
+        async beforeTransactionCommit() {
+          if (!isFirst) return
+          isFirst = false
+          await app.send('hook', em)
+          await em.transactional((inner: EntityManager) => app.send('savepoint of the hook', inner))
+        },
+      })
+    })
+    await orm.close()
+    expect(await app.shipped()).toEqual(['afterwards', 'hook', 'savepoint of the hook'])
+  })
+
+  it.each(['Drizzle', 'TypeORM'])(
+    'works behind the transaction proxy of nestjs-cls, with %s',
+    async (name) => {
+      const source = await new DataSource({ type: 'postgres', url }).initialize()
+      const isDrizzle = name === 'Drizzle'
+      await using app = await start<never>(isDrizzle ? drizzleStorage : typeOrmStorage)
+      const provider = { provide: 'db', useValue: trackTransactions(isDrizzle ? drizzle(pool) : source) }
+      const adapter = isDrizzle
+        ? new TransactionalAdapterDrizzleOrm({ drizzleInstanceToken: 'db' })
+        : new TransactionalAdapterTypeOrm({ dataSourceToken: 'db' })
+      @Module({ providers: [provider], exports: ['db'] })
+      class Database {}
+      const plugin = new ClsPluginTransactional({
+        imports: [Database],
+        adapter,
+        enableTransactionProxy: true,
+      })
+      const nest = await NestFactory.createApplicationContext(
+        ClsModule.forRoot({ global: true, plugins: [plugin] }),
+        { logger: false },
+      )
+      const host = nest.get(TransactionHost)
+      const proxy = nest.get<unknown>(getTransactionToken())
+      await host.withTransaction(async () => {
+        let late = (): Promise<unknown> => Promise.resolve()
+        const failing = host.withTransaction(Propagation.Nested, () => {
+          late = AsyncLocalStorage.bind(() => app.send('late', proxy))
+          return Promise.reject(undone)
+        })
+        await expect(failing).rejects.toBe(undone)
+        await expect(late()).rejects.toMatchObject(ended)
+        await app.send('outer', proxy)
+      })
+      await nest.close()
+      await source.destroy()
+      expect([await app.shipped(), app.warnings]).toEqual([['outer'], ['message dropped']])
+    },
+  )
+})
+
+describe('the log', () => {
+  it.each(testedLibraries)(
+    'shows the line that tracks $name once, if that is missing and needed',
+    async ({ name, open }) => {
+      for (const isTracked of [false, true]) {
+        const library = await open(url, { isTracked })
+        await using app = await start(library.storage)
+        for (const id of ['a', 'b'])
+          await library.transaction(async (transaction) => void (await app.send(id, transaction)))
+        await library.close()
+        const line = name.startsWith('Drizzle')
+          ? 'trackTransactions(drizzle(…))'
+          : 'trackTransactions(postgres(…))'
+        const isNeeded = !isTracked && /Drizzle|postgres\.js/u.test(name)
+        expect(app.warnings).toEqual(isNeeded ? [expect.stringContaining(line)] : [])
+      }
+    },
+  )
+
+  it('is silent for Drizzle on a tracked sql of postgres.js', async () => {
+    await using app = await start(drizzleStorage)
+    const sql = trackTransactions(postgres3(url))
+    await drizzleOnPostgresJs(sql).transaction((transaction) => app.send('a', transaction))
+    await sql.end()
+    expect(app.warnings).toEqual([])
+  })
+
+  it.each([...pgClients, ...testedLibraries])(
+    'names a write that comes after the rollback of $name',
+    async ({ open }) => {
+      const library = await open(url)
+      await using app = await start(library.storage)
+      let late: unknown
+      await expect(
+        library.transaction((transaction) => ((late = transaction), Promise.reject(undone))),
+      ).rejects.toBe(undone)
+      await expect(app.send('late', late)).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
+      await library.close()
+      expect(app.warnings).toEqual(['message dropped'])
+    },
+  )
+})
+
+describe.each([
+  ['tracked', trackTransactions],
+  ['untracked', <T>(db: T): T => db],
+] as const)('an unawaited send through %s Drizzle', (_, track) => {
+  it('is stored if it begins a few microtasks after the callback has returned', async () => {
+    await using app = await start(drizzleStorage)
+    const db = track(drizzle(pool))
+    for (const ticks of [0, 1, 2]) {
+      let sending: Promise<unknown> | undefined
+      const send = async (transaction: unknown) => {
+        for (let tick = 0; tick < ticks; tick += 1) await Promise.resolve()
+        await app.send(String(ticks), transaction)
+      }
+      await db.transaction((transaction) => ((sending = send(transaction)), Promise.resolve()))
+      await sending
+    }
+    expect(await app.shipped()).toEqual(['0', '1', '2'])
+  })
+
+  it('is stored without a warning if it follows a statement of a transactional handler, unless its savepoint has failed', async () => {
+    const wrap = (plain: PostgresStorage) => drizzleStorage(plain, (client) => track(drizzle(client)))
+    const order = defineContract<string>({ name: 'order', version: 1 })
+    const sent = Promise.withResolvers<PromiseSettledResult<unknown>[]>()
+    const handler = handlersFor<
+      Parameters<Parameters<ReturnType<typeof drizzle>['transaction']>[0]>[0]
+    >().defineTransactionalHandler({
+      contract: order,
+      async handle(_, { transaction }) {
+        let inner: unknown
+        await transaction.transaction((own) => ((inner = own), Promise.reject(undone))).catch(() => undefined)
+        sent.resolve(
+          Promise.allSettled([
+            app.send('late', inner),
+            transaction.execute('select 1').then(() => app.send('chained', transaction)),
+          ]),
+        )
+      },
+    })
+    await using app = await start<never>(wrap as never, [handler as never])
+    await app.bus.send(order, '')
+    expect(await sent.promise).toMatchObject([{ reason: ended }, { status: 'fulfilled' }])
+    await app.bus.drain()
+    expect([await app.shipped(), app.warnings]).toEqual([['chained'], ['message dropped']])
+  })
+})
+
+it.each([
+  ['3', postgres3],
+  ['4', postgres4 as unknown as typeof postgres3],
+])(
+  'no value passes through a serializer that the application has given to postgres.js %s',
+  async (_, connect) => {
+    // bigint, smallint, integer, float8 and uuid, and the arrays of those, of boolean and of text.
+    const typeIds = [20, 21, 23, 701, 2950, 1016, 1005, 1007, 1022, 2951, 1000, 1009]
+    const refusing = (id: number) => ({ to: id, from: [id], serialize: () => 'wrong', parse: String })
+    const types = Object.fromEntries(typeIds.map((id) => [`type${String(id)}`, refusing(id)]))
+    const sql = trackTransactions(connect(url, { types, fetch_types: false, ...{ infer: true } }))
+    await using app = await start(postgresJsStorage)
+    await sql.begin(async (transaction) => {
+      const entries = ['a', 'b'].map((message) => ({
+        message,
+        options: { idempotency: { key: message }, orderingKey: 'key' },
+      }))
+      await app.bus.sendBatch(ship, entries, { transaction })
+      await app.bus.sendBatch(ship, entries, { transaction })
+      await app.send('c', transaction)
+      await app.bus.send(ship, 'd', {
+        transaction,
+        orderingKey: 'key',
+        priority: 'high',
+        visibility: { afterMs: 1.5 },
+      })
+      await app.bus.schedule(ship, 'e', { transaction, key: 'e', afterMs: 3_600_000 })
+    })
+    await sql.end()
+    expect(await app.shipped()).toEqual(['a', 'b', 'c', 'd'])
+  },
+)
