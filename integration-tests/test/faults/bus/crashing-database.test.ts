@@ -4,9 +4,11 @@ import { createBus } from '@litebus/bus'
 import { defineContract, defineTransactionalHandler, silentLogger as logger } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { amqpTransport } from '@litebus/transport-amqp'
+import amqp from 'amqplib'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { until } from '../../../support/services/index.ts'
+import { withPublishes } from '../../../support/transports/altered-transport.ts'
 
 const placed = defineContract<{ key: number; n: number }>({ name: 'placed', version: 1, stream: 'orders' })
 const keys = [0, 1, 2, 3, 4, 5]
@@ -127,5 +129,72 @@ await describeWithServices(
       },
       300_000,
     )
+  },
+)
+
+await describeWithServices(
+  'a crash of the database between two events of a key',
+  ['startPostgresNode', 'rabbitmq'],
+  ({ startPostgresNode, rabbitmq }) => {
+    it('leaves the newest event of each key last on the broker', async () => {
+      await using scope = new AsyncDisposableStack()
+      const node = scope.use(
+        await startPostgresNode({ settings: { synchronous_commit: 'on', wal_writer_delay: '10s' } }),
+      )
+      const broker = scope.use(await rabbitmq.createVhost()).url
+      const pool = scope.adopt(
+        new pg.Pool({ connectionString: node.url }).on('error', () => undefined),
+        (one) => one.end(),
+      )
+      const rowsIn = async (table: string) => (await pool.query(`select from litebus_shop.${table}`)).rowCount
+      let confirm = Promise.withResolvers<undefined>()
+      const published: number[] = []
+      const bus = scope.use(
+        createBus({
+          service: 'shop',
+          logger,
+          storage: postgresStorage({ connection: node.url, logger }),
+          publishes: [placed],
+          // The broker has the second event of a key, but its confirm does not reach the relay until the test lets it.
+          transport: withPublishes(amqpTransport({ url: broker, logger }), (publish) => async (messages) => {
+            const outcomes = await publish(messages)
+            for (const { body } of messages) {
+              const { key, n } = JSON.parse(Buffer.from(body).toString()) as { key: number; n: number }
+              if (n !== 2) continue
+              published.push(key)
+              await confirm.promise
+            }
+            return outcomes
+          }),
+        }),
+      )
+      await bus.start()
+      const connection = scope.adopt(await amqp.connect(broker), (one) => one.close())
+      const channel = await connection.createChannel()
+      await channel.assertQueue('observer')
+      await channel.bindQueue('observer', 'orders.events', '#')
+
+      for (const key of [0, 1]) {
+        await bus.transaction(async () => {
+          for (const n of [1, 2]) await bus.publish(placed, { key, n }, { orderingKey: String(key) })
+        })
+        await until(
+          async () => published.includes(key) && (await rowsIn('outbox_done')) === 2 * key + 1,
+          patiently,
+        )
+        await node.kill()
+        await node.start()
+        confirm.resolve(undefined)
+        await until(async () => (await rowsIn('outbox_queue').catch(() => undefined)) === 0, patiently)
+        confirm = Promise.withResolvers()
+      }
+
+      const last = new Map<number, number>()
+      for (let got = await channel.get('observer'); got !== false; got = await channel.get('observer')) {
+        const { key, n } = JSON.parse(got.content.toString()) as { key: number; n: number }
+        last.set(key, n)
+      }
+      expect(Object.fromEntries(last)).toEqual({ 0: 2, 1: 2 })
+    }, 300_000)
   },
 )

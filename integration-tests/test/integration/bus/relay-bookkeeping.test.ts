@@ -71,7 +71,7 @@ async function startInstance() {
   return { bus, handled, untilClaimed }
 }
 
-it('waits for the flush of every commit, except for the claims and successes of the outbox', async () => {
+it('waits for the flush of every commit, also for the claims and successes of the outbox', async () => {
   await client.query(`create table commits (change text, waits text);
     create function record() returns trigger language plpgsql as $$ begin
       insert into public.commits values (tg_table_name || ' ' || lower(tg_op), current_setting('synchronous_commit'));
@@ -97,8 +97,8 @@ it('waits for the flush of every commit, except for the claims and successes of 
   )
   expect(Object.fromEntries(rows.map(({ change, waits }) => [change, waits]))).toEqual({
     'outbox_queue insert': 'on',
-    'outbox_queue update': 'off on',
-    'outbox_queue delete': 'off',
+    'outbox_queue update': 'on',
+    'outbox_queue delete': 'on',
     'inbox_queue insert': 'on',
     'inbox_queue update': 'on',
     'inbox_queue delete': 'on',

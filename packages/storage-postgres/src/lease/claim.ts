@@ -6,7 +6,7 @@ import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
-import { skipFlush, textArray, type Row } from '../sql/statement.ts'
+import { textArray, type Row } from '../sql/statement.ts'
 import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from './lease-context.ts'
 
@@ -162,7 +162,7 @@ export class GroupClaims {
         await runWithClaims(
           (...statement) => context.database.run('lease messages', ...statement),
           [claim],
-          [`select ${skipFlush(context.axis)}`, []],
+          ['select null', []],
         ).catch(() => undefined)
     }
     this.#named = undefined

@@ -7,7 +7,7 @@ import {
 } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
-import { skipFlush, type Run } from '../sql/statement.ts'
+import type { Run } from '../sql/statement.ts'
 import {
   byOwner,
   endingsOf,
@@ -24,6 +24,9 @@ type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 /**
  * Records outcomes in one statement if all succeeded or all failed. A mix takes two statements in one transaction, so
  * that a failed call records nothing and its retry does not find half of its leases gone. Results take a further one.
+ *
+ * The commit has to wait for its flush. Otherwise a crash of the server could lose the success of a key's first message after
+ * the processor has moved on to the second. Only the first would then be repeated, and would arrive last.
  */
 export async function settle(
   database: Database,
@@ -34,7 +37,7 @@ export async function settle(
   const single: Run = (text, values) => database.run(doing, text, values)
   const leases = successesOfOneOwner(outcomes)
   if (leases !== undefined && !leases.some(hasEnding)) {
-    const applied = await settleSucceeded(single, axis, leases, skipFlush(axis))
+    const applied = await settleSucceeded(single, axis, leases)
     return applied === 'all' ? leases.map(() => 'applied') : answers(outcomes, new Set(applied))
   }
   const given = new Map(outcomes.toReversed().map((outcome) => [leaseKey(outcome.lease), outcome]))
@@ -100,10 +103,9 @@ async function settleSucceeded(
   run: Run,
   axis: AxisNames,
   leases: readonly Lease[],
-  furtherColumn = 'null',
 ): Promise<readonly string[] | 'all'> {
   const { sequences, generations, owner } = leaseArrays(leases)
-  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4), ${furtherColumn}`, [
+  const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4)`, [
     sequences,
     generations,
     owner,

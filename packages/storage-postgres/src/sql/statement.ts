@@ -51,14 +51,6 @@ export function inlineText(text: string): string {
   return `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'UTF8')`
 }
 
-/**
- * A column for a transaction that only claims messages or records their success. In an outbox, the commit then does not wait for
- * its flush. A crash of the server loses only the last commits, so it repeats the last publishes of a key, in their order.
- */
-export function skipFlush({ axis }: AxisNames): string {
-  return axis === 'outbox' ? "set_config('synchronous_commit', 'off', true)" : 'null'
-}
-
 /** Formats a PostgreSQL array literal of numbers, booleans or ids, which need no quotes. */
 export function plainArray(values: readonly (string | number | boolean)[]): string {
   return `{${values.join(',')}}`
