@@ -1,5 +1,4 @@
-import type { GivenUpLog, HandlerRegistry, ResolvedRetryProfile } from '@litebus/core/adapter'
-import type { TimeoutBudgets } from '@litebus/core/internal'
+import type { GivenUpLog, HandlerRegistry, ResolvedRetryProfile, TimeoutBudget } from '@litebus/core/adapter'
 import type { Cipher } from '@litebus/core/internal'
 import type { HeaderRule, DeploymentWait, Handoff, TellOmitted, SettlementBudget } from '@litebus/delivery'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
@@ -23,7 +22,7 @@ export interface ConsumeContext {
   /** Keeps handlers from running twice, where a store is given. */
   readonly dedup: Deduplication | undefined
   /** Limits dead letters caused by an unresponsive dependency; undefined: no limit. */
-  readonly timeouts: TimeoutBudgets | undefined
+  readonly timeouts: TimeoutBudget | undefined
   /** Holds deliveries while the timeout budget is used up. */
   readonly outage: DependencyOutage | undefined
   /** Selects the headers that are copied to dead letters. */

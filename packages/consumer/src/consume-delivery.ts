@@ -176,7 +176,7 @@ async function handleUntilSettled(
     const outcome = await (context.dedup === undefined
       ? underWay.run(name, run, () => runHandler(run, context.handlers, options))
       : context.dedup.run(run, context.takenAtMs + options.holdLimitMs))
-    if (outcome.kind === 'succeeded') context.timeouts?.succeeded(metadata.contractName)
+    if (outcome.kind === 'succeeded') context.timeouts?.succeeded()
     if (outcome.kind === 'succeeded' || outcome.kind === 'duplicate') {
       return settleDelivery(delivery, { act: 'accept' }, context.budget)
     }
@@ -202,13 +202,7 @@ async function handleUntilSettled(
       return settleDelivery(delivery, { act: 'return', options: requeue }, context.budget)
     }
     attempt = { ...attempt, firstFailureAt: attempt.firstFailureAt ?? new Date(options.clock.now()) }
-    const failed: Failed = {
-      ...attempt,
-      messageId,
-      contractName: metadata.contractName,
-      failure: outcome.failure,
-      delayMs,
-    }
+    const failed: Failed = { ...attempt, messageId, failure: outcome.failure, delayMs }
     const { error, failure } = outcome
     const contract = { name: metadata.contractName, version: metadata.contractVersion }
     const { tenantId, correlationId } = metadata
@@ -321,8 +315,8 @@ function carried({ delayMs, attempt, copies, firstFailureAt }: Failed): ReturnOp
 }
 
 /** Whether dead-lettering is suspended for this failure, because the timeout budget is used up. */
-function standsStill({ failure, contractName = '' }: Failed, { timeouts }: ConsumeContext): boolean {
-  return timeouts?.allowsFailure(failure.category, contractName) === false
+function standsStill({ failure }: Failed, { timeouts }: ConsumeContext): boolean {
+  return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take()
 }
 
 async function waitOutOutage(

@@ -1,5 +1,4 @@
-import { createHandlerRegistry, resolveRetryProfile } from '@litebus/core/adapter'
-import { createTimeoutBudgets } from '@litebus/core/internal'
+import { createHandlerRegistry, resolveRetryProfile, createTimeoutBudget } from '@litebus/core/adapter'
 import { cipherOf, copyHandler } from '@litebus/core/internal'
 import {
   headerRuleOf,
@@ -84,10 +83,11 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
   const { intake, stopping, forcing, budget, givenUp, lines } = pipeline
   const revoked = (): AbortSignal => pipeline.revoked
   const handoff = createHandoff({ ...options, intake, stopping, forcing, revoked, lines })
+  // All handlers share one budget, because an empty budget pauses the intake of them all.
   const timeouts =
     options.timeoutBudget === undefined
       ? undefined
-      : createTimeoutBudgets(options.timeoutBudget, options.clock)
+      : createTimeoutBudget(options.timeoutBudget, options.clock)
   const outage =
     timeouts === undefined
       ? undefined

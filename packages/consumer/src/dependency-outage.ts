@@ -1,6 +1,5 @@
 import type { Clock, Failure, Logger } from '@litebus/core'
-import { backoffDelayMs, sleep, type Delivery } from '@litebus/core/adapter'
-import type { TimeoutBudgets } from '@litebus/core/internal'
+import { backoffDelayMs, sleep, type Delivery, type TimeoutBudget } from '@litebus/core/adapter'
 import { createGivingUp, type Intake } from '@litebus/delivery'
 
 /** Holds deliveries and pauses intake while a dependency of the handlers is unavailable. */
@@ -16,7 +15,7 @@ export interface DependencyOutageOptions {
   /** Paused while anything is held. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
   /** Determines when the next message may be dead-lettered. */
-  readonly budget: Pick<TimeoutBudgets, 'untilToken'>
+  readonly budget: TimeoutBudget
   /** Aborts when the consumer stops. */
   readonly stopping: AbortSignal
   /** Where log lines go. */

@@ -17,8 +17,6 @@ import { referringHandoff } from './reference-copy.ts'
 export interface Failed extends Attempt {
   /** Id of its message. */
   readonly messageId: string
-  /** Its contract, if a handler has failed. */
-  readonly contractName?: string
   /** Why it failed. */
   readonly failure: Failure
   /** Delay before another attempt. */

@@ -50,8 +50,8 @@ describe('parking after timeouts and dependency failures', () => {
     },
   )
 
-  it('is not prolonged by the successes of another handler', async () => {
-    const { clock, consumer, order, put, waiting } = bench()
+  it('goes on while another handler succeeds, so that one outage does not stop both', async () => {
+    const { broker, clock, consumer, order, put, waiting } = bench()
     const mail = defineHandler({
       contract: defineContract({ name: 'mail', version: 1 }),
       handle: () => undefined,
@@ -67,7 +67,9 @@ describe('parking after timeouts and dependency failures', () => {
     }
     await subject.start()
     await clock.advance(60_000)
-    expect(waiting('orders.dead')).toHaveLength(10)
+    expect(subject.pausedBy).toEqual([])
+    expect(broker.count('orders')).toMatchObject({ ready: 0, unsettled: 0 })
+    expect(waiting('orders.dead')).toHaveLength(15)
     await subject.stop()
   })
 

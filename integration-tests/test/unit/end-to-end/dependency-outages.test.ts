@@ -62,3 +62,28 @@ it.each([
 it('steps whose names contain an id get ten budgets, and then share one', async () => {
   expect(await lostOrders(workflowOf((id) => `charge ${String(id)}`))).toBe(20)
 })
+
+it.each([
+  [{}, 20, 1],
+  [{ maxAttempts: 2 }, 40, 0],
+])(
+  'steps that share a budget and have %j fail %i times, with %i advice',
+  async (options, failures, advice) => {
+    const warnings: string[] = []
+    let caught = 0
+    const workflow = defineWorkflow({
+      contract: order,
+      ...retries,
+      handle: (id, { step }) =>
+        step(`webhook ${String(id)}`, () => Promise.reject(refused), options).catch(() => void (caught += 1)),
+    })
+    await using bus = await createTestBus({
+      handlers: [workflow],
+      logger: { ...logger, warn: (text) => void warnings.push(text) },
+    })
+    for (let id = 0; id < 40; id++) await bus.send(order, id)
+    await bus.advance(1000)
+    expect(caught).toBe(failures)
+    expect(warnings.filter((text) => text.includes('set maxAttempts on the step'))).toHaveLength(advice)
+  },
+)

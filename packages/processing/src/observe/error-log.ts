@@ -30,6 +30,8 @@ export interface ErrorLog {
   deadLettered(letters: DeadLetters): void
   /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
+  /** Logs, once per contract, that a step gets more attempts than its workflow's `maxAttempts`. */
+  stepExceedsAttempts(message: StoredMessage, step: string): void
   /** Logs, once per contract, that a postponed unique or debounced job holds back its successor. */
   postponed(message: StoredMessage): void
   /** Logs that stops have aborted several runs of one message. */
@@ -132,6 +134,13 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
       logger.warn(
         'a handler will run more often than its maxAttempts, because a dependency seems to be down: for a strict limit, set timeoutBudget: false on the handler',
         { processor, messageId, contractName, maxAttempts },
+      )
+    },
+    stepExceedsAttempts({ id: messageId, contractName }, step) {
+      if (once(`${contractName} step exceeds`) === 0) return
+      logger.warn(
+        'a step gets further attempts instead of failing, because its timeoutBudget is used up; steps whose names contain an id share one budget, which successes do not refill: for a strict limit, set maxAttempts on the step itself',
+        { processor, messageId, contractName, step },
       )
     },
     postponed({ id: messageId, contractName, topic, orderingKey }) {

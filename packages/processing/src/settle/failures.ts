@@ -57,6 +57,7 @@ export function createFailures(options: FailureOptions): Failures {
     if (budgets === undefined || work.policy.override?.timeoutBudget === false) return false
     if (budgets.allowsFailure(failure.category, handlerOf(work), step)) return false
     options.errorLog.keptAlive(work.envelope.message.id, failure)
+    if (step !== undefined) options.errorLog.stepExceedsAttempts(work.envelope.message, step)
     return true
   }
   const report: Failures['report'] = ({ envelope: { message } }, error, { next, ...facts }) => {

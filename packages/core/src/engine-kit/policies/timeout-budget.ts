@@ -8,14 +8,16 @@ import type { FailureCategory } from './failure.ts'
 /**
  * Limits how many messages may be dead-lettered because a dependency of the handler did not respond. When the budget is
  * used up, a consumer holds its deliveries and waits, and a processor releases the message without using its last
- * attempt. This keeps an outage from dead-lettering a whole queue. Each handler, and each step of a workflow, has its own budget.
+ * attempt. This keeps an outage from dead-lettering a whole queue.
+ *
+ * In an inbox, each handler and each step of a workflow has its own budget. The handlers of a consumer share one.
  */
 export interface TimeoutBudgetOptions {
   /** Failure categories that the budget applies to. @defaultValue TIMEOUT and DEPENDENCY */
   readonly categories?: readonly FailureCategory[]
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /** Dead letters added to the budget for each success of its handler or step. @defaultValue 1 */
+  /** Dead letters added to the budget for each success of a handler or step that uses it. @defaultValue 1 */
   readonly perSuccess?: number
   /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number
@@ -86,7 +88,7 @@ export interface TimeoutBudgets {
   allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void
-  /** Milliseconds until each budget has a token. */
+  /** Milliseconds until each budget has a token. Only released versions of `@litebus/consumer` call this. */
   untilToken(): number
 }
 
@@ -94,7 +96,7 @@ export interface TimeoutBudgets {
 const maxStepBudgets = 10
 const [ofHandler, ofFurtherSteps] = [Symbol('handler'), Symbol('further steps')]
 
-/** Creates the budgets of one processor or consumer. It keeps only those that are not full. */
+/** Creates the budgets of one processor. It keeps only those that are not full. */
 export function createTimeoutBudgets(
   options: Required<TimeoutBudgetOptions>,
   clock: Pick<Clock, 'monotonic'>,
