@@ -3,6 +3,7 @@ import type { HandlerContext } from '@litebus/core'
 import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/adapter'
 import {
   executionOf,
+  missingKeyOf,
   recordAccepted,
   type Accepted,
   type Cipher,
@@ -10,6 +11,7 @@ import {
   type StepHost,
 } from '@litebus/core/internal'
 import type { CompleteSteps } from '../../plan/storage.ts'
+import { RunEnd } from './run-end.ts'
 
 /** A job with its values in clear text. */
 export interface Job extends Omit<OpenedJob, 'accepted'> {
@@ -46,7 +48,12 @@ export async function openJob<TTransaction>({
     if (workflow === undefined || payload === undefined || former === undefined)
       return store.open(lease, workflow && { terms: workflow.terms })
     const { contract, encoded, message } = payload
-    const text = JSON.stringify(await recordAccepted(contract, encoded, message, former))
+    const text = await recordAccepted(contract, encoded, message, former)
+      .then((recorded) => JSON.stringify(recorded))
+      .catch((error: unknown) => {
+        // The caller takes any other error for an outage of the store, and would postpone the job without end.
+        throw missingKeyOf(error) === undefined ? RunEnd.failed(error) : error
+      })
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }

@@ -3,6 +3,7 @@
  * date, or generate other defaults. So the first run stores what the schema has returned.
  */
 import { createContractRegistry } from './contract-registry.ts'
+import { findGenerated, isContainer, withMembers, type Member } from './generated-members.ts'
 import type { MessageContract } from './message-contract.ts'
 
 /** A payload as its sender has stored it. */
@@ -13,13 +14,13 @@ export interface EncodedPayload {
   readonly body: Uint8Array | string
 }
 
-type Path = readonly string[]
-
 /** What a schema has made of a payload. It is JSON, and empty if the schema has changed nothing. */
 export interface Accepted {
   /** The members that the sender has omitted, each with its path. */
-  readonly generated?: readonly (readonly [Path, Tagged])[]
-  /** The whole result. `null`: it has an instance of a class, which cannot be stored. */
+  readonly generated?: readonly Member<Tagged>[]
+  /** Further such members, whose paths are too long to be written in full. */
+  readonly distant?: readonly Member<Tagged>[] | undefined
+  /** The whole result. `null`: it cannot be stored, because it has an instance of a class or is nested too deeply. */
   readonly value?: readonly [Tagged] | null
 }
 
@@ -31,26 +32,28 @@ export async function recordAccepted(
   former: Accepted = {},
 ): Promise<Accepted> {
   const input = await decodeWithoutSchema(contract, encoded)
-  if (former.generated === undefined) return acceptedOf(input, result)
-  const omitted = new Set(omittedIn(input, result, []).map(([path]) => JSON.stringify(path)))
-  const generated = former.generated.filter(([path]) => omitted.has(JSON.stringify(path)))
-  return acceptedOf(input, withGenerated(result, { generated }))
+  return acceptedOf(input, withStored(result, former, { value: input }))
 }
 
 /** Records the result of a schema for its input. */
 export function acceptedOf(input: unknown, result: unknown): Accepted {
   const value = tryTag(result)
   if (value !== undefined && JSON.stringify(value) === JSON.stringify(tryTag(input))) return {}
-  const generated = omittedIn(input, result, []).flatMap(([path, member]) => {
-    const [tagged] = tryTag(member) ?? []
-    return tagged === undefined ? [] : [[path, tagged] as const]
-  })
-  return { generated, value: value ?? null }
+  return { ...findGenerated(input, result, tryTag), value: value ?? null }
 }
 
 /** A new result of the schema, with the members that it had generated at first. A changed schema thus still adds its own. */
-export function withGenerated(result: unknown, { generated = [] }: Accepted): unknown {
-  return generated.reduce((value, [path, member]) => withMember(value, path, untag(member)), result)
+export function withGenerated(result: unknown, accepted: Accepted): unknown {
+  return withStored(result, accepted)
+}
+
+function withStored(
+  result: unknown,
+  { generated = [], distant = [] }: Accepted,
+  input?: { readonly value: unknown },
+): unknown {
+  const members = [...generated, ...distant]
+  return members.length === 0 ? result : withMembers(result, members, untag, input)
 }
 
 /** The first result, for a payload that the schema refuses now. Undefined if it could not be stored. */
@@ -80,54 +83,37 @@ async function decodeWithoutSchema(
   return (await createContractRegistry([unchecked]).decodeNow(contract.name, version, body)).message
 }
 
-type Container = Readonly<Record<string, unknown>>
-
-function isContainer(value: unknown): value is Container {
-  if (typeof value !== 'object' || value === null) return false
-  const prototype = Reflect.getPrototypeOf(value)
-  return Array.isArray(value) || prototype === null || Reflect.getPrototypeOf(prototype) === null
-}
-
-function omittedIn(input: unknown, result: unknown, path: Path): (readonly [Path, unknown])[] {
-  if (input === result || !isContainer(input) || !isContainer(result)) return []
-  return Object.entries(result).flatMap(([key, member]) =>
-    Object.hasOwn(input, key)
-      ? omittedIn(input[key], member, [...path, key])
-      : [[[...path, key], member] as const],
-  )
-}
-
-/** Copies the containers on the path, since a schema may have frozen them. A member that is gone stays so, and one with another type keeps its new value. */
-function withMember(value: unknown, [key, ...rest]: Path, member: unknown): unknown {
-  if (key === undefined) return typeof (value ?? member) === typeof (member ?? value) ? member : value
-  if (!isContainer(value) || !Object.hasOwn(value, key)) return value
-  const changed = withMember(value[key], rest, member)
-  return Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }
-}
-
 /** A value in JSON. All but text, finite numbers, booleans and null is a list that begins with its type. */
 type Tagged = string | number | boolean | null | readonly Tagged[]
 
+/** The deepest stored form, in which an object takes three levels. The stack of any process suffices to write and read it. */
+const maxDepth = 1000
+
 function tryTag(value: unknown): readonly [Tagged] | undefined {
   try {
-    return [tag(value)]
+    return [tag(value, 0)]
   } catch {
     // It has another type, contains itself, or is nested too deeply.
     return undefined
   }
 }
 
-function tag(value: unknown): Tagged {
+function tag(value: unknown, depth: number): Tagged {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value
   if (typeof value === 'number') return Number.isFinite(value) ? value : ['number', String(value)]
   if (typeof value === 'bigint') return ['bigint', String(value)]
   if (value === undefined) return ['undefined']
-  if (value instanceof Date) return ['date', tag(value.getTime())]
+  if (depth >= maxDepth) throw new RangeError('expected data that is nested less deeply')
+  if (Array.isArray(value)) {
+    const list: Tagged[] = ['list']
+    for (const item of value) list.push(tag(item, depth + 1))
+    return list
+  }
+  if (value instanceof Date) return ['date', tag(value.getTime(), depth + 1)]
   if (value instanceof Uint8Array) return ['bytes', Buffer.from(value).toString('base64')]
-  if (value instanceof Set) return ['set', tag([...value])]
-  if (value instanceof Map) return ['map', tag([...value])]
-  if (Array.isArray(value)) return ['list', ...Array.from(value, tag)]
-  if (isContainer(value)) return ['object', tag(Object.entries(value))]
+  if (value instanceof Set) return ['set', tag([...value], depth + 1)]
+  if (value instanceof Map) return ['map', tag([...value], depth + 1)]
+  if (isContainer(value)) return ['object', tag(Object.entries(value), depth + 1)]
   throw new TypeError('expected plain data')
 }
 

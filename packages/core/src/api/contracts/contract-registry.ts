@@ -163,7 +163,7 @@ export function validateNow<T>(contract: MessageContract<T>, message: unknown): 
   if (contract.schema === undefined) return message
   const failed = (cause: unknown): unknown => {
     if (isPassing(cause)) return cause
-    return new PayloadError(`the schema of ${label(contract)} failed while validating`, {
+    return new PayloadError(`the schema of ${label(contract)} failed while validating${depthHint(cause)}`, {
       cause,
       deliveryFault: { part: 'schema' },
     })
@@ -233,10 +233,18 @@ function parseFailure(
   cause: unknown,
 ): unknown {
   if (isPassing(cause)) return cause
-  return new PayloadError(`expected a body of ${label(contract)} that can be parsed`, {
+  return new PayloadError(`expected a body of ${label(contract)} that can be parsed${depthHint(cause)}`, {
     cause,
     deliveryFault: { part: 'body', expected: 'a body that can be parsed', found: body.length },
   })
+}
+
+/** Names the likely reason if a schema, serializer or upcaster has overflowed the stack. */
+function depthHint(cause: unknown): string {
+  const { name, message } = Object(cause) as Partial<Error>
+  return name === 'RangeError' && message === 'Maximum call stack size exceeded'
+    ? ': the stack overflowed, so the payload is probably nested too deeply; flatten it, or send that part as text'
+    : ''
 }
 
 /** Returns a promise only if the payload is one, or an upcaster returns one. */
@@ -257,10 +265,13 @@ export function upcast(contract: MessageContract<unknown>, from: number, payload
   }
   const fail = (cause: unknown): never => {
     if (isPassing(cause)) throw cause
-    throw new PayloadError(`the upcaster of contract ${contract.name} from version ${String(from)} failed`, {
-      cause,
-      deliveryFault: { part: 'version' },
-    })
+    throw new PayloadError(
+      `the upcaster of contract ${contract.name} from version ${String(from)} failed${depthHint(cause)}`,
+      {
+        cause,
+        deliveryFault: { part: 'version' },
+      },
+    )
   }
   try {
     const lifted = upcaster(payload)

@@ -49,9 +49,24 @@ export function jsonLossesButDates(message: unknown): readonly string[] {
   return namePlaces(message, (value, inList) => (isValidDate(value) ? undefined : lossOf(value, inList)))
 }
 
-/** The paths of all valid dates in a message. */
-export function placesOfDates(message: unknown): readonly string[] {
-  return namePlaces(message, (value) => (isValidDate(value) ? 'a Date' : undefined), Infinity)
+/** Whether two messages have valid dates in the same places. */
+export function haveSameDates(one: unknown, other: unknown): boolean {
+  if (isValidDate(one) || isValidDate(other)) return isValidDate(one) && isValidDate(other)
+  if (!hasMembers(one) && !hasMembers(other)) return true
+  const [ofOne, ofOther] = [hasMembers(one) ? one : {}, hasMembers(other) ? other : {}]
+  const names = new Set([...Object.keys(ofOne), ...Object.keys(ofOther)])
+  for (const name of names)
+    if (!haveSameDates(Reflect.get(ofOne, name), Reflect.get(ofOther, name))) return false
+  return true
+}
+
+/** Whether JSON serializes the members of a value. An object with `toJSON` defines its own serialization. */
+function hasMembers(value: unknown): value is object {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    typeof (value as { readonly toJSON?: unknown }).toJSON !== 'function'
+  )
 }
 
 /** Lists the values that JSON cannot serialize, by path; `cause` is the error that the serializer threw. */
@@ -72,23 +87,21 @@ export function jsonRefusals(message: unknown, cause: unknown): readonly string[
  * Visits the values of a message in order, and lists those with a fault. This runs for every written message, so a path
  * is formatted only for a fault.
  */
-function namePlaces(message: unknown, faultOf: FaultOf, most = mostNamed): readonly string[] {
+function namePlaces(message: unknown, faultOf: FaultOf): readonly string[] {
   const faults: string[] = []
-  const parents: object[] = []
+  const parents = new Set<object>()
   const keys: (string | number)[] = []
   /** Returns whether to continue. */
   const visit = (value: unknown, key: string | number): boolean => {
     const fault = faultOf(value, typeof key === 'number')
-    if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < most
-    if (typeof value !== 'object' || value === null) return true
-    // An object with `toJSON` defines its own serialization.
-    if (typeof (value as { readonly toJSON?: unknown }).toJSON === 'function') return true
+    if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < mostNamed
+    if (!hasMembers(value)) return true
     // A cycle: the serializer rejects the whole message.
-    if (parents.includes(value)) return false
-    parents.push(value)
+    if (parents.has(value)) return false
+    parents.add(value)
     keys.push(key)
     const goesOn = visitMembers(value, visit)
-    parents.pop()
+    parents.delete(value)
     keys.pop()
     return goesOn
   }

@@ -5,8 +5,9 @@ import { isAggregate, unwrapException } from './unwrap-exception.ts'
 /** Longest text of an error that is kept, in bytes of UTF-8. */
 const errorTextBytes = 1024
 
-/** The end of a `JSON.parse` error message, which quotes the input. */
-const quotedJson = /, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
+/** The end of a `JSON.parse` error message, which quotes the input, and the start of that quotation. */
+const quotedJson = /^, (?:\.\.\.)?"[\s\S]*"(?:\.\.\.)?(?= is not valid JSON)/u
+const quotationStart = /, (?:\.\.\.)?"/u
 
 /** Bounds a chain of causes, which may be circular. */
 const maxCauses = 5
@@ -64,7 +65,13 @@ function ownText(error: unknown, payload: string): string {
   const text = reasonOf(error)
   const bare = payload.length > 2 ? text.replaceAll(payload, '[payload]') : text
   // Databases reject lone surrogates and NUL.
-  return cut(bare.replace(quotedJson, ', the text'), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')
+  return cut(withoutQuotedJson(bare), errorTextBytes).toWellFormed().replaceAll('\0', '\uFFFD')
+}
+
+/** Only the first quotation is tried. A search from each one would read the rest of the text again, and could not find more. */
+function withoutQuotedJson(text: string): string {
+  const start = text.search(quotationStart)
+  return start < 0 ? text : text.slice(0, start) + text.slice(start).replace(quotedJson, ', the text')
 }
 
 /** The message of a thrown value, or else its fields that name a reason; then the errors of an aggregate. */

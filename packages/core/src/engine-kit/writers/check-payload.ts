@@ -1,6 +1,6 @@
 /* Finds messages that their receiver would read differently: before they are serialized, and afterwards. */
 import { validateNow } from '../../api/contracts/contract-registry.ts'
-import { jsonLosses, jsonLossesButDates, placesOfDates, jsonSerializer } from '../../api/contracts/json.ts'
+import { haveSameDates, jsonLosses, jsonLossesButDates, jsonSerializer } from '../../api/contracts/json.ts'
 import type { MessageContract } from '../../api/contracts/message-contract.ts'
 import { pathPart } from '../../api/contracts/path-part.ts'
 import { PayloadError } from '../../api/errors/errors.ts'
@@ -78,10 +78,7 @@ function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, 
     // Ignore the result of an asynchronous schema: the write would have to await it twice.
     ignoreRejection(answer)
     if (!('value' in answer)) return false
-    return (
-      JSON.stringify(answer.value) === sent &&
-      placesOfDates(answer.value).join() === placesOfDates(message).join()
-    )
+    return JSON.stringify(answer.value) === sent && haveSameDates(answer.value, message)
   } catch {
     return false
   }
@@ -188,7 +185,8 @@ async function reviewOutput(
     )
 
   const input = deserialize(contract, body)
-  const fields = new Set(removeMissing(input, output, ''))
+  const fields = new Set<string>()
+  removeMissing(input, output, '', fields)
   if (fields.size === 0) return
   // If the schema fails or returns another value without these fields, it does use them, for example to rename them.
   const without = await Promise.resolve()
@@ -200,15 +198,23 @@ async function reviewOutput(
   })
 }
 
-/** Deletes the fields of `input` that `output` lacks, and yields their paths. */
-function* removeMissing(input: unknown, output: unknown, path: string): Generator<string> {
+/** The length from which a path in a warning is cut. Otherwise each field of a deep message would cost its depth. */
+const maxPathLength = 100
+
+/** Deletes the fields of `input` that `output` lacks, and adds their paths to `removed`. */
+function removeMissing(input: unknown, output: unknown, path: string, removed: Set<string>): void {
   if (!isObject(input) || !isObject(output)) return
   const isList = Array.isArray(input)
   for (const [name, value] of Object.entries(input)) {
     const field = path + (isList ? '*' : pathPart(name))
-    if (name in output) yield* removeMissing(value, output[name], `${field}.`)
-    else if (!isList && Reflect.deleteProperty(input, name)) yield field
+    if (name in output) removeMissing(value, output[name], pathBelow(path, field), removed)
+    else if (!isList && Reflect.deleteProperty(input, name)) removed.add(field)
   }
+}
+
+function pathBelow(path: string, field: string): string {
+  if (path.endsWith('…')) return path
+  return field.length < maxPathLength ? `${field}.` : `${field}…`
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

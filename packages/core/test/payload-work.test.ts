@@ -1,0 +1,75 @@
+import { afterEach, expect, jest, test } from '@jest/globals'
+import { jsonLosses } from '../src/api/contracts/json.ts'
+import { validateNow } from '../src/api/contracts/contract-registry.ts'
+import { errorText } from '../src/engine-kit/policies/error-text.ts'
+import { createPayloadInspector, createRoundTripCheck } from '../src/engine-kit/writers/check-payload.ts'
+import { defineContract, silentLogger as logger } from '../src/index.ts'
+
+afterEach(() => jest.restoreAllMocks())
+
+const contractOf = (parse: (input: unknown) => unknown) =>
+  defineContract<unknown>({
+    name: 'tree',
+    version: 1,
+    schema: { '~standard': { version: 1, vendor: 'test', validate: (input) => ({ value: parse(input) }) } },
+  })
+
+/** A list of `size` rows below as many levels. */
+const deepList = (size: number, row: object): unknown =>
+  Array.from({ length: size }).reduce(
+    (inner) => ({ inner }),
+    Array.from({ length: size }, () => ({ ...row })),
+  )
+
+/** Expects that ten times the data takes little more than ten times the operations. */
+async function expectLinear(operationsFor: (size: number) => number | Promise<number>): Promise<void> {
+  const small = await operationsFor(50)
+  jest.restoreAllMocks()
+  expect(await operationsFor(500)).toBeLessThanOrEqual(15 * small)
+}
+
+test('the search for cycles does not compare each object with all its ancestors', () =>
+  expectLinear((size) => {
+    const message = deepList(size, { price: 1 })
+    const { includes } = Array.prototype
+    let compared = 0
+    jest.spyOn(Array.prototype, 'includes').mockImplementation(function (this: unknown[], item) {
+      compared += this.length
+      return includes.call(this, item)
+    })
+    const losses = jsonLosses(message)
+    const operations = size + compared
+    expect(losses).toEqual([])
+    return operations
+  }))
+
+test('the check that a schema restores dates does not format the path of each', () =>
+  expectLinear((size) => {
+    const contract = contractOf(() => deepList(size, { at: new Date(0) }))
+    const formatted = jest.spyOn(RegExp.prototype, 'test')
+    createPayloadInspector({ strict: true, logger })(contract, deepList(size, { at: new Date(0) }))
+    return formatted.mock.calls.length
+  }))
+
+test('the search for stripped fields does not build a long path for each', () =>
+  expectLinear(async (size) => {
+    const message = deepList(size, { secret: 1 })
+    const contract = contractOf(() => deepList(size, {}))
+    const added = jest.spyOn(Set.prototype, 'add')
+    await new Promise((warn) => {
+      void createRoundTripCheck(false, warn)(contract, message, Buffer.from(JSON.stringify(message)))
+    })
+    return added.mock.calls.filter(([one]) => typeof one === 'string').join('').length
+  }))
+
+// The steps of a regular expression cannot be counted. A search from each quote would take hours for this text.
+test('an error that quotes a large payload is cut to its beginning', () => {
+  const quoted = JSON.stringify(Array.from({ length: 1_000_000 }, String)).replaceAll(',', ', ')
+  expect(errorText(new Error(quoted))).toBe(quoted.slice(0, 1024))
+})
+
+test('a payload that is too deep for a recursive schema gets an error that says so', () => {
+  const parse = (input: unknown): unknown => (Array.isArray(input) ? input.map(parse) : input)
+  const payload: unknown = JSON.parse('['.repeat(100_000) + ']'.repeat(100_000))
+  expect(() => validateNow(contractOf(parse), payload)).toThrow('nested too deeply')
+})
