@@ -315,3 +315,42 @@ it('a step that comes after the suspension of its handler logs a warning', async
   await read.promise
   expect(warn).toHaveBeenCalledWith(expect.stringContaining('outside a step'), { contractName: 'parent' })
 })
+
+const terminate = 'select pg_terminate_backend(pg_backend_pid())'
+it.each([
+  [terminate, 'as it is', 'shipped'],
+  [terminate, 'replaced', 'shipped'],
+  ['select 1 / 0', 'as it is', 'cancelled'],
+  ["do $$ begin raise exception using errcode = '57P01'; end $$", 'as it is', 'cancelled'],
+])(
+  'a step whose bus.transaction fails once in "%s", with the error %s, is %s',
+  async (text, error, result) => {
+    await using service = await open('PostgreSQL', ({ step }) =>
+      step('charge', async ({ attempt }): Promise<string> => {
+        const recording = service.bus.transaction(async (transaction) => {
+          if (attempt === 1) await (transaction as PostgresTransaction).query(text)
+        })
+        await (error === 'replaced'
+          ? recording.catch(() => Promise.reject(new Error('not recorded')))
+          : recording)
+        return 'shipped'
+      }).catch(() => 'cancelled'),
+    )
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect(await job.status()).toEqual(succeeded(result))
+  },
+)
+
+it('a step that loses a transaction of another bus reaches its catch', async () => {
+  await using data = await testStorage('PostgreSQL')
+  await using other = createBus({ storage: data.open(), logger })
+  await using service = await open('memory', ({ step }) =>
+    step('price', async () => {
+      await other.transaction((transaction) => (transaction as PostgresTransaction).query(terminate))
+    }).catch(() => 'list price'),
+  )
+  const job = await service.start()
+  await service.bus.advance(hour)
+  expect(await job.status()).toEqual(succeeded('list price'))
+})

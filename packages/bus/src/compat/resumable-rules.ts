@@ -25,18 +25,25 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
   return {
     resolve: (name) => ({ name, failure: failures.replay(log.find(name)) }),
     beforeStep: () => failures.store((error) => run.outcomes.hasReceived(error)),
-    runStep: (step, { work, isTransactional }) =>
-      tryWork(parts, step, isTransactional ? {} : undefined, (transaction) => {
+    runStep(step, { work, isTransactional }) {
+      const connection = { isLost: false }
+      return tryWork(parts, step, isTransactional ? {} : undefined, (transaction) => {
         const own = contextOf(step.name, transaction)
         entered.set(step.name, own)
-        return enter('step', own, work)
+        return parts.watchConnections(
+          () => (connection.isLost = true),
+          () => enter('step', own, work),
+        )
       }).catch(async (error: unknown) => {
         if (error instanceof StepResult) returned.push(step.name)
-        if (error instanceof RunEnd || run.isInterrupted || isOfStorage(error)) throw error
-        // A step may use the storage's own pool, or another database. Only the storage can say whether it is the one that is down.
+        if (error instanceof RunEnd || run.isInterrupted || connection.isLost || isOfStorage(error))
+          throw error
+        // The origin of this error is unknown: the step may have queried the storage's pool directly, or another database.
+        // So the storage is asked whether it is the one that is down.
         if (isDatabaseOutage(error) && (await parts.isStorageDown())) throw error
         return failures.note(step, error)
-      }),
+      })
+    },
     // A rerun can keep the id of its message, but must not take the former children for its own.
     planChildren: (sender, { messages, options }, rerunId = '') => ({
       sender,

@@ -1,4 +1,5 @@
-import { ArgumentError, type HandlerContext, type HandlerReturn } from '@litebus/core'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { ArgumentError, isLiteBusError, type HandlerContext, type HandlerReturn } from '@litebus/core'
 import { isolateLogger, optionFaults, toCaller } from '@litebus/core/adapter'
 import { commitOf, createLogThrottle, createTransactionScope, stackFrames } from '@litebus/core/internal'
 import type { OutgoingMessage, ResolvedBusOptions, SendMiddleware } from './bus-options.ts'
@@ -39,6 +40,8 @@ export interface BusTransactions<TTransaction> {
   readonly origin: () => TTransaction | undefined
   /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
+  /** Runs `work`, and calls `onLost` if a transaction that it starts with `run` fails because its connection is broken or cannot be opened. */
+  readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
   /** Runs a handler in the scope of its transaction, if it has one. */
   runHandler(
     site: Site<TTransaction>,
@@ -66,6 +69,27 @@ async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Await
   return result
 }
 
+/** Runs a new transaction. Its connection is asked whether it is broken, since an ORM or the application may have replaced the error. */
+function reportingLoss<TTransaction, T>(
+  storage: CompleteStorage<TTransaction>,
+  onLost: (() => void) | undefined,
+  work: (transaction: TTransaction) => Promise<T>,
+): Promise<T> {
+  const opener = storage.transactions()
+  if (onLost === undefined) return opener.transaction(work)
+  return opener
+    .transaction((transaction) =>
+      work(transaction).catch(async (error: unknown) => {
+        if ((await storage.steps?.isLost(transaction)) === true) onLost()
+        throw error
+      }),
+    )
+    .catch((error: unknown) => {
+      if (isLiteBusError(error, 'STORE_UNAVAILABLE')) onLost()
+      throw error
+    })
+}
+
 /** Creates the transactions of one bus. `siteOf` chooses the store of each, given that of the surrounding one. */
 export function createTransactions<TTransaction>(
   { clock, logger: given, requireTransaction }: ResolvedBusOptions<TTransaction>,
@@ -77,6 +101,7 @@ export function createTransactions<TTransaction>(
   const logger = isolateLogger(given)
   const scope = createTransactionScope<Surrounding<TTransaction>>(clock, logger)
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
+  const lossListener = new AsyncLocalStorage<() => void>()
 
   const begin = <T>(
     work: (transaction: TTransaction) => Promise<T>,
@@ -103,7 +128,9 @@ export function createTransactions<TTransaction>(
         stackFrames(new Error('nested')),
       )
     if (nested !== undefined) outer?.nested.push(committed)
-    const running = nested ?? opener.transaction((transaction) => enter(transaction, false))
+    const running =
+      nested ??
+      reportingLoss(site.storage, lossListener.getStore(), (transaction) => enter(transaction, false))
     running.then(resolve.bind(undefined, true), resolve.bind(undefined, false))
     return running
   }
@@ -124,6 +151,7 @@ export function createTransactions<TTransaction>(
     current: () => scope.current()?.transaction,
     origin: () => scope.origin()?.transaction,
     onRollback: scope.onRollback,
+    watchConnections: (onLost, work) => lossListener.run(onLost, work),
     runHandler(site, transaction, handle) {
       const committed = commitOf(transaction)
       if (transaction === undefined || committed === undefined) return handle()

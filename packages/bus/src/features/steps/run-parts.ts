@@ -70,6 +70,8 @@ export interface RunParts<TTransaction> {
   readonly checkCancellation: () => Promise<void> | undefined
   /** Cancels the unfinished children of one step, or else of all. With `waits`, each ends only after its running attempt. */
   readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
+  /** Runs `work`, and calls `onLost` if a `bus.transaction` within it loses its connection. */
+  readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
   /** Whether the storage fails to answer now. */
   readonly isStorageDown: () => Promise<boolean>
   /** Whether a timeout that is due has to wait for the work that an outage has delayed. */

@@ -177,6 +177,7 @@ export function createSteps<TTransaction>(
         await reach(store.workflows?.cancelChildren(lease.id, step, terms))
         await cancellations?.checkAll()
       },
+      watchConnections: transactions.watchConnections,
       isStorageDown: () =>
         storage.inbox.probe().then(
           () => false,
