@@ -344,7 +344,7 @@ it.each([
 
 it('a step that loses a transaction of another bus reaches its catch', async () => {
   await using data = await testStorage('PostgreSQL')
-  await using other = createBus({ storage: data.open(), logger })
+  await using other = createBus({ storage: data.open(), logger, sends: [note] })
   await using service = await open('memory', ({ step }) =>
     step('price', async () => {
       await other.transaction((transaction) => (transaction as PostgresTransaction).query(terminate))
