@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineWorkflow, isStepError, partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, defineJob, reject, retry, silentLogger as logger } from '@litebus/core'
+import { defineHandler, defineJob, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import {
   child,
@@ -362,4 +362,48 @@ it('a storage of release 1.2 runs workflows, and refuses the options that it can
   expect(await bus.jobOf(job, (await bus.deliver(job, 1)).id).status()).toEqual(succeeded(1))
   await bus.deliver(other, 1)
   expect(String(bus.handlerErrors()[0]?.error)).toContain('update the storage package')
+})
+
+describe('the log', () => {
+  const failsOnce = ({ attempt }: { attempt: number }) =>
+    attempt === 1 ? retry({ code: 'DOWN', afterMs: hour }) : undefined
+  const warningsOf = async (part: string, flow: Flow, cancels = false) => {
+    const warn = jest.fn<(text: string, fields?: object) => void>()
+    await using service = await open('memory', workflow(flow, cleansUp), { logger: { ...logger, warn } })
+    const jobs = [await service.start(), await service.start()]
+    if (cancels) for (const one of jobs) await one.cancel()
+    await service.bus.advance(5 * hour)
+    return warn.mock.calls.filter(([text]) => text.includes(part)).map(([, fields]) => fields)
+  }
+
+  it.each([
+    ['has a retry left', failsOnce, { mustFinish: false }, [{ contractName: 'parent', step: 'receipt' }]],
+    ['has postponed itself', () => postpone({ afterMs: hour }), { mustFinish: false }, []],
+    ['gets its retry', failsOnce, {}, []],
+  ])('warns once if mustFinish: false drops a retry: a step that %s', async (_, work, options, expected) => {
+    const warnings = await warningsOf('mustFinish: false', ({ step }) => {
+      step('receipt', work, options).catch(() => undefined)
+      return step('ship', () => 'shipped')
+    })
+    expect(warnings).toMatchObject(expected)
+  })
+
+  it.each([
+    ['all', [{ step: 'charge' }, { step: 'charge' }]],
+    ['allSettled', []],
+  ] as const)(
+    'names a step that succeeds after its cancelled function has ended, with %s',
+    async (how, expected) => {
+      const flow: Flow = async ({ step, sleep }) => {
+        const branches = [
+          step('charge', failsOnce, mustFinish),
+          sleep('use', 2 * hour),
+          // A cleanup also outlasts the function, but it knows of the cancellation.
+          sleep('hold', 2 * hour).finally(() => step('release', failsOnce, mustFinish)),
+        ]
+        await (how === 'all' ? Promise.all(branches) : Promise.allSettled(branches))
+      }
+      expect(await warningsOf('from before a cancellation', flow, true)).toMatchObject(expected)
+    },
+  )
 })

@@ -66,7 +66,7 @@ export function createJobs<TTransaction>(
     if (onCancel !== 'unchosen' || skippedContracts.has(contractName)) return
     skippedContracts.add(contractName)
     isolateLogger(options.logger).warn(
-      "a cancellation has ended a workflow without running its function again, so its finally blocks do not run: set onCancel to 'throw' to let it clean up, or to 'stop' if it needs no cleanup. A job that is waiting gets a new option at its next run, as after litebus run-now",
+      "a cancellation has ended a workflow without running its function again, so its finally blocks do not run: set onCancel to 'throw' to let it clean up, or to 'stop' if it needs no cleanup. A job that is waiting gets a new option at its next run, as after litebus run-now --step with the name of its wait",
       { contractName, messageId: id },
     )
   }

@@ -10,12 +10,24 @@ export class Outcomes {
   readonly #delivered = new Set<string>()
   readonly #errors = new Map<CallPromise<unknown>, unknown>()
   readonly #rejected = new Map<unknown, Call>()
+  /** The calls that have returned a value after the function had ended. Undefined until then. */
+  #lateValues: string[] | undefined
   /** The call whose outcome the function has got last. */
   lastDelivered: string | undefined
 
   /** Whether an outcome is known that the function has not got yet. */
   get hasUndelivered(): boolean {
     return this.#undelivered.length > 0
+  }
+
+  /** The names of the calls that have returned a value after the function had ended. */
+  get lateValues(): readonly string[] {
+    return this.#lateValues ?? []
+  }
+
+  /** Notes that the function has returned or thrown. */
+  noteEndOfFunction(): void {
+    this.#lateValues = []
   }
 
   /** Holds back later outcomes until this one is stored. */
@@ -39,8 +51,10 @@ export class Outcomes {
     const deliver = (): void => {
       this.#delivered.add(call.name)
       this.lastDelivered = call.name
-      if ('value' in outcome) resolve(outcome.value)
-      else {
+      if ('value' in outcome) {
+        this.#lateValues?.push(call.name)
+        resolve(outcome.value)
+      } else {
         this.#rejected.set(outcome.error, call)
         if (isAbort) call.promise.markHandled()
         reject(outcome.error)

@@ -69,6 +69,8 @@ export class Run {
   waitingSteps: readonly string[] = []
   /** A call of another branch that stays unfinished because the function has ended, unless the user has allowed that. */
   droppedStep: string | undefined
+  /** A step with `mustFinish: false` that was waiting for its next attempt when the function ended. */
+  droppedRetry: string | undefined
   /** The call whose error has ended it. */
   failedStep: string | undefined
 
@@ -179,6 +181,7 @@ export class Run {
       this.failedStep ??= this.outcomes.callOf(error)
       outcome = { end: RunEnd.failed(error), cause: 'failed' }
     }
+    this.outcomes.noteEndOfFunction()
     this.#noteCall({ type: 'functionEnded', outcome, lingers })
     this.#plan()
   }
@@ -343,10 +346,14 @@ export class Run {
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
     else if (first !== undefined)
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(first.dueAt - this.#options.clock.now()) })
-    else if (this.#phase.name === 'lingering')
+    else if (this.#phase.name === 'lingering') {
+      this.droppedRetry = [...this.#waiting].find(
+        ({ call, isRetry }) => isRetry === true && call.mustFinish === false,
+      )?.call.name
       this.droppedStep = calls.find(
         ({ kind, isDropped, mustFinish }) => (kind !== 'sleep' || isDropped) && mustFinish === undefined,
       )?.name
+    }
     this.#dispatch({ type: 'idle' })
   }
 

@@ -138,7 +138,7 @@ export function createSignalSender<TTransaction>(
     const inherited = (outgoing.options.from as Partial<HandlerContext> | undefined)?.transaction
     if (transaction === undefined && (inherited !== undefined || plan.options.requireTransaction))
       throw new InvalidOperationError(
-        'expected a transaction of this storage for the signal, found none; pass { transaction }. Nothing was written',
+        `expected a transaction of this storage for the signal${plan.options.requireTransaction ? ', as requireTransaction demands' : ''}, found none; pass { transaction }, or call sendSignal inside bus.transaction. Nothing was written`,
       )
     if (address.keepIfFailed === true && store.lifetime === undefined)
       throw new InvalidOperationError(

@@ -18,6 +18,10 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const [failedCalls, givenNames] = [new Map<string, number>(), new Map<string, string>()]
   const failed = new Map<unknown, NewStep>()
   const kept = new Set<string>()
+  /** The calls that a cancellation has aborted, and those that the function has made before it got such an error. */
+  const [cancelledCalls, earlierCalls] = [new Set<string>(), new Set<string>()]
+  const knowsOfCancellation = (): boolean =>
+    [...cancelledCalls].some((name) => run.outcomes.hasDelivered(name))
   let keeping: Promise<void> | undefined
   const fail = (step: NewStep, { position, fields }: StoredFailure): StepOutcome<never> => {
     const given = givenNames.get(step.name) ?? step.name
@@ -28,6 +32,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   }
   const abortOf = (step: StepRecord): StepOutcome<never> => {
     const { name, position, failureCode: code } = step
+    if (code === abortCodes.byCancellation) cancelledCalls.add(name)
     const reason = code === abortCodes.byCancellation ? 'its job is cancelled' : 'its signal has aborted'
     return fail(step, {
       position,
@@ -54,6 +59,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
+      if (!knowsOfCancellation()) earlierCalls.add(name)
       const stored = log.find(name)
       if (stored !== undefined && isAbortedStep(stored)) return { name, failure: abortOf(stored) }
       const failure = failuresOf(stored)[isFirst ? calls : 0]
@@ -114,7 +120,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
-            : `${isAbortedStep(step) ? 'that is final' : 'a later step may have compensated it'}, so only a rerun from that step repeats it`
+            : `${isAbortedStep(step) ? 'that is final' : 'a later step may have compensated it'}, so only a rerun from that step repeats it (with --alone, if later steps must not repeat)`
         const dropped =
           run.droppedStep === undefined ? '' : `, and "${run.droppedStep}" of another branch is unfinished`
         const end = isAbortedStep(step)
@@ -128,8 +134,33 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
             'a workflow has ended while another branch had a step left, which will not run: set mustFinish to true or false on that call, or await its branch',
             { step: run.droppedStep },
           )
+        if (run.droppedRetry !== undefined)
+          parts.warnOnce(
+            'a workflow has ended while a step with mustFinish: false had a retry left, which will not run: if that step has to be retried, remove the option',
+            { messageId: id, step: run.droppedRetry },
+          )
+        if (knowsOfCancellation()) warnOfLateSteps(parts, earlierCalls)
       }
     },
+  }
+}
+
+/**
+ * Names the steps whose effects the cleanup of a cancelled job could not see. `Promise.all` rejects at the cancellation, and does not
+ * wait for a parallel step with `mustFinish`. Each run replays such a step, so only the run that ends the job warns.
+ */
+function warnOfLateSteps<TTransaction>(
+  { run, log, warnOfLoss }: WorkflowParts<TTransaction>,
+  earlierCalls: ReadonlySet<string>,
+): void {
+  if (run.cause !== 'succeeded' && run.cause !== 'failed') return
+  for (const step of run.outcomes.lateValues) {
+    const { kind, hasFailures } = log.latest(step) ?? {}
+    if (earlierCalls.has(step) && (kind === 'step' || (kind === 'children' && hasFailures !== true)))
+      warnOfLoss(
+        'a step from before a cancellation has succeeded after its workflow had ended, so no cleanup has seen its effect: undo it by hand if necessary, and await the branches with Promise.allSettled before the cleanup',
+        { step },
+      )
   }
 }
 
