@@ -2,6 +2,7 @@ import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
 import type { ListPosition, MessageChange, ServiceChange } from '@litebus/core/adapter'
 import { canHandle, isAbortedStep, readSituation, scheduleDigest } from '@litebus/core/internal'
 import { checkCorrection } from './correction.ts'
+import { noteOnEarlyStarts } from './early-starts.ts'
 import { falloutOf, relativesOf } from './families/fallout.ts'
 import { isWorkflow } from './families/family.ts'
 import { noteOnOmitted, noteOnSteps } from './families/notes.ts'
@@ -87,6 +88,9 @@ export function createActions(
     const notes = [
       hasEffect && (cleaningUp === 0 || cleaningUp < count) ? consequences[request.action] : undefined,
       plan.note,
+      ...(request.action === 'runNow' && hasEffect
+        ? await noteOnEarlyStarts(context, plan.messages, count)
+        : []),
       ...noteOnOmitted(
         (plan.listed ?? 0) - count,
         `this action applies only to ${String(appliesTo[request.action])}`,
