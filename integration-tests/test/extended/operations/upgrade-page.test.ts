@@ -1,0 +1,141 @@
+import { expect, test } from '@jest/globals'
+import { defineWorkflow } from '@litebus/bus'
+import { defineContract, defineJob, retry } from '@litebus/core'
+import { openInstallation } from '../../../support/operations/installation.ts'
+import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
+import { readPage } from '../../../support/readmes/pages.ts'
+import { eventually } from '../../../support/services/index.ts'
+
+const month = 30 * 86_400_000
+const checkout = defineJob<string>({ name: 'checkout', version: 1 })
+const approved = defineContract<null>({ name: 'approved', version: 1 })
+const [listSteps = '', adopt = '', giveBack = '', ...others] = commandsOf('UPGRADING.md')
+const patiently = { timeoutMs: 60_000 }
+
+/** A service whose jobs have begun without `onCancel`, and are in each state that `run-now` can reach. */
+async function openShop(orders: readonly string[]) {
+  const shop = await openInstallation()
+  const effects: string[] = []
+  const later = retry({ code: 'LATER', afterMs: month })
+  const release = (options: { onCancel?: 'throw' }) =>
+    shop.start({
+      handlers: [
+        defineWorkflow({
+          contract: checkout,
+          ...options,
+          async handle(order, { step, sleep, receive, attempt }) {
+            if (order === 'failing') return (effects.push('failed'), later)
+            if (order === 'failed once' && attempt === 1) return retry({ code: 'ONCE', afterMs: 0 })
+            const charge = () =>
+              step('charge', () => (effects.push(order), order.includes('declined') ? later : undefined))
+            if (order === 'declined in a race')
+              return void (await Promise.race([charge(), sleepAfterFailure()]))
+            await charge()
+            if (order === 'unapproved') await receive('approval', approved, { timeoutMs: month })
+            return sleep('return period', month)
+
+            async function sleepAfterFailure() {
+              await step('wait for the charge', () =>
+                eventually(async () => {
+                  const { rowCount } = await shop.sql(
+                    "select from inbox_step where failure_code = 'LATER' and attempts = 1",
+                  )
+                  expect(rowCount).toBe(orders.filter((one) => one.includes('declined')).length)
+                }, patiently),
+              )
+              await sleep('return period', month)
+            }
+          },
+        }),
+      ],
+    })
+  const untilIdle = () =>
+    eventually(async () => {
+      const busy =
+        'select from inbox_queue where lease_expires_at is not null or (due_at > now()) is not true'
+      expect((await shop.sql(busy)).rowCount).toBe(0)
+    }, patiently)
+  let bus = await release({})
+  const ids = new Map<string, string>()
+  for (const order of orders)
+    ids.set(order, (await bus.send(checkout, order, order === 'next month' ? { afterMs: month } : {})).id)
+  await untilIdle()
+  return Object.assign(shop, {
+    effects,
+    ids,
+    async deploy(options: { onCancel?: 'throw' }) {
+      await bus.stop()
+      bus = await release(options)
+    },
+    /** Runs a command of the page, and types the count if it asks for one. */
+    async run(line: string, typed?: string) {
+      const env = { USER: 'on-call', LITEBUS_DATABASE_URL: shop.url, LITEBUS_SERVICE: 'billing' }
+      const given = line.replace(' URL', ` '${shop.url}'`).replace(' NAME', ' billing')
+      const ran = await runLine(given, { env, ...(typed !== undefined && { typed }) })
+      await untilIdle()
+      return ran
+    },
+    /** The orders that release 1.2 would not lease. */
+    async adopted() {
+      const found = await shop.storage.operations.work?.browse('inbox', {}, { limit: 100 })
+      const marked = found
+        ?.filter(({ item }) => item.workflow?.needsLifetime)
+        .map(({ item }) => item.message.id)
+      return orders.filter((order) => marked?.includes(ids.get(order) ?? ''))
+    },
+  })
+}
+
+test('the commands of the upgrade and of its rollback start no delayed job and end no backoff', async () => {
+  expect(others).toEqual([])
+  await using shop = await openShop([
+    'today',
+    'failed once',
+    'unapproved',
+    'next month',
+    'declined',
+    'failing',
+  ])
+  const before = [...shop.effects]
+  const [migrate = '', doctor = ''] =
+    readPage('UPGRADING.md').match(/(?<=`)litebus (?:migrate|doctor) ?[^`]*/g) ?? []
+  expect(await shop.run(migrate)).toMatchObject({ code: 0 })
+
+  await shop.deploy({ onCancel: 'throw' })
+  const { out } = await shop.run(listSteps)
+  for (const count of [/return period +2/, /approval +1/, /charge +1/]) expect(out).toMatch(count)
+  const runForEachWait = async (line: string) => {
+    for (const [name, count] of Object.entries({ 'return period': '2', approval: '1' })) {
+      const { code, err } = await shop.run(line.replace('return period', name), count)
+      expect(code).toBe(0)
+      expect(err).toContain('Delayed messages that start early: 0.')
+      expect(err).toContain('Backoffs that end early: 0.')
+      expect(err).toContain(`Workflows that go on waiting: ${count}.`)
+    }
+  }
+  await runForEachWait(adopt)
+  expect(await shop.adopted()).toEqual(['today', 'failed once', 'unapproved'])
+  expect((await shop.run(doctor)).code).toBe(0)
+
+  await shop.deploy({})
+  await runForEachWait(giveBack)
+  expect(await shop.adopted()).toEqual([])
+  expect(shop.effects).toEqual(before)
+}, 240_000)
+
+test('the plan of run-now counts each delay and backoff, also one beside the selected wait', async () => {
+  await using shop = await openShop(['today', 'next month', 'declined', 'declined in a race', 'failing'])
+  const before = [...shop.effects]
+  const { err: ofAll } = await shop.run('litebus run-now --contract checkout --dry-run')
+  expect(ofAll).toContain('Delayed messages that start early: 1.')
+  expect(ofAll).toContain('Backoffs that end early: 3.')
+  expect(ofAll).toContain('Workflows that go on waiting: 1.')
+
+  await shop.deploy({ onCancel: 'throw' })
+  const { err } = await shop.run(adopt, 'no')
+  expect(err).toContain('Backoffs that end early: 1.')
+  expect(err).toContain(`Their ids are ${String(shop.ids.get('declined in a race'))}.`)
+  expect((await shop.run(`${adopt} ${String(shop.ids.get('today'))}`, '1')).code).toBe(0)
+  expect(await shop.adopted()).toEqual(['today'])
+  expect(shop.effects).toEqual(before)
+}, 240_000)
