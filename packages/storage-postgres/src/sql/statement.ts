@@ -1,5 +1,4 @@
 /* Sends one statement, and formats the values that the driver does not. */
-import type { AxisNames } from './names.ts'
 import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
 
 /** One row; every value is text or null. Bodies are text too, see {@link statement}. */
