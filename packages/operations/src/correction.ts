@@ -88,7 +88,18 @@ function payloadOfRequest(body: Uint8Array): Uint8Array {
     throw new ArgumentError(
       `expected a request from SQL with the member payload, found ${fault ?? 'none'}: start from the stored body, and change only that member`,
     )
-  return Buffer.from(JSON.stringify(request.payload))
+  return jsonOf(request.payload)
+}
+
+/** A parsed value can fail only by its depth. */
+function jsonOf(payload: unknown): Uint8Array {
+  try {
+    return Buffer.from(JSON.stringify(payload))
+  } catch {
+    throw new ArgumentError(
+      'expected a payload that can be sent, found one that is nested too deeply: flatten it',
+    )
+  }
 }
 
 /** The message of the parser is not passed on, since it quotes the payload. */

@@ -43,7 +43,7 @@ export interface PayloadCoverage {
   readonly examined: number
   /** Those whose payload was deleted. */
   readonly expired: number
-  /** Those whose payload is not JSON, or could not be decrypted. */
+  /** Those whose payload is not JSON, is nested too deeply, or could not be decrypted. */
   readonly unreadable: number
   /** When the last row that it read was stored. */
   readonly reached?: Date

@@ -88,7 +88,7 @@ export function describeGaps({
   return [
     expired > 0 && `Not searched, since retention or erasure has deleted the payload: ${String(expired)}.`,
     unreadable > 0 &&
-      `Not searched, since the payload is not JSON or needs an encryption key: ${String(unreadable)}.`,
+      `Not searched, since the payload is not JSON, is nested too deeply or needs an encryption key: ${String(unreadable)}.`,
   ].filter((text) => text !== false)
 }
 
