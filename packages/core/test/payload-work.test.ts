@@ -21,15 +21,15 @@ const deepList = (size: number, row: object): unknown =>
     Array.from({ length: size }, () => ({ ...row })),
   )
 
-/** Expects that ten times the data takes little more than ten times the operations. */
-async function expectLinear(operationsFor: (size: number) => number | Promise<number>): Promise<void> {
+/** By what factor the operations grow with ten times the data. */
+async function growthOf(operationsFor: (size: number) => number | Promise<number>): Promise<number> {
   const small = await operationsFor(50)
   jest.restoreAllMocks()
-  expect(await operationsFor(500)).toBeLessThanOrEqual(15 * small)
+  return (await operationsFor(500)) / Math.max(1, small)
 }
 
-test('the search for cycles does not compare each object with all its ancestors', () =>
-  expectLinear((size) => {
+test('the search for cycles does not compare each object with all its ancestors', async () => {
+  const growth = await growthOf((size) => {
     const message = deepList(size, { price: 1 })
     const { includes } = Array.prototype
     let compared = 0
@@ -41,18 +41,22 @@ test('the search for cycles does not compare each object with all its ancestors'
     const operations = size + compared
     expect(losses).toEqual([])
     return operations
-  }))
+  })
+  expect(growth).toBeLessThan(15)
+})
 
-test('the check that a schema restores dates does not format the path of each', () =>
-  expectLinear((size) => {
+test('the check that a schema restores dates does not format the path of each', async () => {
+  const growth = await growthOf((size) => {
     const contract = contractOf(() => deepList(size, { at: new Date(0) }))
     const formatted = jest.spyOn(RegExp.prototype, 'test')
     createPayloadInspector({ strict: true, logger })(contract, deepList(size, { at: new Date(0) }))
     return formatted.mock.calls.length
-  }))
+  })
+  expect(growth).toBeLessThan(15)
+})
 
-test('the search for stripped fields does not build a long path for each', () =>
-  expectLinear(async (size) => {
+test('the search for stripped fields does not build a long path for each', async () => {
+  const growth = await growthOf(async (size) => {
     const message = deepList(size, { secret: 1 })
     const contract = contractOf(() => deepList(size, {}))
     const added = jest.spyOn(Set.prototype, 'add')
@@ -60,7 +64,9 @@ test('the search for stripped fields does not build a long path for each', () =>
       void createRoundTripCheck(false, warn)(contract, message, Buffer.from(JSON.stringify(message)))
     })
     return added.mock.calls.filter(([one]) => typeof one === 'string').join('').length
-  }))
+  })
+  expect(growth).toBeLessThan(15)
+})
 
 // The steps of a regular expression cannot be counted. A search from each quote would take hours for this text.
 test('an error that quotes a large payload is cut to its beginning', () => {

@@ -28,8 +28,7 @@ async function openShop(orders: readonly string[]) {
             if (order === 'failed once' && attempt === 1) return retry({ code: 'ONCE', afterMs: 0 })
             const charge = () =>
               step('charge', () => (effects.push(order), order.includes('declined') ? later : undefined))
-            if (order === 'declined in a race')
-              return void (await Promise.race([charge(), sleepAfterFailure()]))
+            if (order === 'declined in a race') return Promise.race([charge(), sleepAfterFailure()])
             await charge()
             if (order === 'unapproved') await receive('approval', approved, { timeoutMs: month })
             return sleep('return period', month)

@@ -150,3 +150,26 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await service.bus.jobOf(book, id).status()).toMatchObject({ failure: { code: 'PAYLOAD_INVALID' } })
   })
 })
+
+it('a workflow keeps the default of a payload that is nested thousands of levels deep', async () => {
+  const contract = defineJob({
+    name: 'deep',
+    version: 1,
+    schema: z.object({ data: z.unknown(), id: z.string().default(randomUUID) }),
+    result: z.boolean(),
+  })
+  const workflow = defineWorkflow({
+    contract,
+    async handle({ id }, { step, sleep }) {
+      const first = await step('first', () => id)
+      await sleep('nap', hour)
+      return first === id
+    },
+  })
+  await using bus = await createTestBus({ handlers: [workflow], logger })
+  const { id } = await bus.deliver(contract, {
+    data: JSON.parse('['.repeat(2500) + ']'.repeat(2500)) as unknown,
+  })
+  await bus.advance(hour)
+  expect(await bus.jobOf(contract, id).status()).toEqual(succeeded(true))
+})

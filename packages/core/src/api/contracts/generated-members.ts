@@ -6,7 +6,7 @@
  */
 
 /** The keys that lead from the root of a value to one of its members. */
-export type Path = readonly string[]
+type Path = readonly string[]
 
 /**
  * A member with its place. In a list of members, `path` omits the first `shared` keys, which are those of the previous member.
