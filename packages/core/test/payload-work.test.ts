@@ -5,7 +5,9 @@ import { errorText } from '../src/engine-kit/policies/error-text.ts'
 import { createPayloadInspector, createRoundTripCheck } from '../src/engine-kit/writers/check-payload.ts'
 import { defineContract, silentLogger as logger } from '../src/index.ts'
 
-afterEach(() => jest.restoreAllMocks())
+afterEach(() => {
+  jest.restoreAllMocks()
+})
 
 const contractOf = (parse: (input: unknown) => unknown) =>
   defineContract<unknown>({
