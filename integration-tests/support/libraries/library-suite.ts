@@ -100,7 +100,7 @@ export function describeLibrary({ name, open }: TestedLibrary, postgres: Postgre
         // A repeated batch is compared with the stored one.
         await inbox.acceptBatch(items, { transaction })
       })
-      for (const { id } of items)
+      for (const { id } of items.map(({ message }) => message))
         expect(await storage.inbox.get(id)).toMatchObject({
           message: { id, orderingKey: 'key', priority: 'high' },
         })

@@ -2,6 +2,7 @@
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isKnexTransaction } from './query-builders.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
@@ -61,13 +62,9 @@ function watchKnex(handle: KnexTransaction): TransactionWatch {
   return watchStatements(client)
 }
 
-/** Whether a value is a transaction of Knex on PostgreSQL. */
-export function isKnexTransaction(handle: KnexTransaction): boolean {
-  const { isTransaction, client } = handle as {
-    readonly isTransaction?: unknown
-    readonly client?: { readonly dialect?: unknown }
-  }
-  return isTransaction === true && client?.dialect === 'postgresql'
+/** Whether a transaction of Knex on PostgreSQL has not ended. */
+export function isOpenKnex(handle: KnexTransaction): boolean {
+  return isKnexTransaction(handle) && !handle.isCompleted()
 }
 
 /** Sends SQL in a transaction of Knex, converting `$n` placeholders to `?` with one binding each. */

@@ -1,8 +1,9 @@
 /* `@litebus/storage-postgres/kysely` */
 import type { Pool } from 'pg'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
+import type { RunInLibrary } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { hasKyselyEnded, isKyselyTransaction, watchKysely, type KyselyState } from './query-builders.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
@@ -47,31 +48,9 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
   })
 }
 
-/** What a transaction of Kysely shows of itself. Only one that was started manually has the last two members. */
-interface KyselyState {
-  readonly isTransaction?: unknown
-  readonly isCommitted?: boolean
-  readonly isRolledBack?: boolean
-}
-
-/** Whether a value is a transaction of Kysely. */
-export function isKyselyTransaction(handle: KyselyState): boolean {
-  return handle.isTransaction === true
-}
-
-/** Whether a transaction reports that it has ended. One that runs a callback does not; it only refuses statements. */
-export function hasKyselyEnded({ isCommitted, isRolledBack }: KyselyState): boolean {
-  return isCommitted === true || isRolledBack === true
-}
-
-/** Kysely accepts statements until its commit is answered. Afterwards, it names the outcome when it refuses one. */
-export function watchKysely(handle: KyselyState): TransactionWatch {
-  return {
-    isRolledBack: () => false,
-    isCommitted: (refusal) =>
-      handle.isCommitted ?? (refusal as Error | undefined)?.message === 'Transaction is already committed',
-    stop: () => undefined,
-  }
+/** Whether a value is a transaction of Kysely that does not report its end. Only one that was started manually ever does. */
+export function isOpenKysely(handle: KyselyTransaction): boolean {
+  return isKyselyTransaction(handle) && !hasKyselyEnded(handle)
 }
 
 /** Sends SQL in a transaction of Kysely. */

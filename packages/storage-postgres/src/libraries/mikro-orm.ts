@@ -1,15 +1,10 @@
 /* `@litebus/storage-postgres/mikro-orm` */
 import type { PostgresStorage } from '../postgres-storage.ts'
 import { scopeOf } from '../transaction/scope.ts'
-import { isKnexTransaction, runInKnex, type KnexTransaction } from './knex.ts'
-import {
-  hasKyselyEnded,
-  isKyselyTransaction,
-  runInKysely,
-  watchKysely,
-  type KyselyTransaction,
-} from './kysely.ts'
+import { runInKnex, type KnexTransaction } from './knex.ts'
+import { runInKysely, type KyselyTransaction } from './kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { hasKyselyEnded, isKnexTransaction, isKyselyTransaction, watchKysely } from './query-builders.ts'
 
 /** The `em` of `em.transactional(async (em) => …)`. */
 export interface MikroOrmTransaction {
