@@ -1,5 +1,5 @@
 import type { GivenUpLog, HandlerRegistry, ResolvedRetryProfile, TimeoutBudget } from '@litebus/core/adapter'
-import type { Cipher } from '@litebus/core/internal'
+import type { Cipher, createHttpOutageHint } from '@litebus/core/internal'
 import type { HeaderRule, DeploymentWait, Handoff, TellOmitted, SettlementBudget } from '@litebus/delivery'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { CountContractFault } from './contract-faults.ts'
@@ -45,6 +45,8 @@ export interface ConsumeContext {
   readonly underWay: UnderWay
   /** Runs deliveries close to their limit one at a time. */
   readonly suspects: Suspects
+  /** Logs that a classifier would have recognized the cause of a dead letter as an outage. */
+  readonly hintAtHttpOutage: ReturnType<typeof createHttpOutageHint>
   /** Logs headers that were omitted. */
   readonly tellOmitted: TellOmitted
   /** Logs and counts errors thrown by `contractOf`. */

@@ -1,5 +1,5 @@
 import { createHandlerRegistry, resolveRetryProfile, createTimeoutBudget } from '@litebus/core/adapter'
-import { cipherOf, copyHandler } from '@litebus/core/internal'
+import { cipherOf, copyHandler, createHttpOutageHint } from '@litebus/core/internal'
 import {
   headerRuleOf,
   createDeliveryPipeline,
@@ -114,6 +114,7 @@ export function createConsumer<TTransaction = unknown>(given: ConsumerOptions<TT
     carries: headerRuleOf(options.deadLetterHeaders),
     handoff,
     givenUp,
+    hintAtHttpOutage: createHttpOutageHint(options.logger),
     deployment: createDeploymentWait({
       ...options,
       revoked,

@@ -1,4 +1,11 @@
-import type { ErrorContext, Failure, Clock, TimeoutBudgetOptions, FailureClassifier } from '@litebus/core'
+import type {
+  ErrorContext,
+  Failure,
+  Clock,
+  TimeoutBudgetOptions,
+  FailureClassifier,
+  Logger,
+} from '@litebus/core'
 import {
   classifyHandlerFailure,
   failureOfResult,
@@ -6,6 +13,7 @@ import {
   type Axis,
 } from '@litebus/core/adapter'
 import {
+  createHttpOutageHint,
   createTimeoutBudgets,
   isPostponed,
   reasonOfResult,
@@ -43,6 +51,7 @@ interface FailureOptions {
   /** Never throws. */
   readonly onError: (error: unknown, context: ErrorContext) => void
   readonly errorLog: ErrorLog
+  readonly logger: Logger
   readonly metrics: ProcessorMetrics
   readonly clock: Clock
 }
@@ -50,6 +59,7 @@ interface FailureOptions {
 /** Creates the failure handling of one processor. */
 export function createFailures(options: FailureOptions): Failures {
   const budgets = timeoutBudgetsOf(options)
+  const hintAtHttpOutage = options.store.axis === 'inbox' ? createHttpOutageHint(options.logger) : undefined
   /** All messages of an outbox depend on the same broker. */
   const handlerOf = ({ envelope }: HeldWork): string =>
     options.store.axis === 'inbox' ? envelope.message.contractName : ''
@@ -64,6 +74,7 @@ export function createFailures(options: FailureOptions): Failures {
     if (error === undefined) return
     const { id: messageId, contractName: name, contractVersion: version, tenantId, correlationId } = message
     if (next === 'retry') options.errorLog.retried({ messageId, contract: name, ...facts }, error)
+    hintAtHttpOutage?.(error, { contract: { name, version }, ...facts, next })
     options.onError(error, {
       messageId,
       contract: { name, version },

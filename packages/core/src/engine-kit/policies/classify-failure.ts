@@ -160,7 +160,7 @@ function classifyWrappedOutage(error: Wrapped): Failure | undefined {
 }
 
 /** Network errors have a code, or (as `fetch` and Sequelize do) wrap an error that has one. */
-function classifyByCode(error: object): Failure | undefined {
+export function classifyByCode(error: object): Failure | undefined {
   const codes = [codeOf(error), codeOf((error as Error).cause), codeOf((error as Wrapped).original)]
   for (const code of codes) {
     if (dependencyCodes.has(code)) return { category: 'DEPENDENCY', code }

@@ -1,0 +1,180 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { ListQueuesCommand, SQSClient } from '@aws-sdk/client-sqs'
+import { afterAll, describe, expect, it } from '@jest/globals'
+import { createBus, defineWorkflow } from '@litebus/bus'
+import { createConsumer } from '@litebus/consumer'
+import {
+  classifyHttpOutage,
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  silentLogger,
+} from '@litebus/core'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { request } from '@octokit/request'
+import axios from 'axios'
+import got from 'got'
+import ky from 'ky'
+import Stripe from 'stripe'
+import { eventually, postgres } from '../../../support/services/index.ts'
+
+const server = await postgres()
+
+/** What the provider answers. */
+let answer: { readonly status: number; readonly body: string } | 'nothing'
+const provider = createServer((incoming, response) => {
+  if (answer === 'nothing') incoming.socket.destroy()
+  else response.writeHead(answer.status, { connection: 'close' }).end(answer.body)
+})
+await once(provider.listen(0, '127.0.0.1'), 'listening')
+afterAll(() => provider[Symbol.asyncDispose]())
+const { port } = provider.address() as AddressInfo
+const url = `http://127.0.0.1:${String(port)}`
+const json = '{"error":{"type":"api_error","message":"down"}}'
+
+const sqs = new SQSClient({
+  endpoint: url,
+  region: 'eu-west-1',
+  credentials: { accessKeyId: 'dummy', secretAccessKey: 'dummy' },
+  maxAttempts: 1,
+})
+const stripe = new Stripe('sk_test_dummy', {
+  host: '127.0.0.1',
+  port,
+  protocol: 'http',
+  maxNetworkRetries: 0,
+  telemetry: false,
+})
+const clients = {
+  async fetch() {
+    const response = await fetch(url)
+    await response.text()
+    if (!response.ok) throw new Error('failed', { cause: response })
+  },
+  axios: () => axios.get(url, { proxy: false }),
+  got: () => got(url, { retry: { limit: 0 } }),
+  ky: () => ky(url, { retry: 0 }),
+  Octokit: () => request('GET /', { baseUrl: url }),
+  'the AWS SDK': () => sqs.send(new ListQueuesCommand()),
+  Stripe: () => stripe.customers.list(),
+}
+
+describe.each(Object.entries(clients))('an error of %s', (name, call) => {
+  async function errorAfter(given: typeof answer): Promise<unknown> {
+    answer = given
+    const [result] = await Promise.allSettled([call()])
+    if (result.status === 'fulfilled') throw new Error('expected the request to fail')
+    return result.reason
+  }
+
+  it.each([408, 429, 502, 503, 504])('is an outage with the status %i, also as a cause', async (status) => {
+    const error = await errorAfter({ status, body: json })
+    const outage = { category: 'DEPENDENCY', code: `HTTP_${String(status)}` }
+    expect(classifyHttpOutage(error)).toEqual(outage)
+    expect(classifyHttpOutage(new Error('wrapped', { cause: error }))).toEqual(outage)
+  })
+
+  it.each([400, 401, 404, 409, 500])('is none with the status %i', async (status) => {
+    expect(classifyHttpOutage(await errorAfter({ status, body: json }))).toBeUndefined()
+  })
+
+  it('is an outage with the error page of a gateway', async () => {
+    const error = await errorAfter({ status: 503, body: '<h1>Service Unavailable</h1>' })
+    expect(classifyHttpOutage(error)).toEqual({
+      category: 'DEPENDENCY',
+      code: name === 'Stripe' ? 'STRIPE_UNAVAILABLE' : 'HTTP_503',
+    })
+  })
+
+  it('is an outage if the connection closes without an answer', async () => {
+    expect(classifyHttpOutage(await errorAfter('nothing'))).toMatchObject({ category: 'DEPENDENCY' })
+  })
+})
+
+it('ends at a circular cause, and ignores values that are no errors', () => {
+  const circular = new Error('circular')
+  circular.cause = circular
+  for (const value of [circular, undefined, null, 503, '503', { status: '503', response: null }])
+    expect(classifyHttpOutage(value)).toBeUndefined()
+})
+
+const charge = defineContract<number>({ name: 'charge', version: 1 })
+const quick = { maxAttempts: 2, backoff: { kind: 'fixed', initialDelayMs: 1 } } as const
+const call = async () => void (await clients.axios())
+function hintLog() {
+  const hints: unknown[] = []
+  const warn = (line: string, fields?: unknown) =>
+    void (line.includes('classifyHttpOutage') && hints.push(fields))
+  return { hints, logger: { ...silentLogger, warn } }
+}
+
+describe.each([
+  ['a handler', defineHandler({ contract: charge, handle: call })],
+  ['a batch handler', defineBatchHandler({ contract: charge, handle: call })],
+  ['a step', defineWorkflow({ contract: charge, handle: (_, { step }) => step('call', call) })],
+])('in an outage of the provider of %s,', (_, handler) => {
+  it.each([
+    ['all messages become dead letters, and the log names the classifier once', false, 15],
+    ['the classifier keeps all but the budget of ten until the provider is back', true, 10],
+  ])('%s', async (_, isClassified, deadLetters) => {
+    answer = { status: 503, body: json }
+    await using database = await server.migratedDatabase()
+    const storage = postgresStorage({ connection: database.url, logger: silentLogger })
+    const { hints, logger } = hintLog()
+    const worker = { ...quick, ...(isClassified && { classifier: classifyHttpOutage }) }
+    const keptAlive = new Set<string>()
+    const states = async () => (await storage.inbox.query({})).records.map(({ state }) => state)
+    const failures = new Map<string, number>()
+    await using bus = createBus({
+      storage,
+      handlers: [handler],
+      worker,
+      logger,
+      onError(_, { messageId }) {
+        failures.set(messageId, (failures.get(messageId) ?? 0) + 1)
+        if (failures.get(messageId) === 4) keptAlive.add(messageId)
+      },
+    })
+    await bus.start()
+    await bus.sendBatch(
+      charge,
+      Array.from({ length: 15 }, (_, message) => ({ message })),
+    )
+    await eventually(async () => {
+      expect((await states()).filter((state) => state === 'parked')).toHaveLength(deadLetters)
+      expect(keptAlive.size).toBe(15 - deadLetters)
+    })
+    answer = { status: 200, body: '{}' }
+    await eventually(async () => {
+      expect((await states()).filter((state) => state === 'succeeded')).toHaveLength(15 - deadLetters)
+    })
+    expect(hints).toMatchObject(isClassified ? [] : [{ contractName: 'charge', code: 'HTTP_503' }])
+  })
+})
+
+it('the log of a consumer names the classifier once', async () => {
+  answer = { status: 503, body: json }
+  const broker = memoryBroker({ queues: [{ name: 'charges' }, { name: 'dead' }] })
+  const transport = memoryTransport({ broker })
+  const { hints, logger } = hintLog()
+  await using consumer = createConsumer({
+    transport,
+    source: 'charges',
+    handlers: [defineHandler({ contract: charge, handle: call })],
+    retry: { mode: 'inline', maxAttempts: 1, deadLetterDestination: 'dead' },
+    logger,
+  })
+  await consumer.start()
+  const headers = { 'litebus-contract-name': 'charge', 'litebus-contract-version': '1' }
+  for (const messageId of [crypto.randomUUID(), crypto.randomUUID()])
+    await transport.publisher.publish([
+      { destination: 'charges', messageId, headers, body: Buffer.from('1') },
+    ])
+  await eventually(() => {
+    expect(broker.count('dead').ready).toBe(2)
+  })
+  expect(hints).toEqual([{ contractName: 'charge', code: 'HTTP_503' }])
+})

@@ -1,0 +1,102 @@
+/* Recognizes the outage of an HTTP API in the errors of the common clients. The default classification does not look at statuses. */
+import type { ErrorContext } from '../../api/handlers/error-listener.ts'
+import type { Logger } from '../../ports/logger.ts'
+import { classifyByCode } from './classify-failure.ts'
+import type { Failure } from './failure.ts'
+import { unwrapException } from './unwrap-exception.ts'
+
+/** Request Timeout, Too Many Requests, Bad Gateway, Service Unavailable and Gateway Timeout. */
+const outageStatuses: ReadonlySet<unknown> = new Set([408, 429, 502, 503, 504])
+
+/** Bounds a chain of causes, which may be circular. */
+const maxCauses = 8
+
+/** The members in which the clients report a failed request. */
+interface ClientError {
+  /** A `Response` of `fetch`, axios and Octokit. */
+  readonly status?: unknown
+  /** Stripe. */
+  readonly statusCode?: unknown
+  /** ky has a `Response` here, and got has a response of Node. */
+  readonly response?: { readonly status?: unknown; readonly statusCode?: unknown } | null
+  /** The AWS SDK. */
+  readonly $metadata?: { readonly httpStatusCode?: unknown } | null
+  /** Stripe's name for the class of the error. */
+  readonly type?: unknown
+  /** Stripe's original error, if the answer was not JSON. */
+  readonly raw?: { readonly exception?: unknown } | null
+  readonly cause?: unknown
+}
+
+/**
+ * A `classifier` that treats the HTTP statuses 408, 429, 502, 503 and 504 as an outage of a dependency. `timeoutBudget` then
+ * limits how many messages become dead letters, and how many steps fail, while that outage lasts. The failure has the category
+ * `DEPENDENCY`, and a code such as `HTTP_503`.
+ *
+ * It understands the errors of axios, got, ky, Octokit, the AWS SDK and Stripe, any error with a `status` or a `response`, and a
+ * `Response` of `fetch`. Each of those may also be the `cause` of your own error. It also finds the network errors that these
+ * clients wrap. For any other error it returns `undefined`, so the default classification applies.
+ *
+ * @example
+ * ```ts
+ * import { classifyHttpOutage } from '@litebus/core'
+ *
+ * export const worker = { classifier: classifyHttpOutage }
+ * ```
+ */
+export function classifyHttpOutage(error: unknown): Failure | undefined {
+  let link = error
+  for (let depth = 0; depth < maxCauses && typeof link === 'object' && link !== null; depth += 1) {
+    const failure = classifyClientError(link) ?? classifyByCode(link)
+    if (failure !== undefined) return failure
+    link = (link as ClientError).cause
+  }
+  return undefined
+}
+
+function classifyClientError({
+  status,
+  statusCode,
+  response,
+  $metadata,
+  type,
+  raw,
+}: ClientError): Failure | undefined {
+  const statuses = [status, statusCode, response?.status, response?.statusCode, $metadata?.httpStatusCode]
+  const found = statuses.find((one): one is number => outageStatuses.has(one))
+  if (found !== undefined) return { category: 'DEPENDENCY', code: `HTTP_${String(found)}` }
+  // Stripe keeps no status if it gets no answer, or one that is not JSON, such as the error page of a gateway.
+  const isUnanswered =
+    type === 'StripeConnectionError' || (type === 'StripeAPIError' && raw?.exception !== undefined)
+  return isUnanswered ? { category: 'DEPENDENCY', code: 'STRIPE_UNAVAILABLE' } : undefined
+}
+
+/**
+ * Creates a listener for the errors of handlers and steps. It logs once per contract that an HTTP outage has caused a final
+ * failure, because no classifier has recognized that outage.
+ */
+export function createHttpOutageHint(
+  logger: Logger,
+): (error: unknown, context: Pick<ErrorContext, 'contract' | 'failure' | 'next' | 'step'>) => void {
+  const hinted = new Set<string>()
+  return (error, { contract: { name: contractName }, failure, next, step }) => {
+    if (next !== 'deadLetter' || failure.category !== 'UNKNOWN' || hinted.has(contractName)) return
+    const code = outageCodeOf(error)
+    if (code === undefined) return
+    hinted.add(contractName)
+    logger.warn(
+      'a handler or step has used up its attempts in what looks like an outage of an HTTP API, so timeoutBudget has not protected it: ' +
+        'set classifier: classifyHttpOutage, from @litebus/core, in the options of its worker, group or consumer',
+      { contractName, code, ...(step !== undefined && { step }) },
+    )
+  }
+}
+
+/** Never throws, although a member of an error can be a getter that does. */
+function outageCodeOf(error: unknown): string | undefined {
+  try {
+    return classifyHttpOutage(unwrapException(error))?.code
+  } catch {
+    return undefined
+  }
+}
