@@ -19,6 +19,7 @@ export {
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
+export { unquoted } from './util/options/unquoted.ts'
 export { processWide } from './util/process/process-wide.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
