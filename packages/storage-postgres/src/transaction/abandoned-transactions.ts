@@ -48,7 +48,7 @@ interface Orphans {
  * The activity of a session, or of all for `null`, as the login sees it. After `SET ROLE`, even the login's own sessions are hidden,
  * and cannot be ended. The role returns at the end of the statement, whose permissions were checked at its start.
  */
-const activityAsLogin = (pid: string): string =>
+export const activityAsLogin = (pid: string): string =>
   `pg_stat_get_activity(case when set_config('role', 'none', true) is not null then ${pid} end)`
 const activityAsRole = (pid: string): string => `pg_stat_get_activity(${pid})`
 
