@@ -1,5 +1,7 @@
-/* What `@litebus/storage-citus` builds on. It is not meant for applications. Names are only added within a major version. */
+/* What other LiteBus packages build on. It is not meant for applications. Names are only added within a major version. */
 export { clientConfig, connectionFault } from './pool/connection-config.ts'
+export { readConnectionString } from './pool/connection-string.ts'
+export { createPool, TidyClient } from './pool/driver.ts'
 export { statement, type Row, type Run, type StatementResult } from './sql/statement.ts'
 export { sqlStateOf, translateError } from './errors/translate-error.ts'
 export { owningTenant } from './partition/row-owners.ts'

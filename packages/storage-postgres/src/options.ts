@@ -60,9 +60,9 @@ export interface PostgresStorageOptions {
   /** Timeout for getting a connection from the pool, in milliseconds. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
   /**
-   * Timeout for each of the store's own statements, in milliseconds. On timeout the connection is closed and the call
-   * fails with `STORE_UNAVAILABLE`. It does not apply to callers' transactions, or to statements that handlers run in
-   * theirs.
+   * Timeout for each of the store's own statements, in milliseconds. On timeout the statement is cancelled, which may
+   * take two seconds more, the connection is closed, and the call fails with `STORE_UNAVAILABLE`. It does not apply to
+   * callers' transactions, or to statements that handlers run in theirs.
    * @defaultValue 10 000
    */
   readonly statementTimeoutMs?: number

@@ -30,6 +30,7 @@ import { writeBatch } from './append/write-batch.ts'
 import { createDatabase } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLifeline } from './database/lifeline.ts'
+import { createStandbyCheck } from './database/standby-wait.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -156,7 +157,7 @@ function openStorage(
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
   ignoreIdleErrors(pool)
-  const database = createDatabase(source)
+  const database = createDatabase({ ...source, waitsForStandby: () => waitsForStandby() })
   const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
   const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
@@ -222,6 +223,7 @@ function openStorage(
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
+  const waitsForStandby = createStandbyCheck(lifeline)
   const binding = createPartitionBinding(names)
   const watch = createPartitionWatch(names, clock)
   let checked = false

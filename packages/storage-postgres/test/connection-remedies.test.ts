@@ -10,6 +10,9 @@ it.each([
   ['remove sslmode', { message: 'The server does not support SSL connections' }],
   ['set sslrootcert', { code: 'DEPTH_ZERO_SELF_SIGNED_CERT', message: 'self-signed certificate' }],
   ['does not exist', { code: 'ENOENT', message: "ENOENT: no such file or directory, open 'ca.pem'" }],
+  ['surrounding quotes', { code: 'ENOTFOUND', message: 'getaddrinfo ENOTFOUND base' }],
+  ['sslmode=verify-full', { code: 'ENOENT', message: "ENOENT: no such file or directory, open 'system'" }],
+  ['refused the login', { code: '08P01', severity: 'FATAL', message: 'SASL authentication failed' }],
   ['percent-encode', { code: 'ERR_INVALID_URL', message: 'Invalid URL' }],
 ])('names the remedy of a connection mistake: %s', (remedy, error) => {
   const text = String(translateError(error, 'connect'))

@@ -101,7 +101,7 @@ describe('the listener of the work signal', () => {
       end: never,
       on: () => undefined,
     }))
-    expect(warnings).toEqual([{ error: '28P01' }])
+    expect(warnings).toEqual([{ error: '28P01', reason: expect.stringContaining('login') }])
     await listener.close()
   })
 

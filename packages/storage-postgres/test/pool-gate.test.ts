@@ -58,3 +58,33 @@ it('gives up no second connection for a pool that is still refused, before it co
   clock.mockRestore()
   expect(release.mock.calls.map(([error]) => error !== undefined)).toEqual([true, false, false, true])
 })
+
+it('tries one login at a time after a pause while logins fail, and all at once when one has succeeded', async () => {
+  const refusal = Object.assign(new Error('wrong password'), { code: '28P01', severity: 'FATAL' })
+  const client = {} as PostgresPoolClient
+  let isRefused = true
+  let logins = 0
+  const gate = PoolGate.of({
+    connect(answer) {
+      logins += 1
+      setImmediate(answer, isRefused ? refusal : undefined, isRefused ? undefined : client)
+    },
+  })
+  const connect = () =>
+    new Promise((resolve) => {
+      gate.connect((error, granted) => {
+        resolve(error ?? granted)
+      })
+    })
+  expect(await connect()).toBe(refusal)
+
+  const refused = [connect(), connect(), connect()]
+  expect(logins).toBe(1)
+  expect(await Promise.all(refused)).toEqual([refusal, refusal, refusal])
+  expect(logins).toBe(2)
+
+  isRefused = false
+  expect(await Promise.all([connect(), connect()])).toEqual([client, client])
+  void Promise.all([connect(), connect()])
+  expect(logins).toBe(6)
+})

@@ -1,8 +1,9 @@
 import pg from 'pg'
 import type { MessageStore } from '@litebus/core'
 import type { WorkStore } from '@litebus/core/adapter'
-import { limitHalfClose, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/internal'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import { createPool, readConnectionString } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from './options.ts'
 
 type Location = readonly [host: string, port: number, database: string | undefined]
@@ -64,22 +65,16 @@ export function openConnection(options: ResolvedOptions): Connection {
 /** A client resolves the connection string and the environment without connecting. */
 function locationOf(pool: object): Location {
   const { connectionString, host, port, database, user } = (pool as Partial<pg.Pool>).options ?? {}
-  const client = new pg.Client({ connectionString, host, port, database, user })
+  const isUsable = readConnectionString(connectionString ?? '').fault === undefined
+  const client = new pg.Client({ ...(isUsable && { connectionString }), host, port, database, user })
   return [client.host, client.port, client.database]
 }
 
 function openPool({ connection = {}, timeoutMs }: ResolvedOptions): pg.Pool {
-  const settings: pg.PoolConfig =
-    typeof connection === 'string' ? { connectionString: connection } : connection
-  return new pg.Pool({
+  return createPool(connection, {
     application_name: 'litebus-transport',
     max: 2,
     connectionTimeoutMillis: timeoutMs,
     keepAlive: true,
-    ...settings,
-    // In the options of another pool, it is not enumerable.
-    password: settings.password,
-  }).on('connect', (client: Partial<pg.Client>) => {
-    if (client.connection !== undefined) limitHalfClose(client.connection.stream)
   })
 }

@@ -183,6 +183,12 @@ await describeWithServices('while the database', ['startPostgresNode'], ({ start
       expect(
         await rows('select code as value from load.inbox_dead union all select code from load.outbox_dead'),
       ).toEqual([])
+      // The pool of ten, and the listening connection.
+      const sessions = await rows(
+        "select pid::text as value from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()",
+      )
+      expect(sessions.length).toBeLessThanOrEqual(11)
+      expect(proxy.connections).toBeLessThanOrEqual(11)
       expect(report.overtaken).toBe(0)
       expect(report.unhandled).toEqual([])
       expect(excessLines(report.lines)).toEqual([])

@@ -1,11 +1,12 @@
-import pg from 'pg'
+import type pg from 'pg'
 import { StoreUnavailableError, systemClock } from '@litebus/core'
-import { limitHalfClose, withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/internal'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
   clientConfig,
   sqlStateOf,
   statement,
+  TidyClient,
   translateError,
   type Run,
 } from '@litebus/storage-postgres/internal'
@@ -41,14 +42,12 @@ export function configOf(options: ResolvedOptions, node?: NodeAddress): pg.PoolC
   }
 }
 
-/** A client whose loss does not end the process, and whose end is bounded. */
-export class NodeClient extends pg.Client {
+/** A client whose loss does not end the process. */
+export class NodeClient extends TidyClient {
   /** Does not connect yet. */
   constructor(config: pg.ClientConfig) {
     super(config)
-    this.on('error', () => undefined).once('connect', () => {
-      limitHalfClose(this.connection.stream)
-    })
+    this.on('error', () => undefined)
   }
 }
 

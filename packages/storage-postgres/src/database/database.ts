@@ -70,8 +70,8 @@ export interface Database {
   /** Like `read`, for a small periodic query. Those that are due together share one statement. */
   readonly poll: Database['read']
   /**
-   * SQL that is true until the caller's timeout and raises an error after it. `run` times out only on the client, so a
-   * statement blocked on a lock would otherwise go on to take leases that no processor holds.
+   * SQL that is true until the caller's timeout and raises an error after it. If the request to cancel a statement
+   * that is blocked on a lock gets lost, the statement would otherwise go on to take leases that no processor holds.
    */
   readonly isAwaited: string
   /**
@@ -114,6 +114,10 @@ export function createDatabase(source: ConnectionSource): Database {
     locks,
     onReadOnly() {
       warn('connection closed: it was read-only, as after a failover')
+    },
+    // The callers log only the first error of an outage, which is usually the loss of a connection.
+    onFailedLogin(fault) {
+      warn(`no new connection can be opened: ${fault}`)
     },
   }
   const orphans = createOrphans(source.logger)
@@ -195,7 +199,15 @@ export function createDatabase(source: ConnectionSource): Database {
             link.onBegun()
             return inTransaction(
               connection,
-              (run) => work(run, lent, commitSql),
+              async (run) => {
+                const runInWork: Run = (text, values) => {
+                  if (isCommitSent) connection.expectCommit()
+                  return run(text, values)
+                }
+                const result = await work(runInWork, lent, commitSql)
+                if (!isCommitSent) connection.expectCommit()
+                return result
+              },
               () => isCommitSent,
             )
           })

@@ -4,7 +4,9 @@ import {
   isLiteBusError,
   StoreUnavailableError,
 } from '@litebus/core'
+import { errorType } from '@litebus/core/adapter'
 import { LibraryTransactionOver, asAfterSwitchOver, SequenceBehindError } from './internal-errors.ts'
+import { isFailedLogin, isPasswordFailure } from './login-errors.ts'
 
 const migrateFirst = 'call `schema.migrate()` of the storage before the service starts'
 
@@ -88,6 +90,8 @@ export function isLockTimeout(error: unknown): error is Error {
  * connection failure. `detail` is appended if the server is unavailable.
  */
 export function translateError(error: unknown, doing: string, detail = ''): unknown {
+  if (isPasswordFailure(error))
+    return new StoreUnavailableError(`expected to ${doing}, ${loginFault(error)}`, { cause: error })
   if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
   // Not by instanceof: errors of the runtime itself may come from another realm.
   if (typeof error !== 'object' || error === null || !('message' in error)) return error
@@ -128,6 +132,8 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     )
   }
   if (state === '23505') return takenBy(error) ?? error
+  if (state === '08P01' && isFailedLogin(error))
+    return new StoreUnavailableError(`expected to ${doing}, ${loginFault(error)}`, { cause: error })
   const known = unavailable.find(([prefix]) => (isServerFull(error) ? '53300' : state).startsWith(prefix))
   if (known !== undefined) {
     return new StoreUnavailableError(
@@ -143,6 +149,16 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
     })
   }
   return error
+}
+
+/** Says why a login has failed. It does not quote the error, whose text may contain a token. */
+export function loginFault(error: Error): string {
+  if (isPasswordFailure(error))
+    return `the password function of the connection failed${systemCode(error) || ` (${errorType(error)})`}`
+  const state = sqlStateOf(error)
+  return state === undefined
+    ? `the login failed${remedyFor(error)}`
+    : `the database refused the login (SQLSTATE ${state})${remedyFor(error)}`
 }
 
 /** The text of `partition_enter`. Knex puts the statement before it, and Prisma has it only in a cause. */
@@ -166,8 +182,20 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string])[] = [
     /SELF_SIGNED_CERT|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
     'the certificate is not trusted; set sslrootcert to the file of its CA',
   ],
+  // These two concern a pool of the application, whose connection string `pg` reads as it is.
+  [
+    /^(?:ENOTFOUND|EAI_AGAIN) .* base$/,
+    'the connection string of the pool is not a URL; remove surrounding quotes and spaces, and use the form postgres://user:password@host/database',
+  ],
+  [
+    /^ENOENT .*, open 'system'/,
+    'pg does not support sslrootcert=system; remove it, and set sslmode=verify-full',
+  ],
   [/^ENOENT .*, open /, 'the file of sslrootcert, sslcert or sslkey does not exist'],
-  [/^ERR_INVALID_URL /, 'the URL is malformed; percent-encode characters such as #, / and ? in the password'],
+  [
+    /^ERR_INVALID_URL /,
+    'the URL is malformed; name only one host, and percent-encode characters such as #, / and ? in the password',
+  ],
 ]
 
 function remedyFor({ code, message }: { readonly code?: unknown; readonly message: unknown }): string {

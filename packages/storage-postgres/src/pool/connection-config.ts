@@ -1,4 +1,5 @@
 import type { PostgresPool } from '../sql/postgres-client.ts'
+import { readConnectionString } from './connection-string.ts'
 
 /** Where PostgreSQL is: a connection string, or the configuration object that `pg` takes. */
 export type PostgresConnection = string | Readonly<Record<string, unknown>>
@@ -30,11 +31,18 @@ export function connectionFault(option: string, connection: unknown): string | u
   return wrong.length === 0 ? undefined : `${expected}, found no value of them, and ${wrong.join(', ')}`
 }
 
-/** The configuration for a client. `pg` hides the password of a pool, so that a copy of its options would have none. */
+/**
+ * The configuration for a client, with a connection string in the form that `pg` reads. `pg` hides the password of a pool,
+ * so that a copy of its options would have none.
+ */
 export function clientConfig(connection: PostgresConnection): Readonly<Record<string, unknown>> {
-  if (typeof connection === 'string') return { connectionString: connection }
-  const { password } = connection
-  return password === undefined ? connection : { ...connection, password }
+  if (typeof connection === 'string') return clientConfig({ connectionString: connection })
+  const { password, connectionString: text } = connection
+  return {
+    ...connection,
+    ...(password !== undefined && { password }),
+    ...(typeof text === 'string' && { connectionString: readConnectionString(text).text }),
+  }
 }
 
 /** The configuration of a `pg` pool, for opening a separate connection. */

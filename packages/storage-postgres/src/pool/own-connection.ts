@@ -3,17 +3,22 @@ import type pg from 'pg'
 import { StoreUnavailableError, type Clock, type Logger } from '@litebus/core'
 import { absenceOf, asStoreNotReached } from '@litebus/core/adapter'
 import { onNextTurn } from '@litebus/core/internal'
+import { isFailedLogin } from '../errors/login-errors.ts'
 import {
   endsConnection,
   fullPoolerRemedy,
   fullServerRemedy,
   isServerFull,
+  loginFault,
   sqlStateOf,
   translateError,
 } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type StatementResult } from '../sql/statement.ts'
+import { abandonStatement, type Abandonment } from './abandon-statement.ts'
 import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf } from './client-state.ts'
+import { connectionOf } from './connection-config.ts'
+import { isWaitingForPassword } from './failed-logins.ts'
 import type { LockMonitor } from './lock-monitor.ts'
 import { PoolGate } from './pool-gate.ts'
 
@@ -37,6 +42,10 @@ export interface ConnectionSource {
   readonly closed?: AbortSignal
   /** Called when a read-only connection is closed. */
   readonly onReadOnly?: () => void
+  /** Called with the cause when a login fails on a pool that has connected before. */
+  readonly onFailedLogin?: (fault: string) => void
+  /** See {@link Abandonment.waitsForStandby}. */
+  readonly waitsForStandby?: Abandonment['waitsForStandby']
 }
 
 /** One connection of the pool while the store uses it. */
@@ -45,8 +54,10 @@ export interface OwnConnection {
   readonly client: PostgresTransaction
   /** Runs one statement of the store's own, with a timeout. */
   readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
-  /** Closes the connection at once, whatever runs on it; the server rolls back what was open. */
+  /** Cancels whatever runs on the connection, and closes it; the server rolls back what was open. */
   breakOff(reason: Error): void
+  /** Declares that the next statement of `run` commits a transaction of the application. */
+  expectCommit(): void
   /** Whether it was lost or closed. */
   isBroken(): boolean
   /** Sets the callback that runs if it is closed instead of returned to the pool. */
@@ -57,7 +68,8 @@ const readOnly = 'the connection is read-only'
 
 /**
  * Takes a connection for `work` and gives it back. One that broke, or did not answer in time, is closed instead: its
- * statement may still run, and a network that drops packets would lose the next one too.
+ * statement is cancelled, and a network that drops packets would lose the next one too. The call rejects only after the
+ * cancellation, so that the statement cannot commit later even if the process exits on the error.
  */
 export async function withConnection<T>(
   source: ConnectionSource,
@@ -68,12 +80,15 @@ export async function withConnection<T>(
   let broken: Error | undefined
   let isOut = true
   let statements = 0
+  let isCommitting = false
+  let closing: Promise<void> | undefined
   let onBroken: (() => void) | undefined
   // Only recorded here: a lost connection also rejects the running statement.
   const onError = (error: Error): void => {
     broken = error
   }
   const client = await checkOutIdle(source, doing, onError).catch((error: unknown) => {
+    if (isFailedLogin(error) && connected.has(pool)) source.onFailedLogin?.(loginFault(error))
     throw asStoreNotReached(translateError(error, doing))
   })
   const errors = serverErrorsOf(client)
@@ -82,10 +97,17 @@ export async function withConnection<T>(
   const end = (): void => {
     if (!isOut) return
     isOut = false
-    client.off('error', onError)
     if (broken !== undefined) onBroken?.()
     if (errors.isReadOnly) source.onReadOnly?.()
-    PoolGate.of(pool).giveBack(client, errors.isReadOnly ? new Error(readOnly) : broken)
+    const reason = errors.isReadOnly ? new Error(readOnly) : broken
+    if (reason === undefined) {
+      client.off('error', onError)
+      PoolGate.of(pool).giveBack(client)
+    } else if (isCommitting) {
+      // The caller does not wait for this, since a standby can be absent for any time.
+      const { waitsForStandby = () => Promise.resolve(undefined) } = source
+      void discard(client, { pool, reason, onError, waitsForStandby })
+    } else closing = discard(client, { pool, reason, onError })
   }
   const breakOff = (reason: Error): void => {
     broken ??= reason
@@ -101,14 +123,17 @@ export async function withConnection<T>(
     return error
   }
   const run: OwnConnection['run'] = async (text, values) => {
+    if (!isOut) throw new Error('the connection was closed')
     statements += 1
     try {
-      return await awaitResponse(statement(client, text, values), {
+      const result = await awaitResponse(statement(client, text, values), {
         clock,
         limitMs: statementTimeoutMs,
         onSlow: locks?.sample,
         onLate,
       })
+      isCommitting = false
+      return result
     } catch (error) {
       // Any error that is not a server response means a broken connection, and so do some SQLSTATEs.
       const state = sqlStateOf(error)
@@ -127,6 +152,9 @@ export async function withConnection<T>(
       client,
       run,
       breakOff,
+      expectCommit() {
+        isCommitting = true
+      },
       isBroken: () => broken !== undefined,
       onBroken(callback) {
         onBroken = callback
@@ -137,7 +165,35 @@ export async function withConnection<T>(
   } finally {
     source.closed?.removeEventListener('abort', onClosed)
     end()
+    if (closing !== undefined) await closing
   }
+}
+
+interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
+  readonly pool: PostgresPool
+  readonly reason: Error
+  /** The error listener that was attached at the check-out. */
+  readonly onError: (error: Error) => void
+}
+
+/**
+ * Closes a client of a pool. If it is running a statement, it keeps its place in the pool until that has been cancelled, or
+ * the pool would open another session while the server still has this one.
+ */
+function discard(
+  client: PostgresPoolClient,
+  { pool, reason, onError, waitsForStandby }: Discarding,
+): Promise<void> | undefined {
+  const release = (): void => {
+    client.off('error', onError)
+    PoolGate.of(pool).giveBack(client, reason)
+  }
+  const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
+  // An error of the server has already ended the statement.
+  const abandoning =
+    sqlStateOf(reason) === undefined ? abandonStatement(client, { createStream, waitsForStandby }) : undefined
+  if (abandoning === undefined) release()
+  return abandoning?.then(release)
 }
 
 /**
@@ -238,7 +294,10 @@ function checkOut(
 
 /** Explains a wait for a connection that has timed out. */
 export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy: string } {
-  const { limit, refusal } = PoolGate.of(pool)
+  const { limit, refusal, loginFailure } = PoolGate.of(pool)
+  if (isWaitingForPassword(pool))
+    return { remedy: '; the password function of the connection has not returned' }
+  if (loginFailure !== undefined) return { remedy: `; ${loginFault(loginFailure)}`, cause: loginFailure }
   if (limit === Infinity)
     return {
       remedy: connected.has(pool)

@@ -2,8 +2,11 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type pg from 'pg'
 import { processWide } from '@litebus/core/internal'
+import { isFailedLogin } from '../errors/login-errors.ts'
 import { isServerFull } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient } from '../sql/postgres-client.ts'
+import { createLoginWatch } from './failed-logins.ts'
+import { LoginBackoff } from './login-backoff.ts'
 
 type Callback = Parameters<PostgresPool['connect']>[0]
 
@@ -37,6 +40,12 @@ export class PoolGate {
   readonly #pool: PostgresPool & Partial<Pick<pg.Pool, 'idleCount' | 'waitingCount'>>
   readonly #server: string
   readonly #waiters = new Set<Callback>()
+  readonly #logins = new LoginBackoff(() => {
+    outside(() => {
+      this.#admit()
+    })
+  })
+  readonly #watchLogins: () => void
   /** Clients that are checked out or asked for. */
   #taken = 0
   #probes = 0
@@ -48,7 +57,11 @@ export class PoolGate {
 
   private constructor(pool: PostgresPool) {
     this.#pool = pool
-    const { options } = pool as Partial<pg.Pool>
+    this.#watchLogins = createLoginWatch(pool)
+    const ofPg = pool as Partial<pg.Pool>
+    const { options } = ofPg
+    // A pool of `pg` replaces a closed connection if callers are waiting.
+    if (ofPg.ending !== undefined) ofPg.on?.('remove', this.#watchLogins)
     this.#server =
       URL.parse(options?.connectionString ?? '')?.host ?? [options?.host, options?.port].join(':')
   }
@@ -63,6 +76,11 @@ export class PoolGate {
   /** Whether nobody waits for a connection. False if the pool does not tell. */
   get isUncontended(): boolean {
     return this.#waiters.size === 0 && this.#pool.waitingCount === 0
+  }
+
+  /** The error of the last login, while logins fail. Also undefined on the gate of an earlier version. */
+  get loginFailure(): Error | undefined {
+    return this.#logins.failure
   }
 
   /** Runs short work of the store. A quiet pool does so in turns, and its other connections reach their idle timeout. */
@@ -139,23 +157,46 @@ export class PoolGate {
   #admit(): void {
     for (const callback of this.#waiters) {
       if (this.#taken - this.#probes >= this.limit) return
+      const isRetry = this.#logins.failure !== undefined && !this.#hasSpare
+      if (isRetry && !this.#logins.tryNext()) return
       this.#waiters.delete(callback)
       this.#take((error, client) => {
         if (isServerFull(error)) this.#shrink()
+        if (isFailedLogin(error)) this.#onFailedLogin(error)
+        else if (isRetry) this.#logins.reset()
         callback(error, client)
+        if (isRetry) this.#admit()
       })
     }
+  }
+
+  /** Whether the pool can serve another caller without a login. */
+  get #hasSpare(): boolean {
+    return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
+  }
+
+  /** The waiters share the error instead of trying a login each, unless a connection that is in use may yet serve them. */
+  #onFailedLogin(error: Error): void {
+    this.#logins.failed(error)
+    if (this.#taken > 0 || this.#hasSpare) return
+    const waiters = [...this.#waiters]
+    this.#waiters.clear()
+    for (const waiter of waiters) waiter(error, undefined)
   }
 
   #take(callback: Callback): void {
     this.#taken += 1
     const answer: Callback = (error, client) => {
-      if (client === undefined) this.#taken -= 1
+      if (client === undefined) {
+        this.#taken -= 1
+        this.#watchLogins()
+      }
       if (isServerFull(error)) this.refusal = { error, at: performance.now() }
       callback(error, client)
       // After any other failure, the waiters are to get their own errors.
       if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
     }
+    if (!this.#hasSpare) this.#watchLogins()
     try {
       this.#pool.connect(answer)
     } catch (error) {

@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto'
 import type { Clock, Logger } from '@litebus/core'
 import { errorFields, untilAborted, type Timer } from '@litebus/core/adapter'
 import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
-import { fullServerRemedy, isServerFull } from '../errors/translate-error.ts'
+import { isFailedLogin } from '../errors/login-errors.ts'
+import { fullServerRemedy, isServerFull, loginFault } from '../errors/translate-error.ts'
+import { longestLoginPauseMs } from '../pool/login-backoff.ts'
 import { quote } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Row } from '../sql/statement.ts'
@@ -283,17 +285,19 @@ export class Listener {
     this.#timer?.cancel()
     void this.#end()
     if (this.#state === 'closed') return
+    const isLogin = isFailedLogin(error)
     if (this.#state !== 'degraded')
       this.#options.logger.warn(
         isServerFull(error)
           ? `work signal: the server allows no more connections, polling continues; ${fullServerRemedy}`
           : 'work signal: connection lost, polling continues',
-        error === undefined ? {} : errorFields(error),
+        error === undefined ? {} : { ...errorFields(error), ...(isLogin && { reason: loginFault(error) }) },
       )
     this.#state = 'degraded'
+    const longestDirectMs = isLogin ? longestLoginPauseMs : longestDirectRetryMs
     const delayMs = Math.min(
       firstRetryMs * 2 ** this.#failures,
-      this.#isDirect ? longestDirectRetryMs : longestRetryMs,
+      this.#isDirect ? longestDirectMs : longestRetryMs,
     )
     this.#failures += 1
     this.#timer = this.#options.clock.schedule(delayMs, () => {

@@ -30,7 +30,7 @@ export function backendOf(result: unknown): string {
 const sessions = new Set<Session>()
 
 /** Options that do not affect an open session. */
-const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAlive)$/u
+const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAlive|Client)$/u
 
 /**
  * A client on the same connection as others with these settings and another table prefix, such as a storage and its transport.

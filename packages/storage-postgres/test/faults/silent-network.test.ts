@@ -7,6 +7,7 @@ import {
   startTcpProxy,
   type TcpProxy,
 } from '../../../../integration-tests/support/services/index.ts'
+import { watchSockets } from '../../../../integration-tests/support/services/watch-sockets.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 
@@ -62,6 +63,7 @@ describe('a network that silently drops packets', () => {
     const leases = (await inbox.lease(request)).envelopes.map(({ lease }) => lease)
     line.proxy.stall()
     line.timers.speed = 15
+    using sockets = watchSockets(line.proxy.port)
     await expect(inbox.renew(leases, 60_000)).rejects.toMatchObject(unavailable)
     await expect(inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease })))).rejects.toMatchObject(
       unavailable,
@@ -69,6 +71,8 @@ describe('a network that silently drops packets', () => {
     await expect(inbox.probe()).rejects.toMatchObject(unavailable)
     await expect(inbox.lease(request)).rejects.toMatchObject(unavailable)
     await expect(inbox.append([message()])).rejects.toMatchObject(unavailable)
+    // Each of the two connections may have a cancel request beside it.
+    expect(sockets.most).toBeLessThanOrEqual(4)
     line.proxy.resume()
     line.proxy.cut()
   })

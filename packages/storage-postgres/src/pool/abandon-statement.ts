@@ -1,0 +1,104 @@
+/*
+ * Ends a statement on the server after its client has given up on it.
+ *
+ * Closing the socket is not enough. A session that waits for a lock does not read its socket, so it would keep its
+ * connection slot, and would commit its statement when the lock ends. We therefore proceed in this order:
+ *
+ * 1. Hold back everything that the client still writes, so that no queued statement follows the cancelled one.
+ * 2. Send a cancel request. The connection stays open meanwhile, because a pooler forwards the request only for a client
+ *    that is still connected. The request is repeated, since the server ignores one that overtakes its statement.
+ * 3. When the statement has ended, close the connection, and wait until the server has closed its side too.
+ *
+ * The connection is never used again, so a request that arrives late cannot cancel another statement. A connection that
+ * the network has lost gives no answer at all, which is why the whole procedure has a time limit.
+ */
+import { clearTimeout, setTimeout } from 'node:timers'
+import type { PostgresTransaction } from '../sql/postgres-client.ts'
+import { isCancellable, requestCancel, type CancellableClient } from './cancel-request.ts'
+import { isBusy } from './client-state.ts'
+
+/** How a statement is abandoned. */
+export interface Abandonment {
+  /** The option `stream` with which the client was created. */
+  readonly createStream?: unknown
+  /**
+   * Set if the statement commits a transaction of the application. Cancelling its wait for a synchronous standby would make
+   * a transaction visible that a failover can still lose, and its messages would be published. The connection is therefore
+   * kept for as long as this reports such a wait. If it resolves with undefined, the connection is closed without a request.
+   */
+  readonly waitsForStandby?: (() => Promise<boolean | undefined>) | undefined
+}
+
+/** The limit of two seconds is counted in rounds, so that a blocked event loop does not use it up. It is in real time. */
+const roundMs = 250
+const rounds = 8
+/** How often the server is asked whether a commit still waits for a standby. */
+const standbyCheckMs = 1000
+
+const abandoned = new WeakSet<object>()
+
+/**
+ * Cancels the statement that a client is running, and closes the client. Never rejects. Returns undefined, and leaves the
+ * client as it is, if there is nothing to cancel or the driver offers no way to do so.
+ */
+export function abandonStatement(
+  client: PostgresTransaction,
+  options: Abandonment,
+): Promise<void> | undefined {
+  if (isBusy(client) !== true || !isCancellable(client) || abandoned.has(client.connection)) return undefined
+  abandoned.add(client.connection)
+  return cancelAndClose(client, options).catch(() => undefined)
+}
+
+async function cancelAndClose(
+  client: CancellableClient & PostgresTransaction,
+  { createStream, waitsForStandby }: Abandonment,
+): Promise<void> {
+  const { connection } = client
+  const { stream } = connection
+  const answered = new Promise((resolve) => {
+    connection.once('readyForQuery', resolve).once('end', resolve)
+    if (stream.destroyed) resolve(undefined)
+  })
+  let roundsLeft = rounds
+  const awaitRounds = async (event: Promise<unknown>): Promise<void> => {
+    while (roundsLeft > 0 && !(await happensWithin(event, roundMs))) roundsLeft -= 1
+  }
+  try {
+    stream.cork()
+    if (waitsForStandby === undefined || (await mayCancelCommit(answered, waitsForStandby))) {
+      do await awaitRounds(requestCancel(client, createStream))
+      while (roundsLeft > 0 && !(await happensWithin(answered, roundMs)) && --roundsLeft > 0)
+    }
+    if (isBusy(client) === false) {
+      stream.uncork()
+      await awaitRounds(client.end())
+    }
+  } finally {
+    void client.end()
+    stream.destroy()
+  }
+}
+
+/** Waits while a commit waits for a standby. Resolves with true if it is known to wait for something else. */
+async function mayCancelCommit(
+  answered: Promise<unknown>,
+  waitsForStandby: () => Promise<boolean | undefined>,
+): Promise<boolean> {
+  while (!(await happensWithin(answered, standbyCheckMs))) {
+    const waits = await Promise.race([waitsForStandby(), answered.then(() => undefined)])
+    if (waits !== true) return waits === false
+  }
+  return false
+}
+
+function happensWithin(event: Promise<unknown>, limitMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, limitMs, false)
+    const onEvent = (): void => {
+      clearTimeout(timer)
+      resolve(true)
+    }
+    event.then(onEvent, onEvent)
+  })
+}
