@@ -1,5 +1,6 @@
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import { Client } from 'pg'
+import { readConnectionString, TidyClient } from '@litebus/storage-postgres/internal'
+import type { Client } from 'pg'
 import type { Settings } from './settings.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -10,8 +11,16 @@ interface Installation {
 }
 
 /** Whether a text is a connection string. The driver would parse any other as a host name. */
-export function isDatabaseUrl(text: string): boolean {
+function isDatabaseUrl(text: string): boolean {
   return /^(?:postgres(?:ql)?:\/\/|socket:|\/)/i.test(text)
+}
+
+/** @throws UsageError that says why the value of an option is not a usable connection string. */
+export function checkDatabaseUrl(option: string, text: string): void {
+  const { fault } = readConnectionString(text)
+  if (fault !== undefined) throw new UsageError(`${option}: ${fault}`)
+  if (!isDatabaseUrl(text))
+    throw new UsageError(`expected ${option} to be postgres://user@host/name, found something else`)
 }
 
 /** Undefined if the connection fails: the storage then reports the cause. */
@@ -20,7 +29,11 @@ async function withClient<T>(url: string, work: (client: Client) => Promise<T>):
   let client: Client | undefined
   try {
     try {
-      client = new Client({ connectionString: url, connectionTimeoutMillis: 10_000, query_timeout: 10_000 })
+      client = new TidyClient({
+        connectionString: url,
+        connectionTimeoutMillis: 10_000,
+        query_timeout: 10_000,
+      })
       client.on('error', () => undefined)
       await client.connect()
     } catch {

@@ -4,7 +4,7 @@ import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres
 import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
 import type { Pool } from 'pg'
 import { brokerFlags } from './broker-options.ts'
-import { isDatabaseUrl, sessionOf } from './catalog.ts'
+import { checkDatabaseUrl, sessionOf } from './catalog.ts'
 import { readKafkaAddress } from './kafka-address.ts'
 import { isPostgresTransport, loadTransport } from './load-transport.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
@@ -36,9 +36,7 @@ export function openDatabase(
       'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL; --database postgres:// uses PGHOST, PGUSER and the other PG variables',
     )
   }
-  if (!isDatabaseUrl(database)) {
-    throw new UsageError('expected --database to be postgres://user@host/name, found something else')
-  }
+  checkDatabaseUrl('--database', database)
   return postgresStorage({
     ...(pool === undefined ? { connection: database } : { pool }),
     listen: false,
@@ -53,11 +51,10 @@ function openPostgresTransport(
   { database, transportDatabase: connection = database, transportSchema: schema, maxMessageBytes }: Settings,
   logger: Logger = silentLogger,
 ): PostgresTransport {
-  if (connection === undefined || !isDatabaseUrl(connection)) {
-    throw new UsageError(
-      `expected --transport-database or --database to be postgres://user@host/name, found ${connection === undefined ? 'neither' : 'something else'}`,
-    )
-  }
+  const options = '--transport-database or --database'
+  if (connection === undefined)
+    throw new UsageError(`expected ${options} to be postgres://user@host/name, found neither`)
+  checkDatabaseUrl(options, connection)
   return postgresTransport({
     connection,
     listen: false,

@@ -43,6 +43,6 @@ async function main(): Promise<number> {
 
 void main().then((code) => {
   process.exitCode = code
-  // A module of the application can leave sockets open, and so can `pg` after a failed login. Exit once the output is flushed.
+  // A module of the application can leave sockets open. Exit once the output is flushed.
   process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })

@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
+import { unquoted } from '@litebus/core/internal'
 import type { OperationsOptions } from '@litebus/operations'
+import { readConnectionString } from '@litebus/storage-postgres/internal'
 import type { PartitionedStorage } from './partitions/storage.ts'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
@@ -127,7 +129,17 @@ export async function readSettings(
     if (String(fromFile[name]) !== String(fromEnvironment[name]))
       err(`Warning: ${variables[name]} overrides "${name}" of the config file: unset it to use the file`)
   }
-  return override(override(fromFile, fromEnvironment), options)
+  return withPlainAddresses(override(override(fromFile, fromEnvironment), options))
+}
+
+/** Removes the quotes around addresses, and converts the other forms of a connection string into URLs. */
+function withPlainAddresses(settings: Settings): Settings {
+  const plain = { ...settings }
+  for (const name of ['amqp', 'kafka', 'sqs', 'servicebus'] as const)
+    if (plain[name] !== undefined) plain[name] = unquoted(plain[name])
+  for (const name of ['database', 'transportDatabase'] as const)
+    if (plain[name] !== undefined) plain[name] = readConnectionString(plain[name]).text
+  return plain
 }
 
 /** A service also overrides the schema of the weaker source, since both select the tables. So does an address with a module. */
@@ -201,7 +213,7 @@ export function secretsOf(settings: Settings): readonly string[] {
     const key = /SharedAccessKey=([^;]+)/i.exec(text)?.[1]
     if (key !== undefined) return [key]
     // A regular expression also handles strings that are not valid URLs, such as those with several hosts.
-    const [, user, password] = /\/\/([^:/]*):(.+)@/.exec(text) ?? []
+    const [, user, password = /[?&]password=([^&]+)/.exec(text)?.[1]] = /\/\/([^:/]*):(.+)@/.exec(text) ?? []
     // A password equal to its user name is not masked, since that would also mask the user name everywhere.
     return password === undefined || password === user ? [] : [password, decoded(password)]
   })

@@ -11,6 +11,7 @@ import {
   type OptionShape,
   type OutboundMessage,
 } from '@litebus/core/adapter'
+import { unquoted } from '@litebus/core/internal'
 import type { AmqpDriverConnection } from './driver.ts'
 import { topologyFaults } from './topology/check-topology.ts'
 import { limitsInArguments, withNamedQueueArguments } from './topology/named-arguments.ts'
@@ -103,7 +104,10 @@ export type ResolvedAmqpOptions = Required<Omit<AmqpTransportOptions, Optional>>
   }
 
 const shape: OptionShape<AmqpTransportOptions> = {
-  url: optional.that(optional.kind('text?', undefined), isAmqpUrl, 'to be an amqp:// or amqps:// URL'),
+  url: optional.checked(optional.kind('text?', undefined), (checks, name, url: string) => {
+    const fault = urlFault(unquoted(url))
+    if (fault !== undefined) checks.faults.push(`expected ${name} ${fault}`)
+  }),
   connection: 'object?',
   socketOptions: optional.kind('object?', Object.freeze({})),
   connect: 'function?',
@@ -146,6 +150,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
   if (checks.faults.length > 0) throw new OptionsError('amqpTransport', checks.faults)
   return {
     ...resolved,
+    url: resolved.url && unquoted(resolved.url),
     topology: withNamedQueueArguments(resolved.topology),
     limitsInArguments: limitsInArguments(resolved.topology),
     services: { queues: new Map(), streams: new Set() },
@@ -155,6 +160,13 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
   }
 }
 
-function isAmqpUrl(text: string): boolean {
-  return URL.canParse(text) && ['amqp:', 'amqps:'].includes(new URL(text).protocol)
+function urlFault(text: string): string | undefined {
+  const expected = 'to be an amqp:// or amqps:// URL'
+  const hosts = /^amqps?:\/\/(?:[^/?#]*@)?([^/?#@]*)(?:[/?][^@]*)?$/iu.exec(text)?.[1] ?? ''
+  if (hosts.includes(',') || /[\s,;]["']?amqps?:\/\//iu.test(text))
+    return `${expected}, found a list of brokers; name one address, such as that of a load balancer, or choose among them in the option connect`
+  if (!/^amqps?:/iu.test(text)) return expected
+  return URL.canParse(text)
+    ? undefined
+    : `${expected}, found a malformed one; percent-encode characters such as #, / and ? in the password`
 }

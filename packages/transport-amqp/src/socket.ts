@@ -1,6 +1,7 @@
+import { isUtf8 } from 'node:buffer'
 import type { Logger } from '@litebus/core'
 import { warnOfMissingInternal } from '@litebus/core/internal'
-import { connect as connectAmqplib } from 'amqplib'
+import { connect as connectAmqplib, credentials } from 'amqplib'
 import type { AmqpDriverConnection } from './driver.ts'
 import { hearEarlyClose } from './early-close.ts'
 import type { AmqpConnectionRole, ResolvedAmqpOptions } from './options.ts'
@@ -16,8 +17,24 @@ export function dial(
   if (options.connect !== undefined) return options.connect(role)
   hearEarlyClose(options.logger)
   const socket = { noDelay: true, timeout: options.connectTimeoutMs, signal, ...options.socketOptions }
-  if (options.url !== undefined) return connectAmqplib(withHeartbeat(options.url, options), socket)
+  if (options.url !== undefined)
+    return connectAmqplib(withHeartbeat(options.url, options), { ...loginOf(options.url), ...socket })
   return connectAmqplib({ heartbeat: options.heartbeatSeconds, ...options.connection }, socket)
+}
+
+/** amqplib decodes each byte of a URL's login as one character, which garbles all characters outside ASCII. */
+function loginOf(url: string): { readonly credentials?: ReturnType<typeof credentials.plain> } {
+  const { username, password } = new URL(url)
+  if (!/%[89a-f][\da-f]/iu.test(`${username}:${password}`)) return {}
+  return { credentials: credentials.plain(percentDecoded(username), percentDecoded(password)) }
+}
+
+/** Bytes that are not UTF-8 are read as Latin-1, and a lone percent sign is kept, both as amqplib does. */
+function percentDecoded(text: string): string {
+  return text.replaceAll(/(?:%[\da-f]{2})+/giu, (encoded) => {
+    const bytes = Buffer.from(encoded.replaceAll('%', ''), 'hex')
+    return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+  })
 }
 
 function withHeartbeat(url: string, options: ResolvedAmqpOptions): string {
@@ -32,7 +49,7 @@ export function secretsOf(options: ResolvedAmqpOptions): readonly string[] {
   const fromUrl =
     options.url === undefined
       ? []
-      : [new URL(options.url).password, safeDecode(new URL(options.url).password)]
+      : [new URL(options.url).password, percentDecoded(new URL(options.url).password)]
   const fromOptions = options.connection?.['password']
   return [...fromUrl, ...(typeof fromOptions === 'string' ? [fromOptions] : [])]
 }

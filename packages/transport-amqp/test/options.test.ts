@@ -24,6 +24,16 @@ describe('options of the AMQP transport', () => {
   })
 
   it.each([
+    ['amqp://ann:secret@a:5672,amqp://ann:secret@b:5672', 'a list of brokers'],
+    ['amqp://ann:secret@a/shop; amqp://ann:secret@b/shop', 'a list of brokers'],
+    ['amqps://ann:secret@a:5671,b:5671/shop', 'a list of brokers'],
+    ['amqp://ann:secret,a/b@a', 'percent-encode'],
+  ])('name what is wrong with the URL %s', (url, cause) => {
+    expect(() => amqpTransport({ url })).toThrow(cause)
+    expect(() => amqpTransport({ url })).not.toThrow('secret')
+  })
+
+  it.each([
     [{ name: '' }, /queues\[0\]\.name/u],
     [{ name: 'q', maxPriority: 5 }, /classic queue, or without maxPriority/u],
     [{ name: 'q', durable: false }, /durable/u],

@@ -16,6 +16,7 @@ import {
   resolveReconnect,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { unquoted } from '@litebus/core/internal'
 import { destinationOf } from './entity-path.ts'
 
 /**
@@ -194,6 +195,7 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
   if (checks.faults.length > 0) throw new OptionsError(subject, checks.faults)
   return {
     ...options,
+    ...(options.connectionString !== undefined && { connectionString: unquoted(options.connectionString) }),
     reconnect: resolveReconnect(options.reconnect),
     logger: isolateLogger(options.logger),
   }
@@ -201,7 +203,7 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
 
 function isConnectionString(text: string): boolean {
   try {
-    parseServiceBusConnectionString(text)
+    parseServiceBusConnectionString(unquoted(text))
     return true
   } catch {
     return false

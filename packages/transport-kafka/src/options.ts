@@ -10,13 +10,14 @@ import {
   resolveReconnect,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { readBrokerAddresses } from './broker-addresses.ts'
 import { isConfluentClient, type ConfluentClient } from './confluent/confluent-client.ts'
 import type { KafkaJsClient } from './kafkajs/client-shape.ts'
 import { kafkaJsFaults } from './kafkajs/option-faults.ts'
 
 /** Options of {@link kafkaTransport}. Exactly one of `brokers` and `client` is required. */
 export interface KafkaTransportOptions {
-  /** Bootstrap brokers: `['host:9092', …]`, or one comma-separated string. */
+  /** Bootstrap brokers: `['host:9092', …]`, or one comma-separated string. A scheme such as `SASL_SSL://` enables TLS. */
   readonly brokers?: readonly string[] | string | undefined
   /** Client options of KafkaJS, passed through: `clientId`, `ssl`, `sasl`, `socketFactory` … @defaultValue none */
   readonly clientOptions?: Readonly<Record<string, unknown>>
@@ -107,7 +108,7 @@ export type ResolvedKafkaOptions = Required<Omit<KafkaTransportOptions, Optional
   }
 
 const kafkaShape: OptionShape<KafkaTransportOptions> = {
-  brokers: optional.that(optional.any(undefined), areAddresses, 'to be addresses like host:9092'),
+  brokers: optional.any(undefined),
   clientOptions: optional.kind('object?', Object.freeze({})),
   client: 'object?',
   groupId: optional.that(
@@ -152,9 +153,10 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     options,
     { shape: kafkaShape },
   )
+  const { faults: addressFaults, ...addresses } = readBrokerAddresses(given.brokers, given.clientOptions)
   const resolved: ResolvedKafkaOptions = {
     ...given,
-    brokers: brokerList(given.brokers),
+    ...addresses,
     reconnect: resolveReconnect(given.reconnect),
   }
   const ways = [given.brokers, given.client].filter((way) => way !== undefined)
@@ -164,22 +166,11 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
     'expected heartbeatIntervalMs to be at most half of sessionTimeoutMs',
   )
   const isKafkaJs = resolved.client === undefined || !isConfluentClient(resolved.client)
-  const faults = [...checks.faults, ...(isKafkaJs ? kafkaJsFaults(resolved) : [])]
+  const faults = [...addressFaults, ...checks.faults, ...(isKafkaJs ? kafkaJsFaults(resolved) : [])]
   if (faults.length > 0) throw new OptionsError('kafkaTransport', faults)
   return {
     ...resolved,
     logger: isolateLogger(resolved.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
   }
-}
-
-function brokerList(brokers: KafkaTransportOptions['brokers']): readonly string[] {
-  if (brokers === undefined) return []
-  const list: readonly unknown[] = typeof brokers === 'string' ? brokers.split(',') : [brokers].flat()
-  return list.map((address) => (typeof address === 'string' ? address.trim() : ''))
-}
-
-function areAddresses(brokers: KafkaTransportOptions['brokers']): boolean {
-  const addresses = brokerList(brokers)
-  return addresses.length > 0 && addresses.every((address) => /^[^\s@/]+:\d{1,5}$/u.test(address))
 }

@@ -34,6 +34,26 @@ describe('options of the Kafka transport', () => {
     expect(make).not.toThrow(/secret/u)
   })
 
+  it.each([
+    ['"a:9092, b:9092"', {}, undefined],
+    ['PLAINTEXT://a:9092,PLAINTEXT://b:9092', {}, undefined],
+    ['kafka+ssl://a:9092,kafka+ssl://b:9092', { ssl: { ca: 'own' } }, { ca: 'own' }],
+    [['SASL_SSL://a:9092', 'b:9092'], { sasl: { mechanism: 'plain' } }, true],
+  ])('take the brokers %j, with TLS if their scheme asks for it', (brokers, clientOptions, ssl) => {
+    const resolved = resolveKafkaOptions({ brokers, clientOptions })
+    expect(resolved.brokers).toEqual(['a:9092', 'b:9092'])
+    expect(resolved.clientOptions['ssl']).toEqual(ssl)
+  })
+
+  it.each([
+    ['SASL_SSL://a:9092', {}, 'expected clientOptions.sasl'],
+    ['SSL://a:9092', { ssl: false }, 'clientOptions.ssl is false'],
+    ['https://a:9092', {}, 'not a security protocol'],
+    ['kafkas://ann:secret@a:9092', {}, 'found a login'],
+  ])('name what is wrong with the brokers %s', (brokers, clientOptions, cause) => {
+    expect(() => kafkaTransport({ brokers, clientOptions })).toThrow(cause)
+  })
+
   it('refuse client options that the transport must control', () => {
     const make = () =>
       kafkaTransport({

@@ -15,6 +15,22 @@ await describeWithServices(
   'the AMQP transport on a broker of its own',
   ['startRabbitNode'],
   ({ startRabbitNode }) => {
+    it('logs in with a password that is not ASCII, from a URL in quotes', async () => {
+      await using node = await startRabbitNode()
+      const password = 'grün€,'
+      const bytes = [...Buffer.from(password)].join(',')
+      await node.ctl(['add_user', 'ann', 'first'])
+      await node.ctl(['set_permissions', 'ann', '.*', '.*', '.*'])
+      // As bytes, since the locale of the test decides how a command reads its arguments.
+      await node.ctl(['eval', `rabbit_auth_backend_internal:change_password(<<"ann">>, <<${bytes}>>, <<>>).`])
+      for (const written of [password, encodeURIComponent(password)]) {
+        await using transport = amqpTransport({
+          url: `"amqp://ann:${written}@127.0.0.1:${String(node.port)}"`,
+        })
+        await expect(transport.probe()).resolves.toBeUndefined()
+      }
+    }, 180_000)
+
     it('waits while the broker is blocked by an alarm, acknowledges meanwhile, and recovers', async () => {
       await using node = await startRabbitNode()
       await using sdk = sdkTelemetry()
