@@ -133,7 +133,9 @@ await describeWithServices(
       await admin.end()
       await node.restart()
     }, 120_000)
-    afterAll(() => node[Symbol.asyncDispose]())
+    afterAll(async () => {
+      await node[Symbol.asyncDispose]()
+    })
 
     const lockedOnFullServer: Fault = {
       ...lockedTable,
@@ -163,7 +165,10 @@ await describeWithServices(
         await using scope = new AsyncDisposableStack()
         const role = `app_${String((roles += 1))}`
         const admin = await connect(scope)
-        const observer = await connect(scope)
+        const observer = scope.adopt(
+          new pg.Pool({ connectionString: node.url, max: 1, idleTimeoutMillis: 0 }),
+          (pool) => pool.end(),
+        )
         await admin.query(
           `create role ${role} login password '${secret}'; grant create on database postgres to ${role}`,
         )
@@ -219,6 +224,7 @@ await describeWithServices(
           const { rowCount } = await observer.query('select from pg_stat_activity where usename = $1', [role])
           sessions = Math.max(sessions, rowCount ?? 0)
         }
+        await countSessions()
         const end = await fault.begin({ role, admin, proxy, tokens })
         speed = 10
         const errors = new Map<number, string>()

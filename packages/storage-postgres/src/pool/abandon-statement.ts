@@ -13,6 +13,7 @@
  * the network has lost gives no answer at all, which is why the whole procedure has a time limit.
  */
 import { clearTimeout, setTimeout } from 'node:timers'
+import { processWide } from '@litebus/core/internal'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { isCancellable, requestCancel, type CancellableClient } from './cancel-request.ts'
 import { isBusy } from './client-state.ts'
@@ -35,7 +36,8 @@ const rounds = 8
 /** How often the server is asked whether a commit still waits for a standby. */
 const standbyCheckMs = 1000
 
-const abandoned = new WeakSet<object>()
+/** Shared, because another copy of this package may have created the client, whose `end` then comes here again. */
+const abandoned = processWide('abandonedConnections', () => new WeakSet<object>())
 
 /**
  * Cancels the statement that a client is running, and closes the client. Never rejects. Returns undefined, and leaves the

@@ -4,7 +4,7 @@ import { isIP, type Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 
 /** The protocol connection of a `pg` client. All supported versions have these members, except `sslNegotiation`. */
-export interface ProtocolConnection extends EventEmitter {
+interface ProtocolConnection extends EventEmitter {
   readonly stream: Socket
   readonly ssl: boolean | { readonly key?: unknown }
   readonly sslNegotiation?: string

@@ -35,6 +35,7 @@ export class TidyClient extends pg.Client {
 
   /** Cancels the running statement first. A login that is in progress is broken off. */
   override end(): Promise<void>
+  /** The same, with a callback. */
   override end(callback: (error: Error) => void): void
   override end(callback?: (error: Error) => void): Promise<void> | undefined {
     const ended = abandonStatement(this, { createStream: this.#createStream }) ?? super.end()
