@@ -4,6 +4,7 @@
  */
 import { setImmediate } from 'node:timers'
 import type pg from 'pg'
+import { processWide } from '@litebus/core/internal'
 import { markPasswordFailure } from '../errors/login-errors.ts'
 import type { PostgresPool } from '../sql/postgres-client.ts'
 
@@ -14,7 +15,7 @@ const passwordRequests = [
 ]
 
 /** The clients that are watched, and whether the server has asked each for its password. */
-const logins = new WeakMap<object, { isAsked: boolean }>()
+const logins = processWide('watchedLogins', () => new WeakMap<object, { isAsked: boolean }>())
 
 /** Watches the login of a client that has not connected yet. It leaves no listener on a client that has logged in. */
 export function watchLogin(client: Partial<pg.Client>): void {
