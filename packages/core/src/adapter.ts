@@ -416,7 +416,7 @@ export type {
 export type { Stall } from './store-kit/stalls/find-stalls.ts'
 export type { ScheduleState } from './store-kit/stalls/schedule-state.ts'
 export type { WaitReason } from './store-kit/stalls/wait-reason.ts'
-export type { MessageSummary } from './ports/message-summary.ts'
+export type { MessageOutcome, MessageSummary } from './ports/message-summary.ts'
 export type {
   SagaFilter,
   SagaKey,

@@ -60,13 +60,14 @@ export {
   versionListRule,
   type ContractVersion,
 } from './api/contracts/ignored-versions.ts'
-export { sourceInService, idOfGroupCopy } from './util/ids/deterministic-ids.ts'
+export { sourceInService, idOfGroupCopy, identityOfStep } from './util/ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'
 export { readForeign, type Recognized } from './api/foreign/foreign-message.ts'
 export {
   copyForGroup,
   keyOfGroupCopy,
+  sendersKeyOf,
   defaultGroup,
   forwardedCopy,
   rerunCopy,
@@ -271,6 +272,7 @@ export {
 } from './store-kit/stores/row-selection.ts'
 export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
 export { callingGroup } from './store-kit/stores/calling-group.ts'
+export { outcomeOf, statesOfOutcomes, type CancellationFacts } from './store-kit/stores/outcomes.ts'
 export { stepWaitOf } from './store-kit/stalls/step-waits.ts'
 export { nameOfAction } from './store-kit/stores/action-name.ts'
 export { createTimeoutBudgets, type TimeoutBudgets } from './engine-kit/policies/timeout-budget.ts'

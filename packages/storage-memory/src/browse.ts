@@ -17,6 +17,7 @@ import {
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
+import { withOutcome } from './outcomes.ts'
 import { currentStepOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
 import { setAsideChildOf } from './wake-ups.ts'
@@ -51,7 +52,7 @@ export function itemOf(state: AxisState, row: Row, now: number): WorkItem {
   const outcomeKeyId = keyIdsOf(row.message).find((one) => one !== keyId)
   const child = setAsideChildOf(state, row)
   return {
-    message: summarize(row),
+    message: withOutcome(summarize(row), row, now),
     ...(child && { setAsideChild: summarize(child) }),
     ...(row.workflow && {
       workflow: {

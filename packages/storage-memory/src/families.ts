@@ -4,6 +4,7 @@ import { isAbortedStep } from '@litebus/core/internal'
 import { changedRows } from './change-messages.ts'
 import { rewind, type FamilyParts } from './rewind.ts'
 import { cleansUp, isCancelledByOperator, isHeld, type Row } from './row.ts'
+import { unreceivedSignals } from './wake-ups.ts'
 
 const idOf = ({ message }: Row): string => message.id
 const childrenOf = ({ steps }: Row): string[] =>
@@ -24,8 +25,8 @@ export function createMemoryFamilies(parts: FamilyParts): FamilyStore {
     select(change, limit) {
       const children = new Set([...state.byId.values()].flatMap(childrenOf))
       const rows = changedRows(state, change, clock.now()).filter(
-        ({ steps, message: { id, sourceId = id } }) =>
-          steps !== undefined || children.has(id) || children.has(sourceId),
+        ({ steps, workflow, message: { id, sourceId = id } }) =>
+          (steps ?? workflow) !== undefined || children.has(id) || children.has(sourceId),
       )
       return Promise.resolve(rows.slice(0, limit).map(idOf))
     },
@@ -55,6 +56,7 @@ export function createMemoryFamilies(parts: FamilyParts): FamilyStore {
 
 function memberOf(row: Row, now: number): FamilyMember {
   const { id, sourceId, contractName, tenantId, orderingKey, correlationId } = row.message
+  const unread = row.place === 'queue' ? unreceivedSignals(row).map(({ name }) => name) : []
   return {
     ...{ id, sourceId, contractName, tenantId, orderingKey, correlationId },
     state: stateOf(row, now),
@@ -63,6 +65,8 @@ function memberOf(row: Row, now: number): FamilyMember {
     isWorkflow: row.workflow !== undefined,
     cleansUp: cleansUp(row),
     hasCancellation: row.workflow?.cancelledAt !== undefined,
+    ...(unread.length > 0 && { unreadSignals: [...new Set(unread)].sort() }),
+    ...(isHeld(row, now) && row.currentStep?.activity === 'running' && { runningStep: row.currentStep.name }),
     steps: [...(row.steps?.values() ?? [])]
       .map(({ value, ...step }) => ({ ...step, hasValue: value !== undefined }))
       .sort((a, b) => a.position - b.position),

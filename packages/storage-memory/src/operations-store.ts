@@ -5,6 +5,7 @@ import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { MemoryInstances } from './instances.ts'
 import { inRange } from './list-range.ts'
+import { withOutcome } from './outcomes.ts'
 import { isDue, isHeld, type Row } from './row.ts'
 import type { MemoryTimers } from './timers.ts'
 import { earliest } from './lane.ts'
@@ -23,10 +24,18 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
     summaryOf(axis, recordOf(row, clock.now()), row.message.body.byteLength)
   return {
     listsByEncryptionKey: true,
-    find(axis, { text, by }, range) {
-      const found = rowsOf(axis).filter(({ message }) => by.some((field) => message[field] === text))
+    listsByOutcome: true,
+    find(axis, { text, by, idempotencyKeys = [] }, range) {
+      const found = rowsOf(axis).filter(
+        ({ message }) =>
+          by.some((field) => message[field] === text) ||
+          idempotencyKeys.some((key) => message.idempotencyKey === key),
+      )
       return inRange(
-        found.map((row) => ({ item: summarize(axis, row), position: [String(-row.sequence)] })),
+        found.map((row) => ({
+          item: withOutcome(summarize(axis, row), row, clock.now()),
+          position: [String(-row.sequence)],
+        })),
         range,
       )
     },

@@ -1,6 +1,7 @@
 import type { DeadLetterCause } from '@litebus/core/adapter'
 import { defaultGroup, errorContains, keyIdOf, keyIdsOf, type RowSelection } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
+import { outcomeOfRow } from './outcomes.ts'
 import { currentStepOf, stateOf, tenantOf, type Row } from './row.ts'
 
 /** The selected rows, by sequence. */
@@ -53,6 +54,7 @@ function matches(row: Row, selection: RowSelection, now: number): boolean {
     among(selection.groups, message.group ?? defaultGroup) &&
     among(selection.orderingKeys, message.orderingKey) &&
     (selection.step === undefined || currentStepOf(row)?.name === selection.step) &&
+    (selection.outcome === undefined || outcomeOfRow(row, now) === selection.outcome) &&
     (failureCode === undefined || failure?.code === failureCode) &&
     (selection.causes?.some((cause) => keyOf(cause) === keyOf(causeOf(row))) ?? true) &&
     (selection.errors?.some((part) => errorContains(failure?.text ?? '', part)) ?? true) &&

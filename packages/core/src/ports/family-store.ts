@@ -34,6 +34,10 @@ export interface FamilyMember {
   readonly cleansUp?: boolean | undefined
   /** Whether a cancellation is stored that its function gets as `JOB_CANCELLED`, also after its end. @defaultValue false */
   readonly hasCancellation?: boolean | undefined
+  /** The names of the signals that it has, and that no step has received. Only for an unfinished row. @defaultValue none */
+  readonly unreadSignals?: readonly string[] | undefined
+  /** The step whose attempt has been running for more than a second. A first attempt is not among `steps`. @defaultValue none */
+  readonly runningStep?: string | undefined
   /** Its steps, by position. */
   readonly steps: readonly StepOutline[]
 }

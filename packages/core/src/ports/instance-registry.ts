@@ -63,6 +63,8 @@ export interface ServiceInstance {
   readonly groups?: readonly string[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
+  /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. @defaultValue unknown */
+  readonly workflows?: readonly { readonly contract: string; readonly group: string; readonly name: string }[]
   /** The contract versions that its workers lease, with their groups. @defaultValue all versions of `handles` in all `groups` */
   readonly leases?: readonly (ContractSelector & { readonly group: string })[]
   /** The contract versions that its workers complete without handling. @defaultValue none */

@@ -3,6 +3,20 @@ import type { Axis, MessageState } from '../api/messages/message-state.ts'
 import type { FailureRecord } from './lease.ts'
 import type { CurrentStep } from './step-record.ts'
 
+/**
+ * How a message has ended. Each ended message has exactly one outcome. Minor releases may add values.
+ *
+ * - `succeeded`: its handler has returned.
+ * - `failed`: it is a dead letter because its handler has failed.
+ * - `cancelled`: a cancellation has ended it for good, or an operator has set it aside.
+ * - `succeededAfterCancel`: its workflow was cancelled, but has returned, as it does if a step with `mustFinish` completes the work.
+ * - `failedAfterCancel`: its workflow was cancelled, and has then become a dead letter.
+ *
+ * A workflow's cancellation is stored with its steps. Once those are deleted, `succeededAfterCancel` becomes `succeeded`.
+ */
+export type MessageOutcome =
+  'succeeded' | 'failed' | 'cancelled' | 'succeededAfterCancel' | 'failedAfterCancel'
+
 /** A stored message without its payload and headers. After retention, only its id, contract, tenant and times remain. */
 export interface MessageSummary {
   /** The store that has it. */
@@ -33,8 +47,10 @@ export interface MessageSummary {
   readonly rerunId?: string
   /** Its idempotency key. */
   readonly idempotencyKey?: string
-  /** Its processing state. */
+  /** Its processing state. A job that a cancellation has ended for good has the state `succeeded`; see `outcome`. */
   readonly state: MessageState
+  /** How it has ended. Absent while it is unfinished, and if the store has no `listsByOutcome`. Only lists and searches set it. */
+  readonly outcome?: MessageOutcome
   /** Where its workflow stands, unless it has succeeded. A search by text leaves it out. */
   readonly step?: CurrentStep
   /** Attempts since the last redrive; 0 once it has succeeded. */

@@ -97,12 +97,19 @@ export interface OperationsStore {
   readonly work?: WorkStore
   /** Whether timers name their `encryptionKey`, and sagas can be listed by it. @defaultValue false */
   readonly listsByEncryptionKey?: boolean
+  /** Whether `find` and `work.browse` set the `outcome` of messages, and `work.browse` selects by it. @defaultValue false */
+  readonly listsByOutcome?: boolean
   /** The name of the database schema, if the storage has one. */
   schemaName?(): string
   /** Messages of which one of the fields equals the text, newest first. */
   find(
     axis: Axis,
-    search: { readonly text: string; readonly by: readonly SearchField[] },
+    search: {
+      readonly text: string
+      readonly by: readonly SearchField[]
+      /** Also finds the messages of any tenant that are stored with one of these keys. A store may ignore it. @defaultValue none */
+      readonly idempotencyKeys?: readonly string[] | undefined
+    },
     range: ListRange,
   ): Promise<readonly Listed<MessageSummary>[]>
   /** For a waiting message: the earliest dead letter of its ordering key, or else its earliest unfinished predecessor. */

@@ -63,6 +63,8 @@ export interface StepAttempt {
   readonly endedAt?: number | undefined
   /** Absent if it has finished or postponed the step. */
   readonly failureCode?: string | undefined
+  /** Set if it ran in a transaction that was rolled back. Packages from before release 1.4 do not record this. */
+  readonly isRolledBack?: boolean | undefined
 }
 
 /** Where a message with steps stands. Of parallel steps, this is the one that began last. */

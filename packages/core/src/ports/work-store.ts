@@ -3,15 +3,17 @@ import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { ErasureCounts, ErasureSelection, ErasureTrail, TracedErasure } from './erasure.ts'
 import type { FailureRecord } from './lease.ts'
 import type { Listed, ListPosition, ListRange } from './list-range.ts'
-import type { MessageSummary } from './message-summary.ts'
+import type { MessageOutcome, MessageSummary } from './message-summary.ts'
 import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
-/** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
+/** Selects messages. All given fields must match. A store may ignore the times, `step`, `outcome` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
-  /** Their state. @defaultValue with `ids`, any; otherwise all except `succeeded` and `parked` */
+  /** Their state. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
+  /** How they have ended. */
+  readonly outcome?: MessageOutcome | undefined
   /** Their ids, at most 1000. */
   readonly ids?: readonly string[] | undefined
   /** Their handler group, or `default`. */

@@ -1,6 +1,12 @@
 /* A selection as SQL on a message `m`, its queue row `q`, its done row `d` and its dead letter `x`. */
-import { failureCategories, isStorableText, isUuid, type MessageState } from '@litebus/core/adapter'
-import type { RowSelection } from '@litebus/core/internal'
+import {
+  failureCategories,
+  isStorableText,
+  isUuid,
+  type MessageOutcome,
+  type MessageState,
+} from '@litebus/core/adapter'
+import { cancelledByOperator, type RowSelection } from '@litebus/core/internal'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
@@ -31,6 +37,26 @@ export function currentStepOf({ axis }: AxisNames, value = 'm.step_name'): strin
   return axis === 'inbox'
     ? `case when m.step_name is not null and d.seq is null then ${value} end`
     : 'null::text'
+}
+
+/** Whether the workflow of a message was given a cancellation. This needs the right to read steps. */
+export function hasCancellation({ step }: AxisNames): string {
+  return step === undefined
+    ? 'false'
+    : `exists (select from ${step} s where s.id = m.id and s.name = '' and s.lifetime -> 'cancelledAt' is not null)`
+}
+
+/** Whether `outcomeOf` gives a message this outcome. */
+function hasOutcome(axis: AxisNames, outcome: MessageOutcome): string {
+  const setAside = literal(cancelledByOperator.code)
+  const hasReturned = 'd.seq is not null and d.is_cancelled is not true'
+  return {
+    succeeded: `${hasReturned} and not ${hasCancellation(axis)}`,
+    failed: `x.code <> ${setAside} and not ${hasCancellation(axis)}`,
+    cancelled: `(d.is_cancelled or x.code = ${setAside})`,
+    succeededAfterCancel: `${hasReturned} and ${hasCancellation(axis)}`,
+    failedAfterCancel: `x.code <> ${setAside} and ${hasCancellation(axis)}`,
+  }[outcome]
 }
 
 type Alias = 'm' | 'q' | 'd' | 'x'
@@ -114,6 +140,7 @@ export function selectionSql(axis: AxisNames, selection: RowSelection): Selectio
     groups && hasGroup(groups),
     orderingKeys && among('m.ordering_key', orderingKeys),
     selection.step !== undefined && among(currentStepOf(axis), [selection.step]),
+    selection.outcome !== undefined && hasOutcome(axis, selection.outcome),
     failureCode !== undefined && among('x.code', [failureCode]),
     causes &&
       anyOf(

@@ -16,6 +16,7 @@ import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
+import { readOutcomes } from './outcomes.ts'
 import { milliseconds } from '../sql/time-sql.ts'
 
 /** Rows that `front` examines in each line, among the oldest, and behind dead letters. */
@@ -66,7 +67,15 @@ export function createBrowsing(
         order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
       const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
       const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
-      return found.map((one) => ({ item: { ...one.item, ...selected }, position: [one.seq] }))
+      const withOutcome = await readOutcomes(
+        read,
+        names[axis],
+        found.map(({ item }) => item.message),
+      )
+      return found.map(({ item, seq: position }) => ({
+        item: { ...item, ...selected, message: withOutcome(item.message) },
+        position: [position],
+      }))
     },
     async count(axis, filter, by) {
       const sql = selectionSql(names[axis], selectionOfWork(filter))

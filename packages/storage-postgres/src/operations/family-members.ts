@@ -3,6 +3,7 @@ import { cancelledByOperator } from '@litebus/core/internal'
 import { isHeld, joinsOf } from '../admin/selection-sql.ts'
 import { cleansUp } from '../schema/current/lifetime-parts.ts'
 import { isListedStep, stepFields, stepValue } from '../schema/current/step-rows.ts'
+import { unreceivedSignals } from '../schema/current/wake-ups.ts'
 import { literal, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 
@@ -11,16 +12,15 @@ const state = `case when ${isHeld} then 'leased' when q.due_at > now() then 'del
   when d.is_cancelled then 'cancelled' else 'succeeded' end`
 
 /** See `FamilyStore.read`. */
-export async function readMembers(
-  run: Run,
-  { inbox, step }: Names,
-  ids: readonly string[],
-): Promise<FamilyMember[]> {
+export async function readMembers(run: Run, names: Names, ids: readonly string[]): Promise<FamilyMember[]> {
+  const { inbox, step } = names
   const rows = await run(
     `select case when m.has_steps then m.id::text end, json_strip_nulls(json_build_object('id', m.id, 'sourceId', m.source_id,
       'contractName', m.contract_name, 'tenantId', nullif(m.tenant, ''), 'orderingKey', m.ordering_key, 'correlationId', m.correlation_id,
       'state', ${state}, 'movedTo', d.moved_to, 'isErased', (m.body_digest = '') is true,
       'isWorkflow', (m.step_writer = 'workflow') is true, 'cleansUp', ${cleansUp},
+      'unreadSignals', case when q.seq is not null then (select array_agg(distinct g.signals[1]) ${unreceivedSignals(names, 'm.id')}) end,
+      'runningStep', case when ${isHeld} and m.step_activity = 'running' then m.step_name end,
       'hasCancellation', (select s.lifetime -> 'cancelledAt' from ${step} s where s.id = m.id and s.name = '') is not null))::text
     from ${joinsOf(inbox)} where m.id = any ($1::uuid[]) order by m.seq`,
     [ids],

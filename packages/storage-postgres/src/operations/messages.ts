@@ -4,6 +4,7 @@ import {
   type Listed,
   type ListRange,
   type MessageSummary,
+  type OperationsStore,
   type SearchField,
 } from '@litebus/core/adapter'
 import { summaryOf } from '@litebus/core/internal'
@@ -11,7 +12,8 @@ import { recordColumns, recordOf } from '../admin/query.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
 import { hasId } from '../schema/current/message-columns.ts'
 import type { AxisNames } from '../sql/names.ts'
-import type { Row, Run } from '../sql/statement.ts'
+import { textArray, type Row, type Run } from '../sql/statement.ts'
+import { readOutcomes } from './outcomes.ts'
 
 /** The columns that {@link listedOf} reads. */
 export const summaryColumns: string = `octet_length(m.body)::text, ${recordColumns}`
@@ -25,7 +27,7 @@ export function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<M
 export async function findMessages(
   read: Run,
   axis: AxisNames,
-  { text, by, limit, after }: ListRange & { readonly text: string; readonly by: readonly SearchField[] },
+  { text, by, idempotencyKeys = [], limit, after }: ListRange & Parameters<OperationsStore['find']>[1],
 ): Promise<readonly Listed<MessageSummary>[]> {
   const values: unknown[] = [after?.[0] ?? null, limit]
   const parameter = (value: string | null): string => `$${String(values.push(value))}`
@@ -35,16 +37,39 @@ export async function findMessages(
     if (field === 'sourceId' && axis.axis === 'outbox') return 'false'
     return hasId('s', field, text, (value) => `${parameter(value)}::text`)
   }
-  const searches = by.map(
-    (field) => `(select s.seq from ${axis.message} s
-      where ${conditionOf(field)} and ($1::bigint is null or s.seq < $1::bigint) order by s.seq desc limit $2::integer)`,
-  )
+  const pageOf = (source: string, condition: string): string => `(select s.seq from ${source} s
+      where ${condition} and ($1::bigint is null or s.seq < $1::bigint) order by s.seq desc limit $2::integer)`
+  const searches = by.map((field) => pageOf(axis.message, conditionOf(field)))
+  if (idempotencyKeys.length > 0)
+    searches.push(
+      pageOf(rowsWithKeys(axis, `${parameter(textArray(idempotencyKeys))}::text::text[]`), 'true'),
+    )
   const rows = await read(
     `select ${summaryColumns} from ${joinsOf(axis)} where m.seq = any (array(${searches.join(' union ')}))
     order by m.seq desc limit $2::integer`,
     values,
   )
-  return rows.map((row) => listedOf(axis, row))
+  const found = rows.map((row) => listedOf(axis, row))
+  const withOutcome = await readOutcomes(
+    read,
+    axis,
+    found.map(({ item }) => item),
+  )
+  return found.map(({ item, position }) => ({ item: withOutcome(item), position }))
+}
+
+/**
+ * The sequences of the messages with one of some idempotency keys, in any tenant.
+ *
+ * The unique index on those keys begins with the tenant. So the query steps through that index from one tenant to the next, and
+ * looks the keys up in each. Its cost grows with the number of tenants, and not with the number of messages.
+ */
+function rowsWithKeys({ message }: AxisNames, keys: string): string {
+  const firstTenant = (condition: string): string => `(select k.tenant from ${message} k
+    where k.idempotency_key is not null and ${condition} order by k.tenant limit 1)`
+  return `(with recursive t as (${firstTenant('true')} union all select n.tenant from t, lateral ${firstTenant('k.tenant > t.tenant')} n)
+    select f.seq from t, unnest(${keys}) u(key),
+      lateral (select k.seq from ${message} k where k.tenant = t.tenant and k.idempotency_key = u.key offset 0) f)`
 }
 
 /** The earliest dead letter of a waiting message's key, or else its earliest unfinished predecessor. */

@@ -76,6 +76,7 @@ export function createOperationsStore(
     reruns: createReruns(read, write, names),
     families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     listsByEncryptionKey: true,
+    listsByOutcome: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),
     waitsFor: (axis, id) => waitsFor(read, names[axis], id),

@@ -33,6 +33,22 @@ export function keyOfGroupCopy(given: string, lineage: string): string {
   return key.length <= storeLimits.keyLength ? key : `group:${createHash('sha256').update(key).digest('hex')}`
 }
 
+/**
+ * The idempotency key of a row for display, without the prefix of its group. Undefined if LiteBus has generated the key, as it
+ * does for a timer and for a delivery that had none.
+ */
+export function sendersKeyOf({
+  idempotencyKey: stored,
+  group = defaultGroup,
+}: {
+  readonly idempotencyKey?: string | undefined
+  readonly group?: string | undefined
+}): string | undefined {
+  const prefix = keyPrefixOf(group)
+  const key = stored?.startsWith(prefix) === true ? stored.slice(prefix.length) : stored
+  return /^(?:group:[^:]+:)?(?:ingress:|timer:[0-9a-f-]{36}$)/u.test(key ?? '') ? undefined : key
+}
+
 function keyPrefixOf(lineage: string): string {
   return lineage === defaultGroup ? '' : `group:${lineage}:`
 }

@@ -2,13 +2,14 @@
 import type { DeadLetterSearch } from '../../ports/dead-letter-query.ts'
 import type { MessageFilter } from '../../ports/message-query.ts'
 import type { WorkFilter } from '../../ports/work-store.ts'
+import { statesOfOutcomes } from './outcomes.ts'
 
 /** Selects rows. All given fields must match. `from` and `before` are those of `WorkFilter`. */
 export interface RowSelection
   extends
     DeadLetterSearch,
     Pick<MessageFilter, 'states' | 'failureCode' | 'createdFrom' | 'createdBefore'>,
-    Pick<WorkFilter, 'step' | 'encryptionKey' | 'handledFrom' | 'handledBefore'> {}
+    Pick<WorkFilter, 'step' | 'outcome' | 'encryptionKey' | 'handledFrom' | 'handledBefore'> {}
 
 const listOf = (value: string | undefined): string[] | undefined =>
   value === undefined ? undefined : [value]
@@ -35,6 +36,7 @@ export function selectionOfWork({
   return {
     ...filter,
     ...(filter.ids === undefined && { states: ['awaiting', 'leased', 'retryScheduled'] }),
+    ...(filter.outcome !== undefined && { states: statesOfOutcomes[filter.outcome] }),
     ...(state !== undefined && { states: [state] }),
     groups: listOf(group),
     contracts: listOf(contract),

@@ -50,6 +50,19 @@ export function idOfSend({
   return nextNumberedId(from, counted, transaction, (n) => derive([...parts, 'body', digest, n, ...place]))
 }
 
+/**
+ * The `stepId` of a step, and the handler name from which the ids of its sends derive. `generation` is the rerun that has last
+ * given the step a new id, or else the number of corrections of its message.
+ */
+export function identityOfStep(
+  { messageId, handler: workflow }: Pick<HandlerIdentity, 'messageId' | 'handler'>,
+  name: string,
+  generation: string | number,
+): { readonly handler: string; readonly stepId: string } {
+  const handler = `${workflow} (step ${String(generation)}:${name})`
+  return { handler, stepId: derive([messageId, handler, '', 'key', '']) }
+}
+
 /** Identifies a timer that a handler sets. It depends on neither payload nor due time. */
 export function idOfTimer(
   from: HandlerIdentity,
