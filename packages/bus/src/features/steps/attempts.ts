@@ -82,7 +82,11 @@ export async function runAttempts<TTransaction>(
     if (outcome === 'aborted') return rejectionOf(call)
     if ('position' in outcome) return outcome
     const { failure, delayMs } = outcome
-    const attemptLog = [...(earlier ?? []), { startedAt, endedAt: clock.now(), failureCode: failure?.code }]
+    const logged = { startedAt, endedAt: clock.now(), failureCode: failure?.code }
+    const attemptLog = [
+      ...(earlier ?? []),
+      given.isTransactional ? { ...logged, isRolledBack: true } : logged,
+    ]
     const used = { ...step, attemptLog, failureCode: failure?.code, ...(failure && { attempts: attempt }) }
     const fields = fieldsOf(step.name, outcome, parts.errors)
     if (delayMs === undefined) {

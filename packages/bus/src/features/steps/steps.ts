@@ -7,11 +7,12 @@ import {
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import { idOfSend, type Lease, type WorkflowLifetime, type WorkflowTerms } from '@litebus/core/adapter'
+import type { Lease, WorkflowLifetime, WorkflowTerms } from '@litebus/core/adapter'
 import {
   cipherOf,
   defaultGroup,
   executionOf,
+  identityOfStep,
   startExecution,
   withGenerated,
   type StepHost,
@@ -188,7 +189,7 @@ export function createSteps<TTransaction>(
         const repeated = log.repeated.get(name)
         const step = stepContextOf(
           { ...context, signal: run.signal },
-          `(step ${String(repeated?.renewedBy ?? log.corrections)}:${name})`,
+          identityOfStep(context, name, repeated?.renewedBy ?? log.corrections),
           transaction,
         )
         limitSends(parts, name, step)
@@ -284,15 +285,15 @@ function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>):
 /** A context that numbers its sends apart from those of the handler and of other steps. */
 function stepContextOf<TTransaction>(
   context: MessageBusContext<TTransaction>,
-  label: string,
+  { handler, stepId }: ReturnType<typeof identityOfStep>,
   transaction: TTransaction | undefined,
 ): StepContext<TTransaction> {
-  const from = { ...context, sent: new Map<string, number>(), handler: `${context.handler} ${label}` }
+  const from = { ...context, sent: new Map<string, number>(), handler }
   const { key, sagaCause, failedSteps } = executionOf(context)
   startExecution(from, { key, sagaCause, failedSteps })
   return {
     ...from,
     ...(transaction !== undefined && { transaction }),
-    stepId: idOfSend({ from, contractName: '', body: new Uint8Array(), sendKey: '' }),
+    stepId,
   }
 }
