@@ -1,5 +1,5 @@
-import { describe, expect, it } from '@jest/globals'
-import { defineHandler } from '@litebus/core'
+import { describe, expect, it, jest } from '@jest/globals'
+import { defineHandler, silentLogger } from '@litebus/core'
 import { coarseClock } from '../../../integration-tests/support/time/coarse-clock.ts'
 import { contractNamed, fixture, headersOf } from './fixture.ts'
 
@@ -67,6 +67,20 @@ describe('a delivery of an unknown contract', () => {
       expect((await f.storage.inbox.query({})).records).toHaveLength(2)
     },
   )
+
+  it.each([
+    [{}, 1],
+    [{ ignore: ['refunded'] }, 0],
+    [{ sendOnly: true }, 0],
+  ])('is announced at the start if its handler was deleted, with %j: %d times', async (options, count) => {
+    await using f = fixture()
+    await f.stop(await f.start(['placed', 'refunded'], { service: 'billing' }))
+    const warn = jest.fn()
+    await f.start(['placed'], { ...options, service: 'billing', logger: { ...silentLogger, warn } })
+    expect(warn.mock.calls.filter(([text]) => String(text).includes('neither handles nor ignores'))).toEqual(
+      Array(count).fill([expect.any(String), { group: 'default', contractNames: 'refunded' }]),
+    )
+  })
 
   it('is kept despite an ignore function if another release has subscribed to it', async () => {
     await using f = fixture()

@@ -119,6 +119,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   }
   const warnOfOrphans = (): void => {
     const logger = isolateLogger(options.logger)
+    const unhandled: GroupSubscription[] = []
     for (const [contractName, { own, current }] of views)
       for (const { group } of current.filter((row) => !own.includes(row))) {
         if (own[0] !== undefined)
@@ -131,7 +132,17 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
             'another release has subscribed to this contract, so the ignore function does not apply and its messages wait: if its handler is gone for good, pass ignore as a list that names it',
             { contractName, group },
           )
+        else unhandled.push({ contract: contractName, group })
       }
+    // A group without handlers in this instance belongs to another process of the service.
+    for (const { name: group } of groups.filter((one) => one.handlers.length > 0 && !options.sendOnly)) {
+      const contractNames = unhandled.filter((row) => row.group === group).map(({ contract }) => contract)
+      if (contractNames.length > 0)
+        logger.warn(
+          'this group subscribes to contracts that it neither handles nor ignores, so their messages wait for another instance, and hold their ordering keys: if a handler is gone for good, list its contract in ignore',
+          { group, contractNames: contractNames.join(', ') },
+        )
+    }
   }
   return {
     get views() {
