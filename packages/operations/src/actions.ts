@@ -5,6 +5,7 @@ import { checkCorrection } from './correction.ts'
 import { falloutOf, relativesOf } from './families/fallout.ts'
 import { isWorkflow } from './families/family.ts'
 import { noteOnOmitted, noteOnSteps } from './families/notes.ts'
+import { warnOfRenewedFailures } from './families/uncertain-steps.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf, listsOnlyQueued } from './selection/select-messages.ts'
 import { readRequest } from './arguments.ts'
@@ -32,7 +33,7 @@ const consequences: Partial<Record<Action['action'], string>> = {
   runNow:
     'A message still waits for the earlier ones of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but does not end a sleep or other wait.',
   cancel:
-    'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it.',
+    'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it. A workflow that becomes such a dead letter refuses all signals until it is redriven, even those with keepIfFailed.',
   skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',
   purge:
     'Purged messages cannot be restored, and a duplicate of one would be handled. Leased messages are left.',
@@ -175,13 +176,18 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const finished = steps.filter((step) => step.endedAt !== undefined && !isAbortedStep(step))
       const { length } = finished
       const [found] = await context.work.browse(axis, { ids: [id] }, { limit: 1 })
-      const repeats = isWorkflow({ steps, isWorkflow: found?.item.workflow && true })
+      const keepsSteps = isWorkflow({ steps, isWorkflow: found?.item.workflow && true })
+      const renewed = keepsSteps ? [] : steps.map((step) => ({ ...step, hasValue: step.value !== undefined }))
+      const repeats = keepsSteps
         ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. Only a rerun from a step (--from-step) repeats them.`
         : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
         note,
-        warnings: length > 0 ? [repeats, ...noteOnSteps('Those steps', finished)] : [],
+        warnings: [
+          ...(length > 0 ? [repeats, ...noteOnSteps('Those steps', finished)] : []),
+          ...warnOfRenewedFailures(renewed),
+        ],
       }
     }
     case 'moveTimer':

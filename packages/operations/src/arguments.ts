@@ -10,7 +10,7 @@ import {
   type SearchField,
 } from '@litebus/core/adapter'
 import { historyRetentionMs, messageStates, sagaStatuses } from '@litebus/core/internal'
-import { waitReasons } from './selection/criteria.ts'
+import { messageOutcomes, waitReasons } from './selection/criteria.ts'
 import type { PageRequest } from './types.ts'
 
 /** Both stores of a service. */
@@ -84,6 +84,7 @@ const selection = {
   axis,
   ...criteria,
   why,
+  outcome: optional.oneOf(undefined, messageOutcomes),
   activity: optional.oneOf(undefined, ['retry']),
   step: someText,
   encryptionKey: someText,

@@ -9,6 +9,7 @@ export type {
   LimitOverride,
   LimitPatch,
   LiveInstance,
+  MessageOutcome,
   MessageSummary,
   PendingTimer,
   Replay,
@@ -74,7 +75,7 @@ export type {
 } from './service-types.ts'
 export { followMessage, type Trail, type TrailStep } from './trail.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
-export { waitReasons, whyOf } from './selection/criteria.ts'
+export { messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
 export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
 export { findNearby } from './selection/nearby.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'

@@ -8,26 +8,39 @@ import {
   type WorkItem,
   type WaitReason,
 } from '@litebus/core/adapter'
-import { readSituation, reasonOf, streamTopic, cancelledByOperator } from '@litebus/core/internal'
+import {
+  cancelledByOperator,
+  defaultGroup,
+  keyOfGroupCopy,
+  readSituation,
+  reasonOf,
+  streamTopic,
+} from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
+import { inEachStore } from './partitions/each-store.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, MessageDetails, Page } from './types.ts'
 import { isWorkflow } from './families/family.ts'
 import { isFinalFailure } from './families/later-steps.ts'
+import { isDenial } from './families/notes.ts'
+import { withStepIds } from './workflows/step-ids.ts'
 
 const shown = { limit: 100 }
 
 /** Searches inbox and outbox. */
 export async function findMessages(
-  { store }: Context,
+  context: Context,
   text: string,
   request: FindRequest = {},
 ): Promise<Page<MessageSummary>> {
+  const { store } = context
   const { by, ...page } = readRequest('find', { ...request, text })
+  const lineages = request.by === undefined ? await readLineages(context) : []
   const search = async (wanted: string): Promise<Page<MessageSummary>> => {
+    const idempotencyKeys = lineages.map((lineage) => keyOfGroupCopy(wanted, lineage))
     const timerIds = (request.by === undefined ? await store.work?.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
       const rows: MessageSummary[] = []
@@ -36,7 +49,11 @@ export async function findMessages(
           ...(await store.find('inbox', { text: id, by: ['id', 'sourceId'] }, shown)).map(({ item }) => item),
         )
       return rows
-        .filter((row) => !by.some((field) => row[field] === wanted))
+        .filter(
+          (row) =>
+            !by.some((field) => row[field] === wanted) &&
+            !idempotencyKeys.some((key) => row.idempotencyKey === key),
+        )
         .map((item) => ({ item, position: ['0', item.createdAt.toISOString() + item.id] as const }))
         .filter(({ position }) => position[1] < (after?.[1] ?? '~'))
         .sort((a, b) => (a.position[1] < b.position[1] ? 1 : -1))
@@ -45,7 +62,7 @@ export async function findMessages(
     const lists = axes.map(
       (axis): List<MessageSummary> =>
         (range) =>
-          store.find(axis, { text: wanted, by }, range),
+          store.find(axis, { text: wanted, by, idempotencyKeys }, range),
     )
     return readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
   }
@@ -54,6 +71,20 @@ export async function findMessages(
   const trimmed = text.trim()
   const normalized = isUuid(trimmed.toLowerCase()) ? trimmed.toLowerCase() : trimmed
   return found.items.length > 0 || normalized === text ? found : search(normalized)
+}
+
+/** The row of a handler group stores its idempotency key with a prefix, which names the first group that had the handler. */
+async function readLineages(context: Context): Promise<string[]> {
+  const found = await inEachStore(context, async ({ storage: { subscriptions: store } }) => {
+    const { subscriptions, lineages = [] } = (await store?.read?.()) ?? {
+      subscriptions: (await store?.list()) ?? [],
+    }
+    return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
+  }).catch((error: unknown) => {
+    if (isDenial(error)) return []
+    throw error
+  })
+  return [...new Set([defaultGroup, ...found.flat()])]
 }
 
 /** Collects what is known about a message. */
@@ -72,7 +103,8 @@ export async function explainMessage(
   const { work } = context.store
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
-  const reason = await reasonOf(current, await readSituation(context))
+  const situation = await readSituation(context)
+  const reason = await reasonOf(current, situation)
   const steps = await context.reads.steps(axis, id)
   const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
   return definedOptions<MessageDetails>({
@@ -88,7 +120,11 @@ export async function explainMessage(
     caused: await findMessages(context, id, { by: ['causationId'] }),
     redrives,
     job: await courseOf(context, message),
-    steps: await stepsOf(context, current.message, steps),
+    ...(await withStepIds(context, message, {
+      records: steps,
+      summaries: await stepsOf(context, current.message, steps),
+      instances: situation.instances,
+    })),
     rerun: terms && { sends: terms.sends, withheld: withheldBy([terms]) },
   })
 }

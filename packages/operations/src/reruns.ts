@@ -1,8 +1,16 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
-import type { MessageSummary, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
+import type {
+  FamilyMember,
+  MessageSummary,
+  RerunCandidate,
+  RerunStore,
+  StepOutline,
+  WorkCount,
+} from '@litebus/core/adapter'
 import { contractOfScope, describePause, failurePrefix, pauseOf, sagaPrefix } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
 import { noteOnOmitted } from './families/notes.ts'
+import { mayHaveHadEffect, warnOfRenewedFailures } from './families/uncertain-steps.ts'
 import { createGuardedAction } from './guarded-action.ts'
 import type { Context, OperationsOptions } from './options.ts'
 import { describeSends, readFollowUps, refusalOfSends, type FollowUps } from './rerun-sends.ts'
@@ -62,6 +70,8 @@ interface Plan {
   readonly batches: readonly (readonly RerunCandidate[])[]
   /** The copies of earlier reruns. */
   readonly copyIds: readonly string[]
+  /** The steps of those messages that have not finished, and may have had an effect. */
+  readonly uncertainSteps: readonly StepOutline[]
   /** The pauses that would hold the copies, in words. */
   readonly pauses: readonly string[]
   /** Whether a newer message of its key would not run after it. */
@@ -159,7 +169,7 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   // Other messages are selected only so that the plan can name them.
   const hasOthers =
     wanted !== 'succeeded' ||
-    (ids ?? request.why ?? request.activity ?? request.error ?? request.step) !== undefined
+    (ids ?? request.why ?? request.activity ?? request.error ?? request.step ?? request.outcome) !== undefined
   const subscriptions = (await context.storage.subscriptions?.list()) ?? []
   const sagas = new Set(
     subscriptions.flatMap((one) => (one.contract.startsWith(sagaPrefix) ? one.group : [])),
@@ -193,9 +203,14 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const found = await select(context, hasOthers ? request : succeeded, isRepeatable)
   const runnable: RerunCandidate[][] = []
   const copyIds: string[] = []
+  const uncertain = new Map<string, readonly StepOutline[]>()
   for (const batch of found.batches) {
     const candidates = await store.examine(batch)
-    const receivers = await withSignals(context, candidates)
+    const receivers = new Set<string>()
+    for (const { id, steps } of await withSteps(context, candidates)) {
+      if (steps.some(({ signals }) => signals)) receivers.add(id)
+      if (steps.some(mayHaveHadEffect)) uncertain.set(id, steps.filter(mayHaveHadEffect))
+    }
     runnable.push(
       candidates.filter(({ id, kind, copyId }) => {
         if (kind === 'rerun' && copyId !== undefined) copyIds.push(copyId)
@@ -225,15 +240,18 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     counts,
     unselected: { ...found, expired: 0 },
     copyIds,
+    uncertainSteps: batches.flat().flatMap(({ id }) => uncertain.get(id) ?? []),
     pauses: pauses.filter((one) => holding.has(one)).map(describePause),
   }
 }
 
-/** The workflows that have a `receive` among their steps. */
-async function withSignals({ reads }: Context, candidates: readonly RerunCandidate[]): Promise<Set<string>> {
+/** The candidates that have steps, with those steps. */
+async function withSteps(
+  { reads }: Context,
+  candidates: readonly RerunCandidate[],
+): Promise<readonly FamilyMember[]> {
   const ids = candidates.filter(({ hasSteps }) => hasSteps).map(({ id }) => id)
-  const workflows = ids.length === 0 ? [] : await reads.families(ids)
-  return new Set(workflows.filter(({ steps }) => steps.some(({ signals }) => signals)).map(({ id }) => id))
+  return ids.length === 0 ? [] : reads.families(ids)
 }
 
 function sumOf(plans: readonly Plan[], name: keyof Plan['counts']): number {
@@ -247,7 +265,7 @@ function consequencesOf(
   followUps: FollowUps,
 ): (string | false)[] {
   const overtaken = sumOf(plans, 'overtaken')
-  const withSteps = selected.filter(({ hasSteps }) => hasSteps).length
+  const workflows = selected.filter(({ hasSteps }) => hasSteps).length
   return [
     'The handlers run again with rerunId in their context. Their earlier effects are not undone.',
     (group ?? ids) === undefined &&
@@ -260,8 +278,9 @@ function consequencesOf(
       (asNew
         ? 'The handlers see a new messageId, so all their follow-ups and timers are sent again.'
         : 'As in a retry, a follow-up is sent again only if it is new, is a unique job, or has changed and has no sendKey.'),
-    withSteps > 0 &&
-      `Workflows that repeat all their steps and waits, with ${asNew ? 'a new' : 'the same'} stepId: ${String(withSteps)}. ${sends ? 'A withheld child job keeps its former outcome' : 'Their child jobs run again as new messages, and send all their follow-ups again'}.`,
+    workflows > 0 &&
+      `Workflows that repeat all their steps and waits, with ${asNew ? 'a new' : 'the same'} stepId: ${String(workflows)}. ${sends ? 'A withheld child job keeps its former outcome' : 'Their child jobs run again as new messages, and send all their follow-ups again'}.`,
+    ...(asNew ? warnOfRenewedFailures(plans.flatMap(({ uncertainSteps }) => uncertainSteps)) : []),
     !skipOvertaken &&
       overtaken > 0 &&
       `Messages that run after a newer one of their ordering key: ${String(overtaken)}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,

@@ -86,7 +86,7 @@ export interface Overview {
 
 /** A search for messages. */
 export interface FindRequest extends PageRequest {
-  /** The fields of which one must equal the text. @defaultValue all except `causationId`, and the keys of fired timers */
+  /** The fields of which one must equal the text. @defaultValue all except `causationId`, and also idempotency keys and the keys of fired timers */
   readonly by?: readonly SearchField[] | undefined
 }
 
@@ -98,6 +98,11 @@ export interface MessageDetails {
   readonly reason?: WaitReason
   /** Present if it has succeeded under a release that records it. */
   readonly timing?: Timing
+  /**
+   * Set if the `stepId` of each step assumes that the handler has no `name` option, because no running instance reports that name.
+   * If the handler has a `name` other than that of its contract, those ids are wrong.
+   */
+  readonly assumesHandlerName?: true
   /** The message that caused it, if this service has stored it. */
   readonly causedBy?: MessageSummary
   /** The first page of the messages that its handler sent. */
@@ -133,6 +138,8 @@ export interface StepSummary {
   readonly name: string
   /** What it does. A signal, and a wait for one, count as `sleep`. */
   readonly kind: 'step' | 'sleep' | 'children'
+  /** For the kind `step`: the `stepId` that its work gets. See also `MessageDetails.assumesHandlerName`. */
+  readonly stepId?: string
   /** When it began. */
   readonly startedAt: Date
   /** Absent while it waits. */

@@ -34,6 +34,11 @@ export function describeInstance<TTransaction>(
       .map(({ group }) => group)
       .filter((group) => plan.groups.find(({ name }) => name === group)?.handlers.length !== 0),
     subscriptions: subscriptionsOf(plan),
+    workflows: plan.groups.flatMap(({ name: group, handlers }) =>
+      handlers
+        .filter(({ acceptsSteps }) => acceptsSteps)
+        .map(({ contract, name = contract.name }) => ({ contract: contract.name, group, name })),
+    ),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,
     addressesReplays: true,

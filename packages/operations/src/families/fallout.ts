@@ -3,7 +3,9 @@ import type { FamilyMember, MessageChange, StepOutline } from '@litebus/core/ada
 import { isAbortedStep } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { endsWithParent, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { hasFailed } from './later-steps.ts'
 import { noteOn, noteOnDenial, noteOnSteps } from './notes.ts'
+import { mayHaveHadEffect } from './uncertain-steps.ts'
 
 /** They are held in memory with their steps. */
 const maxMembers = 100_000
@@ -77,17 +79,24 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
   }
   const notes = await askFamilies(context, examine).then((found) => {
     const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
+    const [cleaning, stopped] = [found.flatMap((one) => one.cleaning), found.flatMap((one) => one.stopped)]
     return [
       ...noteOn(
         'Workflows that clean up',
-        found.flatMap(({ cleaning }) => cleaning),
+        cleaning,
         `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do; only steps with mustFinish can still begin.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
       ),
-      ...noteOnSteps('Their finished steps', finishedSteps(found.flatMap(({ cleaning }) => cleaning))),
+      ...noteOnSteps('Their finished steps', finishedSteps(cleaning)),
+      ...warnOfRemainingWork(cleaning),
       ...noteOnSteps(
         'Finished steps of jobs that run no cleanup',
-        finishedSteps(found.flatMap(({ stopped }) => stopped)),
+        finishedSteps(stopped),
         'Their effects stay: no catch or finally runs.',
+      ),
+      ...noteOnSteps(
+        'Warning: unfinished steps of jobs that run no cleanup',
+        stopped.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
+        'They get no further attempt. But an attempt that is running, or whose answer was lost, may have its effect, and nothing undoes that.',
       ),
       ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
       ...noteOn(
@@ -118,6 +127,33 @@ function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
         step.endedAt !== undefined &&
         !isAbortedStep(step),
     )
+}
+
+/** The stored steps of a job that are wanted, and the step that is running. A step is not stored during its first attempt. */
+function stepsInProgress(
+  { steps, runningStep }: FamilyMember,
+  isWanted: (step: StepOutline) => boolean,
+): { readonly name: string }[] {
+  const isUnstored = runningStep !== undefined && !steps.some(({ name }) => name === runningStep)
+  return [...steps.filter(isWanted), ...(isUnstored ? [{ name: runningStep }] : [])]
+}
+
+/** Names what can still have an effect in workflows that clean up. Only the code knows whether a step of work has `mustFinish`. */
+function warnOfRemainingWork(cleaning: readonly FamilyMember[]): string[] {
+  const mayContinue = (step: StepOutline): boolean =>
+    step.endedAt === undefined && (step.kind === 'step' ? !hasFailed(step) : step.mustFinish === true)
+  return [
+    ...noteOnSteps(
+      'Warning: unfinished steps that can still have an effect',
+      cleaning.flatMap((one) => stepsInProgress(one, mayContinue)),
+      'A step with mustFinish continues, with all its retries. Any other step is aborted, but its running attempt can still succeed. If the workflow then returns, its outcome is "succeeded after cancel".',
+    ),
+    ...noteOnSteps(
+      'Warning: unread signals that can still have an effect',
+      cleaning.flatMap(({ unreadSignals = [] }) => unreadSignals.map((name) => ({ name }))),
+      'A workflow still receives a signal that was sent before its cancellation. If its next step has mustFinish, that step then runs.',
+    ),
+  ]
 }
 
 function cancellationNotes(children: readonly FamilyMember[], parents: readonly FamilyMember[]): string[] {

@@ -27,7 +27,7 @@ export function noteOnOmitted(count: number, reason: string): string[] {
   return count > 0 ? [`${String(count)} left out: ${reason}.`] : []
 }
 
-/** A note that counts steps by name, unless there are none. */
+/** A note that counts steps or signals by name, unless there are none. */
 export function noteOnSteps(
   subject: string,
   steps: readonly { readonly name: string }[],

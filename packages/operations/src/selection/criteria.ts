@@ -1,5 +1,5 @@
-import type { MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
-import { cancelledByOperator, errorContains } from '@litebus/core/internal'
+import type { MessageOutcome, MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
+import { cancelledByOperator, errorContains, statesOfOutcomes } from '@litebus/core/internal'
 
 /** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
 export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled'
@@ -25,6 +25,11 @@ export const waitReasons: readonly Why[] = Object.freeze([
   'setAside',
   'cancelled',
 ])
+
+/** The values of `outcome`. */
+export const messageOutcomes: readonly MessageOutcome[] = Object.freeze(
+  Object.keys(statesOfOutcomes) as MessageOutcome[],
+)
 
 /** What lists and actions select by. All given fields must match. */
 export interface Criteria extends WorkFilter {
@@ -95,7 +100,7 @@ export function matches(criteria: Criteria, facts: Facts): boolean {
     step: facts.step?.name,
   }
   return (
-    (['state', 'group', 'contract', 'tenant', 'orderingKey', 'why', 'step'] as const).every(
+    (['state', 'outcome', 'group', 'contract', 'tenant', 'orderingKey', 'why', 'step'] as const).every(
       (name) => (criteria[name] ?? values[name]) === values[name],
     ) &&
     (ids === undefined || ids.includes(id)) &&

@@ -27,13 +27,14 @@ export async function findNearby(
 function* variantsOf(selection: MessageSelection): Iterable<MessageSelection> {
   const { axis, ids, orderingKey } = selection
   // Succeeded messages are too many to search without an index. A payload search has its own time limit.
-  const states = ids
-    ? [undefined]
-    : ([
-        undefined,
-        'parked',
-        ...((orderingKey ?? selection.payload) ? (['succeeded'] as const) : []),
-      ] as const)
+  const states =
+    (ids ?? selection.outcome)
+      ? [undefined]
+      : ([
+          undefined,
+          'parked',
+          ...((orderingKey ?? selection.payload) ? (['succeeded'] as const) : []),
+        ] as const)
   for (const state of states) if (state !== selection.state) yield { ...selection, state }
   if (selection.state === 'succeeded' && (ids ?? orderingKey) === undefined) return
   yield { ...selection, axis: axis === 'outbox' ? 'inbox' : 'outbox' }

@@ -14,6 +14,7 @@ import {
   isNewestFirst,
   readSituation,
   reasonOf,
+  statesOfOutcomes,
   type Situation,
 } from '@litebus/core/internal'
 import { completeWork } from '../complete-storage.ts'
@@ -42,6 +43,7 @@ function needsScan({
   why,
   activity,
   step,
+  outcome,
   payload,
 }: MessageSelection): boolean {
   return (
@@ -54,12 +56,15 @@ function needsScan({
       why ??
       activity ??
       step ??
+      outcome ??
       payload) !== undefined
   )
 }
 
 function withState(criteria: MessageSelection): MessageSelection {
-  const { state, why = '', handledFrom, handledBefore } = criteria
+  const { state, outcome, why = '', handledFrom, handledBefore } = criteria
+  const [only, other] = outcome === undefined ? [] : statesOfOutcomes[outcome]
+  if (state === undefined && only !== undefined && other === undefined) return { ...criteria, state: only }
   if (state === undefined && (handledFrom ?? handledBefore) !== undefined)
     return { ...criteria, state: 'succeeded' }
   return state === undefined && ['deadLettered', 'setAside', 'cancelled'].includes(why)
@@ -70,7 +75,9 @@ function withState(criteria: MessageSelection): MessageSelection {
 /** Whether a selection can have only waiting and running messages. */
 export function listsOnlyQueued(criteria: MessageSelection): boolean {
   const { state } = withState(criteria)
-  return state === undefined ? criteria.ids === undefined : state !== 'parked' && state !== 'succeeded'
+  return state === undefined
+    ? (criteria.ids ?? criteria.outcome) === undefined
+    : state !== 'parked' && state !== 'succeeded'
 }
 
 /** Reads a page of the selected messages. */
@@ -97,6 +104,7 @@ async function listItems(
   request: PageRequest & { readonly limit: number },
   situation: Situation,
 ): Promise<Page<WorkItem>> {
+  if (criteria.outcome !== undefined) await requireOutcomes(context)
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     ((criteria.activity === undefined || isRetryingStep(item.message)) &&
@@ -111,6 +119,15 @@ async function listItems(
   const found = await searchPayloads(context, { ...filter, axis, payload }, request)
   const verdicts = await Promise.all(found.items.map(accepts))
   return { ...found, items: found.items.filter((_, index) => verdicts[index]) }
+}
+
+/** An older store reports no outcomes, so that nothing would match. */
+async function requireOutcomes(context: Context): Promise<void> {
+  const answers = await inEachStore(context, ({ store }) => Promise.resolve(store.listsByOutcome === true))
+  if (answers.includes(false))
+    throw new InvalidOperationError(
+      'expected a storage that selects by outcome, found an older one: update its package',
+    )
 }
 
 /** Leaves out what is stored after its start, so that it cannot follow a flood for ever. */
@@ -180,7 +197,7 @@ export async function filtersOf(
   const { state } = withState(criteria)
   // Only a purge could reach a message that has finished meanwhile. It removes the attempted first message of a key last.
   const states =
-    action === 'purge' && (state ?? criteria.ids) === undefined
+    action === 'purge' && (state ?? criteria.ids ?? criteria.outcome) === undefined
       ? (['awaiting', 'retryScheduled'] as const)
       : [state]
   const selected = await select(context, { ...criteria, axis })

@@ -1,6 +1,7 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '../families/family.ts'
 import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
+import { warnOfRenewedFailures } from '../families/uncertain-steps.ts'
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
@@ -49,11 +50,13 @@ export function describe(
         `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,
         having('repeats', 'step'),
       ),
+      ...warnOfRenewedFailures(rewinds.flatMap(({ renewed }) => renewed)),
       ...noteOnSteps(
         'Warning: steps that began after a failure, and may have compensated it',
         rewinds.flatMap(({ compensations }) => compensations),
         'Their effects stay. Those that you do not keep (--keep-step, --alone) run again if they are reached.',
       ),
+      ...warnOfWithheldCompensations(rewinds, sent, sends),
       ...noteOn(
         'Warning: workflows whose cancellation is undone',
         sources.filter(({ hasCancellation }) => hasCancellation),
@@ -92,6 +95,27 @@ export function describe(
       ...describeUnselected(plans.flatMap(({ unselected }) => unselected)),
     ],
   }
+}
+
+/**
+ * A rerun that sends `hold` again may fail again, and then has to send `release` too. The store does not record which step has
+ * sent a message, so the warning names each contract that the workflows have sent and the limit leaves out.
+ */
+function warnOfWithheldCompensations(
+  rewinds: StorePlan['rewinds'],
+  sent: readonly WorkCount[],
+  sends: readonly string[] | undefined,
+): string[] {
+  const withheld = sent.map(({ name }) => name).filter((name) => sends?.includes(name) === false)
+  const repeated = rewinds.flatMap(({ compensations, rewind }) => {
+    const removed = new Set(rewind.removed)
+    return compensations.filter(({ name, kind }) => kind === 'step' && removed.has(name))
+  })
+  return noteOnSteps(
+    'Warning: possible compensations whose sends would be withheld if they run again',
+    withheld.length === 0 ? [] : repeated,
+    `The rerun withholds these contracts, which the workflows have sent before: ${withheld.join(', ')}. If a compensation sends one of them, a second failure would not be undone. In that case, name that contract too (--send).`,
+  )
 }
 
 function describeLimit(sends: readonly string[] | undefined): string {

@@ -19,6 +19,8 @@ export interface PlannedRewind {
   readonly cancelled: readonly FamilyMember[]
   /** The steps of the plan that had finished after a failure. */
   readonly compensations: readonly StepOutline[]
+  /** The stored steps that get a new `stepId`. */
+  readonly renewed: readonly StepOutline[]
   /** The descendants that a plain redrive would revive. */
   readonly returning: readonly FamilyMember[]
   /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
@@ -87,6 +89,7 @@ export async function planRewind(
     compensations: (failure ? laterSteps(source.steps, failure) : []).filter(
       (step) => fates.has(step) && step.endedAt !== undefined,
     ),
+    renewed: request.asNew === true ? [...removed] : [],
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
     keepsDeadline: [...fates].some(

@@ -53,7 +53,7 @@ export async function planIn(
       'expected a storage that reruns workflows from a step, found an older one: update its package',
     )
   const states =
-    (request.state ?? request.ids ?? request.why ?? request.activity) === undefined
+    (request.state ?? request.ids ?? request.why ?? request.activity ?? request.outcome) === undefined
       ? (['succeeded', 'parked', undefined] as const)
       : [request.state]
   const ids = new Set<string>()

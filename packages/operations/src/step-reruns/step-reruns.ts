@@ -44,6 +44,7 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     return {
       ...described,
       notes,
+      request,
       rewinds,
       refusal,
       countedAt,
@@ -68,8 +69,12 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     },
     async act(given, approval) {
       const { actor, reason, limit, storedBy } = readRequest('approval', approval)
-      const { rewinds, notes, refusal, note } = await prepare(given, storedBy)
+      const { request, rewinds, notes, refusal, note } = await prepare(given, storedBy)
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+      if (request.asNew === true && request.sends === undefined)
+        context.logger.warn(
+          'a rerun with asNew and without sends makes the repeated steps send all their messages and child jobs again: name the contracts that it is to send, or pass an empty list',
+        )
       const done: typeof rewinds = []
       for (const one of rewinds.slice(0, limit))
         if (await one.store.rewind(one.rewind, { ...note, actor, reason })) done.push(one)

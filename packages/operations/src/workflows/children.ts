@@ -47,7 +47,7 @@ export async function readChildren(
         losses:
           lossesOf(all) ||
           (step.hasFailures === true && step.endedAt !== undefined ? 'not all child jobs have a result' : ''),
-        // The row of a cancelled child reads as succeeded.
+        // In a store that reports no outcomes, the row of a cancelled child reads as succeeded.
         listed: first.flatMap(({ id, state }) => (state === 'cancelled' ? [] : (messages.get(id) ?? []))),
       },
     ]),
