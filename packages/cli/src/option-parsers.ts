@@ -10,6 +10,19 @@ export function several(flags: string, description: string): Option {
   ])
 }
 
+/** An option that takes one id. Ids that are read from a file often end in a space or a carriage return. */
+export function oneId(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((value: string) => value.trim())
+}
+
+/** An option that takes an id, and may be repeated. */
+export function severalIds(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((value: string, before: readonly string[] | undefined) => [
+    ...(before ?? []),
+    value.trim(),
+  ])
+}
+
 /** An option that takes a number of seconds, or a duration. */
 export function seconds(flags: string, description: string): Option {
   return new Option(flags, description).argParser((value: string) => {

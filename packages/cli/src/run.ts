@@ -19,7 +19,7 @@ import { Locator } from './locator.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
 import { selecting } from './operations/selection.ts'
-import { atLeast, seconds, several, warnOfRepeats } from './option-parsers.ts'
+import { atLeast, oneId, seconds, several, severalIds, warnOfRepeats } from './option-parsers.ts'
 import { addPartitionCommands } from './partitions/commands.ts'
 import { readSettings, secretsOf, withoutBrokers, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
@@ -210,7 +210,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
 
 function meaning(command: Command): Command {
   return selecting(command, 'why', 'encryptionKey', 'payload')
-    .addOption(several('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
+    .addOption(severalIds('--group <id>', 'only these causes, by their id in "dead-letters groups"'))
     .addOption(
       several('--handler-group <name>', 'only these handler groups; "default" for handlers without one'),
     )
@@ -264,7 +264,7 @@ function paced(command: Command): Command {
       '--no-stages',
       `do not wait for the outcomes of the first ${paceDefaults.stages.join(' and ')} messages`,
     )
-    .option('--resume <id>', 'resume an interrupted redrive')
+    .addOption(oneId('--resume <id>', 'resume an interrupted redrive'))
 }
 
 function approved(command: Command): Command {

@@ -7,13 +7,13 @@ import {
   type ReplayOperations,
   type ReplayPlan,
 } from '@litebus/operations'
-import { Option, type Command } from 'commander'
+import type { Command } from 'commander'
 import { commandLine, scopeOf } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { openStorage } from '../connections.ts'
 import { timeOf } from '../operations/invocation.ts'
 import { actorOf } from '../operations/workers.ts'
-import { atLeast, seconds, several } from '../option-parsers.ts'
+import { atLeast, oneId, seconds, several, severalIds } from '../option-parsers.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, plain, type Terminal } from '../terminal.ts'
 import { dateOf } from '../times.ts'
@@ -54,7 +54,7 @@ export function addReplayCommand(
     .option('--handler-group <name>', 'copy messages of the inbox to this group instead; needs no broker')
     .addOption(several('--stream <name>', 'only the events of these streams'))
     .addOption(several('--contract <name>', 'only these contracts'))
-    .addOption(several('--message <id>', 'only these messages'))
+    .addOption(severalIds('--message <id>', 'only these messages'))
     .addOption(several('--key <key>', 'only these ordering keys'))
     .addOption(several('--tenant <id>', "only these tenants; '' for none"))
     .addOption(
@@ -72,7 +72,7 @@ export function addReplayCommand(
     .option('--approver <name>', 'who requests it, $USER by default')
     .option('--reason <text>', 'the reason, for the audit log')
     .addOption(
-      new Option('--resume <id>', 'resume an interrupted replay').conflicts([
+      oneId('--resume <id>', 'resume an interrupted replay').conflicts([
         'to',
         'handlerGroup',
         'message',

@@ -79,9 +79,13 @@ function rangeOf(text: string): NonNullable<DeadLetterFilter['offsets']>[number]
   throw new UsageError(`expected --offsets as partition:first-last, such as 0:100-250, found ${plain(text)}`)
 }
 
-/** Stores write UUIDs in lower case; brokers keep an id as it was sent. */
-export function spellingsOf(id: string): readonly string[] {
-  return isUuid(id.toLowerCase()) ? [...new Set([id, id.toLowerCase()])] : [id]
+/**
+ * The ids that a given one may mean. Stores write UUIDs in lower case, and brokers keep an id as it was sent. So an id with white
+ * space around it stands both for the trimmed id and for itself.
+ */
+export function spellingsOf(given: string): readonly string[] {
+  const id = given.trim()
+  return [...new Set(isUuid(id.toLowerCase()) ? [id, id.toLowerCase(), given] : [id || given, given])]
 }
 
 /** Adds the ids that were given as arguments. */

@@ -1,5 +1,6 @@
 import { defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterOverview, GroupReport, PlannedGroup } from '@litebus/redrive'
+import { idempotencyColumn } from '../operations/message-columns.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { ageOf, plain, table, type Column, type Terminal } from '../terminal.ts'
 
@@ -17,6 +18,7 @@ export function letterTable(letters: readonly DeadLetter[], terminal: Terminal):
       { title: 'attempts', value: ({ attempts }) => attempts },
       { title: 'dead for', value: ({ deadSince }) => sinceOf(deadSince) },
       { title: 'key', value: ({ orderingKey = '-' }) => orderingKey },
+      idempotencyColumn(({ idempotencyKey, handlerGroup: group }) => ({ idempotencyKey, group })),
       { title: 'error', value: ({ errorText = '' }) => errorText },
     ],
     terminal,

@@ -5,6 +5,7 @@ import {
   type MessageSelection,
   type PageRequest,
   type ServiceOperations,
+  type WorkCount,
 } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'
@@ -18,10 +19,10 @@ import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.
 
 type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
 
-function noMatchFor({ state, step }: MessageSelection): string {
+function noMatchFor({ state, outcome, step }: MessageSelection): string {
   if (state === 'succeeded' && step !== undefined)
     return 'No message matches. A workflow that has succeeded has no current step.'
-  return `No message matches.${state === undefined ? ' Dead letters and succeeded messages need --state, and the outbox needs --outbox.' : ''}`
+  return `No message matches.${(state ?? outcome) === undefined ? ' Dead letters and succeeded messages need --state, and the outbox needs --outbox.' : ''}`
 }
 
 /** Prints the selected messages with their reasons, or counts them. */
@@ -60,6 +61,15 @@ export async function messages(
     invocation.terminal.err(
       `Workflows that retry a step count as waiting: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, activity: 'retry' }), ...invocation.scope })}`,
     )
+  if (
+    selection.why === 'cancelled' &&
+    selection.outcome === undefined &&
+    selection.axis === 'inbox' &&
+    !invocation.json
+  )
+    invocation.terminal.err(
+      `This lists only what an operator has set aside. For all cancelled jobs: ${commandLine('messages', undefined, { ...flagsOf({ ...selection, state: undefined, why: undefined, outcome: 'cancelled' }), ...invocation.scope })}`,
+    )
   if (page.items.length === 0 && next === undefined && !invocation.json)
     await tellNearby(invocation, selection)
 }
@@ -72,10 +82,11 @@ async function counts(
   const items = await (by === 'step'
     ? createStepQueries(await operationsOptionsOf(invocation)).counts(selection)
     : invocation.operations.counts(by, selection))
+  const atNoStep = by === 'step' && !invocation.json ? await countAtNoStep(invocation, selection, items) : []
   const labels = new Map(by === 'state' ? Object.entries(stateNames) : [['', "''"]])
   printPage(
     invocation,
-    { items },
+    { items: [...items, ...atNoStep] },
     {
       columns: [
         { title: by, value: ({ name }) => labels.get(name) ?? name },
@@ -89,7 +100,18 @@ async function counts(
     invocation.terminal.err(
       'Deleted and unreadable payloads are not counted. The list says how many there are.',
     )
-  if (items.length === 0 && !invocation.json) await tellNearby(invocation, selection)
+  if (items.length + atNoStep.length === 0 && !invocation.json) await tellNearby(invocation, selection)
+}
+
+/** The row for the selected messages that the counts by step leave out, such as workflows that have not started. */
+async function countAtNoStep(
+  { operations }: Invocation<unknown>,
+  selection: MessageSelection,
+  bySteps: readonly WorkCount[],
+): Promise<WorkCount[]> {
+  const sumOf = (all: readonly WorkCount[]): number => all.reduce((sum, { count }) => sum + count, 0)
+  const count = sumOf(await operations.counts('state', selection)) - sumOf(bySteps)
+  return count > 0 ? [{ name: bySteps.length < 100 ? '(no step)' : '(another step, or none)', count }] : []
 }
 
 /** Prints the ordering keys in which messages wait for another. */

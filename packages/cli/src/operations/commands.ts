@@ -84,7 +84,13 @@ function addInspection(add: Add): void {
   add('doctor', 'find stalled work, and check the installation', doctor).addOption(
     several('--application <user>', 'database user to check, besides those of the running instances'),
   )
-  paged(add('find <text>', "find messages by id, sender's id, ordering key or correlation id", find))
+  paged(
+    add(
+      'find <text>',
+      "find messages by id, sender's id, ordering key, idempotency key or correlation id",
+      find,
+    ),
+  )
   add('trace <text>', 'find messages in all services, and draw their causes and effects', trace).addOption(
     several('--with-config <file>', 'config file of another database to search; may be repeated'),
   )

@@ -1,5 +1,11 @@
-import { stepWaitOf } from '@litebus/core/internal'
-import { whyOf, type ExplainedMessage, type MessageSummary, type WaitReason } from '@litebus/operations'
+import { sendersKeyOf, stepWaitOf } from '@litebus/core/internal'
+import {
+  whyOf,
+  type ExplainedMessage,
+  type MessageOutcome,
+  type MessageSummary,
+  type WaitReason,
+} from '@litebus/operations'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'
@@ -13,9 +19,23 @@ export const stateNames: Readonly<Record<MessageSummary['state'], string>> = {
   parked: 'dead letter',
 }
 
+/** The outcomes that the state alone would hide. */
+const outcomeNames: Partial<Record<MessageOutcome, string>> = {
+  cancelled: 'cancelled',
+  succeededAfterCancel: 'succeeded after cancel',
+  failedAfterCancel: 'failed after cancel',
+}
+
 /** The state of a message in tables. */
 export function stateOf(message: MessageSummary): string {
-  return whyOf(message) ?? stateNames[message.state]
+  return (message.outcome && outcomeNames[message.outcome]) ?? whyOf(message) ?? stateNames[message.state]
+}
+
+/** The column for the idempotency key that a sender has given. It is left out if no row has one. */
+export function idempotencyColumn<Row>(
+  messageOf: (row: Row) => Parameters<typeof sendersKeyOf>[0],
+): Column<Row> {
+  return { title: 'idempotency key', value: (row) => sendersKeyOf(messageOf(row)) ?? '', isOptional: true }
 }
 
 /** The store of a message, with its handler group. The copy of a rerun would otherwise look like a duplicate. */
@@ -57,7 +77,8 @@ const holds: Readonly<Record<string, string>> = {
 } satisfies Record<NonNullable<WaitReason['hold']>, string>
 
 function waitOf({ message, reason }: ExplainedMessage): string {
-  if (reason === undefined || whyOf(message) === 'cancelled') return stateOf(message)
+  if (reason === undefined || whyOf(message) === 'cancelled' || message.outcome === 'failedAfterCancel')
+    return stateOf(message)
   if (reason.hold !== undefined) return holds[reason.hold] ?? 'held back'
   const { host = 'a worker', since } = reason.runsOn ?? {}
   const inStep = stepWaitOf(message)
@@ -85,6 +106,7 @@ function waitOf({ message, reason }: ExplainedMessage): string {
 
 /** The columns that follow the id and key of a message with its reason. */
 export const explainedColumns: readonly Column<ExplainedMessage>[] = [
+  idempotencyColumn(({ message }) => message),
   { title: 'tenant', value: ({ message }) => message.tenantId ?? '-' },
   partitionColumn(({ message }) => message),
   { title: 'place', value: ({ message }) => placeOf(message) },

@@ -8,7 +8,7 @@ import { json as toJson, plain, table, type Column, type Terminal, ageOf } from 
 import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
-import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
+import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
 import { operationsOptionsOf } from './options.ts'
@@ -23,6 +23,7 @@ interface Shown extends MessageDetails, Pick<MessagePayload, 'progress' | 'resul
 const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'id', value: ({ id }) => id },
   { title: 'stored', value: ({ createdAt }) => timeOf(createdAt) },
+  idempotencyColumn((row) => row),
   partitionColumn((row) => row),
   { title: 'place', value: placeOf },
   { title: 'contract', value: ({ contractName }) => contractName },
@@ -37,7 +38,7 @@ export async function find(invocation: Invocation): Promise<void> {
   const onFirst = (name: string): string => commandLine(name, page.items[0]?.id, scope)
   printPage(invocation, page, {
     columns: messageColumns,
-    ifEmpty: `No message has exactly this id, sender's id, ordering key or correlation id. Payloads are not searched, and after retention only the id is. For pending timers: litebus timers`,
+    ifEmpty: `No message has exactly this id, sender's id, ordering key, idempotency key or correlation id. Payloads are not searched, and after retention only the id and the idempotency key are. For pending timers: litebus timers`,
     hint: `Why a message waits: ${onFirst('show')}\nIts causes and effects in all services: ${onFirst('trace')}`,
   })
 }
@@ -129,6 +130,7 @@ function describe(
     job,
     isCleaningUp,
     steps,
+    assumesHandlerName,
     values,
     rerun,
     timing,
@@ -208,7 +210,7 @@ function describe(
     ...Object.entries(headers).map(([name, value]) => plain(`${'header'.padEnd(17)}${name}: ${value}`)),
     '',
     ...events.map(({ at, text }) => `${timeOf(at)}  ${plain(text)}`),
-    ...stepLines(steps, values, terminal),
+    ...stepLines({ steps, assumesHandlerName }, values, terminal),
     ...(caused.items.length === 0 ? [] : ['', heading, table(caused.items, messageColumns, terminal)]),
     ...(commands.length === 0 ? [] : ['', ['Commands that apply:', ...commands].join('\n  ')]),
   ].join('\n')

@@ -1,6 +1,12 @@
 /* The options that select messages, timers, instances and entries. Each has one name and meaning in all commands. */
 import { definedOptions, type Axis } from '@litebus/core/adapter'
-import { waitReasons, type MessageSelection, type MessageSummary, type Why } from '@litebus/operations'
+import {
+  messageOutcomes,
+  waitReasons,
+  type MessageSelection,
+  type MessageSummary,
+  type Why,
+} from '@litebus/operations'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dashed, type Flags } from '../command-line.ts'
 import { stateNames } from './message-columns.ts'
@@ -12,7 +18,7 @@ import { UsageError } from '../usage-error.ts'
 /** Their values. */
 export interface SelectionOptions extends Pick<
   MessageSelection,
-  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'step' | 'encryptionKey'
+  'payload' | 'group' | 'contract' | 'tenant' | 'error' | 'step' | 'outcome' | 'encryptionKey'
 > {
   readonly outbox?: boolean
   readonly why?: Why | 'stepRetry' | undefined
@@ -28,6 +34,7 @@ export interface SelectionOptions extends Pick<
 
 const states = 'waiting, running, retrying, succeeded, dead-letter or cancelled'
 const whys = [...waitReasons, 'stepRetry'] as const
+const outcomes = messageOutcomes.map(dashed).join(', ')
 const reasons = whys.map(dashed).join(', ')
 
 /** Accepts the names that tables print, and those in JSON. */
@@ -45,6 +52,12 @@ function parseWhy(text: string): SelectionOptions['why'] {
   return why
 }
 
+function parseOutcome(text: string): SelectionOptions['outcome'] {
+  const outcome = messageOutcomes.find((one) => dashed(one) === dashed(text))
+  if (outcome === undefined) throw new InvalidArgumentError(`expected one of ${outcomes}.`)
+  return outcome
+}
+
 function parsePayload(text: string): MessageSelection['payload'] {
   const at = text.indexOf('=')
   if (at < 0) throw new InvalidArgumentError('expected FIELD=VALUE, such as order.id=4711.')
@@ -59,6 +72,8 @@ type Name =
 const definitions: Readonly<Record<Name, () => Option | Option[]>> = {
   outbox: () => new Option('--outbox', 'use the outbox instead of the inbox'),
   state: () => new Option('--state <state>', states).argParser(parseState),
+  outcome: () =>
+    new Option('--outcome <outcome>', `only what has ended in this way: ${outcomes}`).argParser(parseOutcome),
   message: () => several('--message <id>', 'only these message ids'),
   key: () => new Option('--key <key>', 'only this ordering key, or key of a timer or saga'),
   tenant: () => new Option('--tenant <id>', "only this tenant; '' for none"),
@@ -139,6 +154,7 @@ export function criteriaOf(
     ...periodOf(options, terminal),
     ...{ handledFrom: handled.from, handledBefore: handled.before, payload: options.payload },
     step: options.step,
+    outcome: options.outcome,
     ids: ids.length === 0 ? undefined : ids,
   })
 }
@@ -157,6 +173,7 @@ export function flagsOf(selection: MessageSelection): Flags {
     'handled-before': selection.handledBefore?.toISOString(),
     payload: selection.payload && `${selection.payload.field}=${selection.payload.equals}`,
     step: selection.step,
+    outcome: selection.outcome && dashed(selection.outcome),
     why: selection.activity === 'retry' ? 'step-retry' : why && dashed(why),
     'encryption-key': encryptionKey,
   }

@@ -10,16 +10,22 @@ const columns: readonly Column<StepSummary>[] = [
   { title: 'ended', value: ({ endedAt }) => timeOf(endedAt) },
   { title: 'state', value: ({ text }) => text },
   { title: 'waits for', value: ({ waitsFor = '-' }) => waitsFor },
+  { title: 'stepId', value: ({ stepId = '' }) => stepId, isOptional: true },
 ]
 
 /** The lines of `show` for the steps of a workflow. A table would cut errors and values off. */
 export function stepLines(
-  steps: readonly StepSummary[] | undefined,
+  { steps, assumesHandlerName }: { readonly [Name in 'steps' | 'assumesHandlerName']: MessageDetails[Name] },
   values: Awaited<ReturnType<StepQueries['values']>> | undefined,
   terminal: Terminal,
 ): string[] {
   if (steps === undefined) return []
   const details = [
+    ...(assumesHandlerName
+      ? [
+          'Warning: no running instance reports the name of this handler. If the handler has the option name, these stepIds are wrong: start the service, and repeat this command.',
+        ]
+      : []),
     ...steps.flatMap(({ name, error, children = [] }) => [
       ...(error ? [`error of ${name}: ${error}`] : []),
       ...children

@@ -36,7 +36,7 @@ async function printTrail(
     terminal.err(plain(`Searched ${[...services.keys()].join(', ')}`))
     if (steps.length === 0)
       terminal.err(
-        "No message has this id, sender's id, key or correlation id. For other databases, add --with-config FILE.",
+        "No message has this id, sender's id, ordering key, idempotency key or correlation id. For other databases, add --with-config FILE.",
       )
     else terminal.out(draw(steps).join('\n'))
     for (const [name, service] of services) {
