@@ -198,3 +198,17 @@ it('cancels a workflow with its cleanup, and then without', async () => {
   await post(await action(without), { reason: 'it hangs' })
   expect((await bus.storage.inbox.get(id))?.state).toBe('parked')
 })
+
+it('labels a cancelled job, selects it by its outcome, and finds it by its idempotency key', async () => {
+  await using bus = await start(1)
+  const { id } = await bus.send(job, 1, { idempotency: { key: 'import:7' } })
+  await bus.runUntilIdle()
+  await bus.jobOf(job, id).cancel()
+  const { text, get } = openConsole({ storage: bus.storage })
+  for (const query of ['messages&outcome=cancelled', 'messages&state=succeeded', 'search&q=import:7'])
+    expect(await text(`?page=${query}`)).toMatch(new RegExp(`${id.slice(-8)} Cancelled .*import:7`, 'u'))
+  expect(await text('?page=messages&outcome=succeeded')).toContain('No message matches')
+  expect((await get('?page=messages&outcome=constructor')).status).toBe(400)
+  expect((await get('?page=messages&find=import:7')).headers.get('location')).toContain(`id=${id}`)
+  expect(await text(bus.url)).toMatch(/page 0 .*stepId [0-9a-f-]{36}/u)
+})

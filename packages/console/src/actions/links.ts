@@ -102,7 +102,7 @@ function listActions(
     actionsByState[selection.state ?? (state === 'parked' || state === 'succeeded' ? state : 'awaiting')]
   const names = [...new Set(messages.flatMap(namesFor))]
     .filter((name) => isOffered(visit, name))
-    .filter((name) => name !== 'rerun' || selection.axis === 'inbox')
+    .filter((name) => name !== 'rerun' || (selection.axis === 'inbox' && selection.outcome !== 'cancelled'))
     .filter((name) => name !== 'runNow' || messages.some(canEndWait))
   const step = messages.find((one) => one.step !== undefined && one.state !== 'leased')?.step
   const canTakeSignal = messages.some(
@@ -135,10 +135,10 @@ export function selectionActions(
   items: readonly ExplainedMessage[],
 ): Content[] {
   if (Object.values({ ...selection, axis: undefined }).every((value) => value === undefined)) return []
-  const { ids, group, contract, state, why, activity } = selection
+  const { ids, group, contract, state, why, activity, outcome } = selection
   // Without a state, a rerun from a step would also take the finished workflows, which the list does not show.
   const isAsListed = ({ query }: ListAction): boolean =>
-    query?.['from-step'] === undefined || (state ?? ids ?? why ?? activity) !== undefined
+    query?.['from-step'] === undefined || (state ?? ids ?? why ?? activity ?? outcome) !== undefined
   return listActions(visit, selection, items)
     .filter(
       ({ page }) => (page !== 'rerun' && page !== 'signals') || (ids ?? group ?? contract) !== undefined,

@@ -14,6 +14,7 @@ export function readSelection(query: URLSearchParams): MessageSelection {
     axis: storeOf(field('axis') ?? 'inbox'),
     // The operations API validates it.
     state: field('state') as MessageSelection['state'],
+    outcome: field('outcome') as MessageSelection['outcome'],
     group: field('group'),
     contract: field('contract'),
     tenant: field('tenant') ?? (query.has('no-tenant') ? '' : undefined),

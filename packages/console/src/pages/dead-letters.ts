@@ -1,3 +1,4 @@
+import { sendersKeyOf } from '@litebus/core/internal'
 import type { DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
 import { selectionUrl } from '../actions/selection.ts'
 import { countLetters, filterOf, readCauses, storeOf, withoutCancelled } from '../redrive/selection.ts'
@@ -86,6 +87,8 @@ export async function causePage(visit: Visit): Promise<View> {
             Message: ({ place, messageId, contract }) =>
               messageLink({ axis: place, id: messageId, contractName: contract }),
             'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+            'Idempotency key': ({ idempotencyKey, handlerGroup: group }) =>
+              searchLink(sendersKeyOf({ idempotencyKey, group })),
             'Correlation id': ({ correlationId }) => searchLink(correlationId),
             Tenant: ({ tenantId }) => tenantId,
             Partition: ({ storePartition }) => storePartition,

@@ -1,6 +1,6 @@
 import { describeGaps, findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
 import { isUuid } from '@litebus/core/adapter'
-import { contractScope } from '@litebus/core/internal'
+import { contractScope, sendersKeyOf } from '@litebus/core/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
@@ -8,13 +8,14 @@ import { element, tag, type Content } from '../ui/elements.ts'
 import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { messageRows } from '../ui/message-rows.ts'
-import { stateLabel, stateNames } from '../ui/messages.ts'
+import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
 import { requestedPage, workOf, type Redirect, type View, type Visit } from '../visit.ts'
 import { changeLink } from './pause.ts'
 
 const filters = [
   'axis',
   'state',
+  'outcome',
   'group',
   'contract',
   'tenant',
@@ -57,7 +58,10 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
       ? await visit.read(findNearby(work, selection)).catch(() => [])
       : []
   const isNewestFirst =
-    selection.state === 'succeeded' || (selection.handledFrom ?? selection.handledBefore) !== undefined
+    selection.state === 'succeeded' ||
+    selection.outcome === 'succeeded' ||
+    selection.outcome === 'succeededAfterCancel' ||
+    (selection.handledFrom ?? selection.handledBefore) !== undefined
   const search = element('input', {
     type: 'search',
     name: 'find',
@@ -106,7 +110,10 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   }
 }
 
-/** Adds a text to a selection, as the first unused field in which a message has it. Without a match, it is an ordering key. */
+/**
+ * Adds a text to a selection, as the first unused field in which a message has it. No field selects by idempotency key, so such a
+ * key becomes the ids of its messages. Without a match, the text is an ordering key.
+ */
 async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
   if (text === '') return selection
   const candidates: MessageSelection[] = [
@@ -117,6 +124,11 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     const { items } = await visit.read(workOf(visit).messages({ ...selection, ...candidate, limit: 1 }))
     if (items.length > 0) return { ...selection, ...candidate }
   }
+  const found = await visit.read(visit.operations.find(text))
+  const ids = found.items
+    .filter((one) => one.axis === selection.axis && sendersKeyOf(one) === text)
+    .map(({ id }) => id)
+  if (ids.length > 0) return { ...selection, ids }
   return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
 }
 
@@ -129,6 +141,7 @@ function stateTabs(page: string, selection: MessageSelection): Content {
         href: selectionUrl(page, {
           ...selection,
           state: undefined,
+          outcome: undefined,
           why: undefined,
           activity: undefined,
           ...filters,
@@ -146,6 +159,7 @@ function stateTabs(page: string, selection: MessageSelection): Content {
         selection.axis === 'inbox' &&
         tab('Retrying a step', selection.activity === 'retry', { activity: 'retry' }),
     ]),
+    tab(outcomeLabel('cancelled'), selection.outcome === 'cancelled', { outcome: 'cancelled' }),
   )
 }
 
@@ -154,10 +168,11 @@ function isOfUnfinished({
   ids,
   why,
   activity,
+  outcome,
   handledFrom,
   handledBefore,
 }: MessageSelection): boolean {
-  return (state ?? ids ?? why ?? activity ?? handledFrom ?? handledBefore) === undefined
+  return (state ?? ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) === undefined
 }
 
 function countLinks(
@@ -175,6 +190,8 @@ function countLinks(
         linkedStat(labelOf(name), count, selectionUrl(page, { ...selection, [by]: name })),
       ),
     ),
+    by === 'step' &&
+      detail('Messages that are at no step, such as workflows that have not started, are not counted.'),
     counts.length >= 100 && detail('Only the 100 largest counts are shown.'),
   ]
 }

@@ -6,7 +6,8 @@ import { trailCard } from '../ui/trail.ts'
 import { pageSize, refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { timerTable } from './schedules.ts'
 
-const hint = 'Enter a complete message id, sender’s id, ordering key, correlation id or timer key.'
+const hint =
+  'Enter a complete message id, sender’s id, ordering key, idempotency key, correlation id or timer key.'
 
 export async function searchPage(visit: Visit): Promise<View> {
   const { query, services, name = '' } = visit

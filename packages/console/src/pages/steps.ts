@@ -1,7 +1,7 @@
 import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
 import { signalPermissions } from '../actions/signal.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
-import { buttons, card, detail, link, unavailable, urlOf, type Tone } from '../ui/components.ts'
+import { buttons, card, detail, link, notice, unavailable, urlOf, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatElapsed, formatTime } from '../ui/format.ts'
 import { stateBadge } from '../ui/messages.ts'
@@ -26,7 +26,10 @@ const tones: Record<NonNullable<StepSummary['state']>, Tone> = {
 }
 
 /** The part of the message page that draws the steps of a workflow on a time axis, beside their values. */
-export async function stepsSection({ message, steps }: MessageDetails, visit: Visit): Promise<Content> {
+export async function stepsSection(
+  { message, steps, assumesHandlerName }: MessageDetails,
+  visit: Visit,
+): Promise<Content> {
   if (steps === undefined) return undefined
   const hasValues = visit.access.permissions.includes('payloads') && steps.some(({ hasValue }) => hasValue)
   const [stored] = await Promise.allSettled([hasValues ? visit.read(visit.steps.values(message.id)) : []])
@@ -65,6 +68,11 @@ export async function stepsSection({ message, steps }: MessageDetails, visit: Vi
   return card(
     'Steps',
     stored.status === 'rejected' && unavailable('The values', stored.reason),
+    assumesHandlerName &&
+      notice(
+        'warning',
+        'No running instance reports the name of this handler. If the handler has the option “name”, the stepIds below are wrong: start the service, and reload this page.',
+      ),
     tag(
       hasValues ? 'ol.steps.with-values' : 'ol.steps',
       tag(
@@ -132,7 +140,7 @@ function stepRow(
   value: Content,
   links: readonly Content[],
 ): Content {
-  const { name, text, state = 'finished', error } = step
+  const { name, text, state = 'finished', stepId, error } = step
   const bars = barsOf(step, end)
   return tag(
     'li',
@@ -144,6 +152,7 @@ function stepRow(
         reworded(text),
         ` · ${formatElapsed(bars[0].to - bars[0].from)}`,
       ),
+      stepId && tag('small', 'stepId ', tag('code', stepId)),
     ),
     trackOf(axis, bars),
     value,

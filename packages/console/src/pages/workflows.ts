@@ -113,7 +113,10 @@ function contractCard(contract: string, counts: readonly StepCount[]): Content {
         tag('h2', link(selectionUrl('workflows', { contract }), contract)),
         detail(`${formatCount(sumOf(counts))} at a step`),
       ),
-      link(selectionUrl('workflows', { contract, state: 'succeeded' }), 'Show succeeded'),
+      buttons(
+        link(selectionUrl('workflows', { contract, outcome: 'cancelled' }), 'Show cancelled'),
+        link(selectionUrl('workflows', { contract, state: 'succeeded' }), 'Show succeeded'),
+      ),
     ),
     table(steps, '', {
       'Current step': ([step]) => step,

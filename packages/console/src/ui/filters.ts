@@ -1,14 +1,15 @@
-import { waitReasons, type MessageSelection, type Why } from '@litebus/operations'
+import { messageOutcomes, waitReasons, type MessageSelection, type Why } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { currentUrl } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { formatTime } from './format.ts'
-import { stateLabel, stateNames } from './messages.ts'
+import { outcomeLabel, stateLabel, stateNames } from './messages.ts'
 
 /** The fields of filters, by their parameters. */
 const labels = {
   axis: 'Store',
   state: 'State',
+  outcome: 'Outcome',
   message: 'Message id',
   key: 'Ordering key',
   group: 'Group',
@@ -40,6 +41,7 @@ const choices: Partial<Record<Field, Choices>> = {
     ['outbox', 'outbox'],
   ],
   state: [undefined, ...stateNames].map((state) => [state ?? '', stateLabel(state)]),
+  outcome: [['', 'any outcome'], ...messageOutcomes.map((one) => [one, outcomeLabel(one)] as const)],
   activity: [
     ['', 'in any state'],
     ['retry', 'retrying'],
@@ -152,13 +154,14 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 export function selectionFacts(selection: MessageSelection): Record<string, string | undefined> {
   const { axis, ids, state, group, contract, tenant, orderingKey, why, error, encryptionKey, from, before } =
     selection
-  const { handledFrom, handledBefore, payload, activity } = selection
+  const { handledFrom, handledBefore, payload, activity, outcome } = selection
   return {
     [labels.axis]: axis,
     [labels.state]:
-      state === undefined && (ids ?? why ?? activity ?? handledFrom ?? handledBefore) !== undefined
+      state === undefined && (ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) !== undefined
         ? undefined
         : stateLabel(state),
+    [labels.outcome]: outcome && outcomeLabel(outcome),
     [labels.group]: group,
     [labels.contract]: contract,
     ...(tenant === '' ? { 'Without a tenant': 'yes' } : { [labels.tenant]: tenant }),

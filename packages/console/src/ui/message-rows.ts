@@ -1,3 +1,4 @@
+import { sendersKeyOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { link, relativeTime, table } from './components.ts'
@@ -36,6 +37,7 @@ export function messageRows(
       Tenant: ({ message }) => filterLink('tenant', message.tenantId),
       Partition: ({ message }) => message.partition,
       Key: ({ message }) => searchLink(message.orderingKey),
+      'Idempotency key': ({ message }) => searchLink(sendersKeyOf(message)),
       Why: (item) => explanation(item, visit),
       Stored: ({ message }) => relativeTime(message.createdAt, visit),
     },

@@ -1,4 +1,5 @@
-import { whyOf, type MessageSummary, type WaitReason } from '@litebus/operations'
+import { sendersKeyOf } from '@litebus/core/internal'
+import { whyOf, type MessageOutcome, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
 import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
@@ -10,6 +11,19 @@ const states: Record<MessageSummary['state'], [Tone, string]> = {
   retryScheduled: ['warning', 'Retrying'],
   parked: ['bad', 'Dead letter'],
   succeeded: ['good', 'Succeeded'],
+}
+
+const outcomes: Record<MessageOutcome, [Tone, string]> = {
+  succeeded: states.succeeded,
+  failed: ['bad', 'Failed'],
+  cancelled: ['info', 'Cancelled'],
+  succeededAfterCancel: ['warning', 'Succeeded after cancel'],
+  failedAfterCancel: ['bad', 'Failed after cancel'],
+}
+
+/** The name of an outcome. A URL can have any value. */
+export function outcomeLabel(outcome: MessageOutcome): string {
+  return Object.hasOwn(outcomes, outcome) ? outcomes[outcome][1] : outcome
 }
 
 export const stateNames = Object.keys(states) as readonly MessageSummary['state'][]
@@ -39,8 +53,10 @@ export function isRetryingStep({ state, step }: MessageSummary): boolean {
 
 /** A worker leases several messages at once, so only the reason tells whether one has started. */
 export function stateBadge(message: MessageSummary, reason?: WaitReason): Content {
-  const { state, axis } = message
-  if (whyOf(message) === 'cancelled') return badge('info', 'Cancelled')
+  const { state, outcome, axis } = message
+  if (whyOf(message) === 'cancelled') return badge(...outcomes.cancelled)
+  if (outcome === 'cancelled' || outcome === 'succeededAfterCancel' || outcome === 'failedAfterCancel')
+    return badge(...outcomes[outcome])
   if (isRetryingStep(message)) return badge(...states.retryScheduled)
   if (state === 'leased' && reason?.runsOn?.since === undefined)
     return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
@@ -101,6 +117,7 @@ export function messageTable(visit: Visit, messages: readonly MessageSummary[], 
       State: (message) => stateBadge(message),
       Store: ({ axis, group }) => [axis, group !== 'default' && detail(group)],
       'Ordering key': ({ orderingKey }) => searchLink(orderingKey),
+      'Idempotency key': (message) => searchLink(sendersKeyOf(message)),
       'Correlation id': ({ correlationId }) => searchLink(correlationId),
       Tenant: ({ tenantId }) => tenantId,
       Partition: ({ partition }) => partition,
