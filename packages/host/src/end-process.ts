@@ -21,10 +21,13 @@ export function endProcess(succeeded: boolean, { exitAfterMs, logger, requests, 
   const deadline = performance.now() + leftMs
   const exit = (): void => {
     const resources = [...new Set(process.getActiveResourcesInfo())].join(' ')
-    logger.warn('open handles keep the process alive after its parts have stopped: exiting', {
-      resources,
-      openRequests: requests.count,
-    })
+    logger.warn(
+      'open handles keep the process alive after its parts have stopped: exiting. If you passed a pool to the storage, end it after run()',
+      {
+        resources,
+        openRequests: requests.count,
+      },
+    )
     process.exit()
   }
   const wait = (): void => {
