@@ -5,50 +5,60 @@ import { expect, test } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
-import pg from 'pg'
+import { startPaymentProvider } from '../../../support/operations/payment-provider.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'
 
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
 const paid = defineContract<unknown>({ name: 'paid', version: 1 })
 
-const runbook = (heading: string): string[] => {
-  const commands = commandsOf('docs/operations/runbooks.md', heading)
-  expect(commands.length).toBeLessThanOrEqual(5)
-  return commands
-}
+const runbook = (heading: string): string[] => commandsOf('docs/operations/runbooks.md', heading)
 
-/** An order is named by its kind and a number. Those of the kind `late` have one attempt to charge. */
+/** The rows of a list, each with the order that its idempotency key names. */
+const rowsOf = (list: string) =>
+  [...list.matchAll(/^([0-9a-f-]{36}) .* checkout:(\S+) .*$/gmu)].map(([line, id = '', order = '']) => ({
+    line,
+    id,
+    order,
+  }))
+const ordersIn = (list: string) =>
+  rowsOf(list)
+    .map(({ order }) => order)
+    .sort()
+const chargeIdIn = (shown: string) => /^charge .* ([0-9a-f-]{36})$/mu.exec(shown)?.[1] ?? 'missing'
+
+/**
+ * An order is named by its kind and a number. The words of its kind say what happens to it: with `late`, it has one attempt to
+ * charge and otherwise two; with `lost`, the provider books it during an outage; with `stuck`, its release fails during an outage.
+ */
 async function openShop() {
   const scope = new AsyncDisposableStack()
   const { url } = scope.use(await (await postgres()).migratedDatabase('litebus_shop'))
-  const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 2 }), (opened) => opened.end())
-  await pool.query('create table ledger (name text, reserved int, charged int)')
-  const provider = { isUp: true }
+  const { path: cwd } = scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-')))
+  const provider = scope.use(await startPaymentProvider())
+  /** The warehouse honours idempotency keys too. */
+  const stock = new Map<string, { order: string; change: number }>()
+  const warehouse = { isUp: true }
   const workflow = defineWorkflow({
     contract: checkout,
     onCancel: 'throw',
+    timeoutBudget: false,
     backoff: { initialDelayMs: 3_600_000 },
-    async handle(order, { transactionalStep, receive }) {
-      const book = (name: string, reserved: number, charged: number, options = {}) =>
-        transactionalStep(
-          name,
-          async ({ transaction }) => {
-            if (charged > 0 && !provider.isUp) throw new Error('the provider has answered 503')
-            await (transaction as pg.ClientBase).query('insert into ledger values ($1, $2, $3)', [
-              order,
-              reserved,
-              charged,
-            ])
-          },
-          options,
-        )
-      await book('reserve', 1, 0)
+    async handle(order, { step, receive }) {
+      const release = ({ stepId }: { stepId: string }) => {
+        if (order.includes('stuck') && !warehouse.isUp) throw new Error('the warehouse is down')
+        stock.set(stepId, { order, change: -1 })
+      }
+      await step('reserve', ({ stepId }) => void stock.set(stepId, { order, change: 1 }))
       try {
         await receive('payment', paid, { timeoutMs: 3_600_000 })
-        await book('charge', 0, 1, { maxAttempts: order.startsWith('late') ? 1 : 2 })
+        const maxAttempts = order.includes('late') ? 1 : 2
+        await step('charge', ({ stepId }) => provider.charge(order, stepId), {
+          mustFinish: true,
+          maxAttempts,
+        })
       } catch (error) {
-        await book('release', -1, 0, { mustFinish: true })
+        await step('release', release, { mustFinish: true, maxAttempts: 1 })
         throw error
       }
     },
@@ -63,8 +73,8 @@ async function openShop() {
   )
   await bus.start()
   const env = { LITEBUS_DATABASE_URL: url, LITEBUS_APPLICATION_USERS: 'app', USER: 'on-call' }
-  const run = async (line = '', typed = '') => {
-    const { code, out, err } = await runLine(line, { env, typed })
+  const run = async (line = '', typed = '', ID = '') => {
+    const { code, out, err } = await runLine(line, { env: { ...env, ID }, typed, cwd })
     return `exit ${String(code)}\n${out}\n${err}`
   }
   const prints = (line: string | undefined, text: string | RegExp) =>
@@ -74,94 +84,186 @@ async function openShop() {
       },
       { expectation: String(text) },
     )
-  let waiting = 0
+  const orders = new Map<string, { id: string; tenantId: string }>()
+  const ofKinds = (kinds: readonly string[]) =>
+    [...orders].filter(([order]) => kinds.includes(order.split('#')[0] ?? '')).map(([, job]) => job)
+  const send = async (kind: string, count = 1, tenantId = 'acme') => {
+    for (let n = 0; n < count; n++) {
+      const order = `${kind}#${String(n)}`
+      const { id } = await bus.send(checkout, order, { tenantId, idempotency: { key: `checkout:${order}` } })
+      orders.set(order, { id, tenantId })
+    }
+    return ofKinds([kind]).map(({ id }) => id)
+  }
+  /** Waits until the status of each order of these kinds matches. */
+  const reach = (status: string, ...kinds: string[]) =>
+    prints(
+      `litebus messages --service shop ${ofKinds(kinds)
+        .map(({ id }) => id)
+        .join(' ')}`,
+      new RegExp(`(?:checkout +${status}[^]*?){${String(ofKinds(kinds).length)}}`, 'u'),
+    )
   return Object.assign(scope, {
-    ...{ provider, run, prints },
+    ...{ cwd, provider, warehouse, run, prints, send, reach },
+    write: (file: string, ids: readonly string[]) =>
+      writeFile(join(cwd, file), ids.map((id) => `${id}\r\n`).join('')),
     /** Returns the ids when the orders wait for their payment. */
-    place: async (kind: string, count: number) => {
-      const entries = Array.from({ length: count }, (_, n) => ({ message: `${kind} ${String(n)}` }))
-      const receipts = await bus.sendBatch(checkout, entries, { tenantId: kind })
-      await prints(
-        'litebus messages --service shop --count-by step',
-        new RegExp(`payment +${String((waiting += count))}\\b`, 'u'),
-      )
-      return receipts.map(({ id }) => id)
+    place: async (kind: string, count = 1, tenantId = 'acme') => {
+      const ids = await send(kind, count, tenantId)
+      await reach('step payment: waits for a signal', kind)
+      return ids
     },
-    pay: async (kind: string, ids: readonly string[]) => {
-      for (const id of ids) await sendSignal(bus, paid, {}, { job: checkout, id, tenantId: kind })
-      waiting -= ids.length
+    pay: async (...kinds: string[]) => {
+      for (const job of ofKinds(kinds)) await sendSignal(bus, paid, {}, { job: checkout, ...job })
     },
+    withdraw: (...kinds: string[]) =>
+      Promise.all(ofKinds(kinds).map(({ id }) => bus.jobOf(checkout, id).cancel())),
     hasOrders: (...expected: string[]) =>
       eventually(
-        async () => {
-          const { rows } = await pool.query<{ line: string }>(
-            `select format('%s %s: reserved %s, charged %s', count(*), kind, reserved, charged) as line
-            from (select split_part(name, ' ', 1) as kind, sum(reserved) as reserved, sum(charged) as charged from ledger group by name) o
-            group by kind, reserved, charged order by kind`,
+        () => {
+          const lines = [...orders.keys()].map((order) => {
+            const reserved = [...stock.values()].reduce(
+              (sum, one) => sum + (one.order === order ? one.change : 0),
+              0,
+            )
+            return `${String(order.split('#')[0])}: reserved ${String(reserved)}, charged ${String(provider.chargesOf(order))}`
+          })
+          const counted = [...Map.groupBy(lines, (line) => line)].map(
+            ([line, { length }]) => `${String(length)} ${line}`,
           )
-          expect(rows.map(({ line }) => line)).toEqual(expected)
+          expect(counted.sort()).toEqual(expected.toSorted())
         },
-        { expectation: 'the ledger' },
+        { expectation: 'the stock and the charges' },
       ),
   })
 }
 
-test("the runbook for a provider's outage reserves and charges each order once", async () => {
+test("the runbook for a provider's outage charges each wanted order once, also if an answer was lost", async () => {
   await using shop = await openShop()
-  const { provider, place, pay, run, prints, hasOrders } = shop
-  const [list, pause, runNow, resume, rerun] = runbook('A provider is down')
-  const [early, late, trying] = [await place('early', 2), await place('late', 3), await place('trying', 4)]
-  await place('unpaid', 1)
-  await pay('early', early)
-  await prints('litebus messages --service shop --state succeeded --count-by contract', /checkout +2/u)
+  const { provider, place, pay, reach, run, prints } = shop
+  const [errors, pause, dead, show, purge, reserveAgain, chargeAgain, rerun, runNow, resume, charged] =
+    runbook('A provider is down')
+  const failing = ['late', 'late-lost', 'late-withdrawn', 'late-lost-withdrawn']
+  const trying = ['trying', 'trying-lost', 'trying-cancelled']
+  for (const kind of ['early', 'unpaid', ...failing, ...trying]) await place(kind, 2)
+  const [cancelled = ''] = await place('lost-cancelled')
+  await pay('early')
+  await reach('succeeded', 'early')
   provider.isUp = false
-  await pay('late', late)
-  await pay('trying', trying)
-  await prints('litebus status --service shop', 'retry a step: 4')
-  await prints(
-    'litebus messages --service shop --state dead-letter',
-    /(?:dead letter +Error: the provider has.*){3}/su,
+  await pay(...failing, ...trying, 'lost-cancelled')
+  await reach('step charge: dead letter', ...failing)
+  await reach('step charge: waits', ...trying, 'lost-cancelled')
+  expect(await shop.withdraw('late-withdrawn', 'late-lost-withdrawn')).toEqual(Array(4).fill('alreadyEnded'))
+  await shop.withdraw('trying-cancelled', 'lost-cancelled')
+  await eventually(
+    async () => {
+      await run(`litebus run-now --service shop ${cancelled} --reason 'time passes'`, '1')
+      expect(await run(`litebus messages --service shop ${cancelled}`)).toContain('failed after cancel')
+    },
+    { expectation: 'the last attempt of the cancelled order' },
   )
-  expect(await run(list)).toMatch(/(?:step charge: waits.*Error: the provider has answered 503.*){4}/su)
+  await reach('step charge: waits', ...trying)
+
+  expect(await run(errors)).toMatch(/(?:step charge: waits.*the provider has answered 50[34].*){6}/su)
   expect(await run(pause)).toContain('exit 0')
+  await shop.send('unstarted')
   provider.isUp = true
-  expect(await run(runNow, '4')).toContain('exit 0\n4 messages')
+  const sorted = { withdrawn: [] as string[], booked: [] as string[], refused: [] as string[] }
+  for (const { id, order, line } of rowsOf(await run(dead))) {
+    const key = chargeIdIn(await run(show, '', id))
+    const isWithdrawn = order.includes('withdrawn') || line.includes('failed after cancel')
+    if (isWithdrawn) provider.refund(key)
+    sorted[isWithdrawn ? 'withdrawn' : provider.hasBooked(key) ? 'booked' : 'refused'].push(id)
+  }
+  expect(Object.values(sorted).map(({ length }) => length)).toEqual([5, 2, 2])
+  await shop.write('withdrawn.txt', sorted.withdrawn)
+  await shop.write('booked.txt', sorted.booked)
+  expect(await run(purge, '5')).toContain('exit 0\n5 messages')
+  for (const line of [reserveAgain, chargeAgain]) {
+    const output = await run(line, '2')
+    expect(output).toContain('exit 0\n2 workflows')
+    expect(output).not.toContain('get a new stepId')
+  }
+  expect(await run(rerun, '2')).toMatch(/^exit 0\n2 workflows.*^Warning: [^\n]*new stepId: "charge" \(2\)/msu)
+  expect(await run(runNow, '6')).toContain('exit 0\n6 messages')
   expect(await run(resume)).toContain('exit 0')
-  expect(await run(rerun, '3')).toContain('exit 0\n3 workflows')
-  await hasOrders(
-    '2 early: reserved 1, charged 1',
-    '3 late: reserved 1, charged 1',
-    '4 trying: reserved 1, charged 1',
-    '1 unpaid: reserved 1, charged 0',
+
+  await reach('succeeded', 'late', 'late-lost', ...trying)
+  await prints(charged, /(?:succeeded after cancel.*){2}/su)
+  expect(ordersIn(await run(charged))).toEqual(['trying-cancelled#0', 'trying-cancelled#1'])
+  await shop.hasOrders(
+    ...['early', 'late', 'late-lost', ...trying].map((kind) => `2 ${kind}: reserved 1, charged 1`),
+    '2 late-withdrawn: reserved 0, charged 0',
+    '2 late-lost-withdrawn: reserved 0, charged 0',
+    '1 lost-cancelled: reserved 0, charged 0',
+    '2 unpaid: reserved 1, charged 0',
+    '1 unstarted: reserved 1, charged 0',
   )
 })
 
-test('the runbook for a bulk cancellation releases the stock of one tenant', async () => {
+test('the runbook for a bulk cancellation finds each order that was charged, and starts none', async () => {
   await using shop = await openShop()
-  const { place, run, prints, hasOrders } = shop
-  const [count, cancel, unfinished, failed] = runbook('Cancel many workflows')
-  await place('acme', 30)
-  await place('zenith', 2)
-  expect(await run(count)).toMatch(/payment +30/u)
-  expect(await run(cancel, '30')).toMatch(
-    /exit 0.*clean up: checkout \(30\).*finished steps: "reserve" \(30\)/su,
-  )
+  const { provider, warehouse, place, pay, reach, run, prints } = shop
+  const [count, cancel, unfinished, charged, failed, show, redrive, cancelled] =
+    runbook('Cancel many workflows')
+  const doomed = 'late-lost-unread'
+  for (const kind of ['early', 'late', 'waiting', 'stuck', 'trying', 'trying-lost', 'unread', doomed])
+    await place(kind, 2)
+  await place('neighbour', 2, 'zenith')
+  await pay('early')
+  await reach('succeeded', 'early')
+  provider.isUp = false
+  await pay('late', 'trying', 'trying-lost')
+  await reach('step charge: dead letter', 'late')
+  await reach('step charge: waits', 'trying', 'trying-lost')
+  // The pause stands for a backlog, in which signals stay unread and new jobs do not start.
+  await run(`litebus pause --service shop --contract checkout --publishing continue --reason backlog`)
+  await pay('unread', doomed)
+  await shop.send('unstarted', 2)
+  warehouse.isUp = false
+
+  expect(await run(count)).toMatch(/payment +8\ncharge +4\n\(no step\) +2/u)
+  const plan = await run(cancel, '14')
+  expect(plan).toMatch(/exit 0.*clean up: checkout \(12\).*finished steps: "reserve" \(12\)/su)
+  expect(plan).toContain('Warning: unfinished steps that can still have an effect: "charge" (4).')
+  expect(plan).toContain('Warning: unread signals that can still have an effect: "paid" (4).')
+  await run('litebus resume --service shop --contract checkout')
+  await reach('step charge: failed after cancel', doomed)
+  await reach('step release: failed after cancel', 'stuck')
+  await reach('step charge: waits', 'trying', 'trying-lost', 'unread')
+  provider.isUp = warehouse.isUp = true
+  await run(`litebus run-now --service shop --contract checkout --why step-retry --reason 'time passes'`, '6')
   await prints(unfinished, 'No message')
-  expect(await run(failed)).toContain('No message')
-  await hasOrders('30 acme: reserved 0, charged 0', '2 zenith: reserved 1, charged 0')
+
+  const pair = (...kinds: string[]) => kinds.flatMap((kind) => [`${kind}#0`, `${kind}#1`]).sort()
+  expect(ordersIn(await run(charged))).toEqual(pair('trying', 'trying-lost', 'unread'))
+  const booked: string[] = []
+  for (const { id, order } of rowsOf(await run(failed))) {
+    const steps = await run(show, '', id)
+    if (provider.hasBooked(chargeIdIn(steps))) booked.push(order)
+    if (/^release .* failed/mu.test(steps)) expect(await run(redrive, '1', id)).toContain('exit 0')
+  }
+  expect(booked.sort()).toEqual(pair(doomed))
+  await reach('cancelled', 'stuck')
+  expect(ordersIn(await run(cancelled))).toEqual(pair('waiting', 'stuck', 'unstarted'))
+  await shop.hasOrders(
+    ...['early', 'trying', 'trying-lost', 'unread'].map((kind) => `2 ${kind}: reserved 1, charged 1`),
+    ...['late', 'waiting', 'stuck', 'unstarted'].map((kind) => `2 ${kind}: reserved 0, charged 0`),
+    `2 ${doomed}: reserved 0, charged 1`,
+    '2 neighbour: reserved 1, charged 0',
+  )
 })
 
 test('the runbook for 50 lost signals charges the paid orders once, and no other', async () => {
   await using shop = await openShop()
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'litebus-'))
   const { place, run, prints, hasOrders } = shop
   const [list, signal] = runbook('Signals were lost')
   const ids = await place('paid', 50)
   const [unpaid = ''] = await place('unpaid', 3)
-  await writeFile(join(folder.path, 'paid.txt'), ids.join('\n'))
-  await writeFile(join(folder.path, 'paid.json'), '{}')
+  await shop.write('paid.txt', ids)
+  await writeFile(join(shop.cwd, 'paid.json'), '{}')
   const cwd = process.cwd()
-  process.chdir(folder.path)
+  process.chdir(shop.cwd)
   shop.defer(() => {
     process.chdir(cwd)
   })
