@@ -210,5 +210,5 @@ it('labels a cancelled job, selects it by its outcome, and finds it by its idemp
   expect(await text('?page=messages&outcome=succeeded')).toContain('No message matches')
   expect((await get('?page=messages&outcome=constructor')).status).toBe(400)
   expect((await get('?page=messages&find=import:7')).headers.get('location')).toContain(`id=${id}`)
-  expect(await text(bus.url)).toMatch(/page 0 .*stepId [0-9a-f-]{36}/u)
+  expect(await text(bus.url)).toMatch(/page 0 .*stepId +[0-9a-f-]{36}/u)
 })

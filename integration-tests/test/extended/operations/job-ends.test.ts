@@ -46,7 +46,7 @@ function shop(options: { name?: string; group?: string } = {}) {
           mustFinish: true,
         })
       } catch (error) {
-        await step('free', async ({ send }) => void (await send(release, null)), { mustFinish: true })
+        await step('free', ({ send }) => send(release, null).then(() => null), { mustFinish: true })
         if (name.includes('caught')) return 'failed'
         throw error
       }
@@ -214,9 +214,7 @@ it('takes the name of a handler from the running instances, and says when it has
     ...storage,
     operations: { ...storage.operations, instances: () => Promise.resolve([]) },
   }
-  expect(
-    await createServiceOperations({ storage: withoutInstances as typeof storage }).message('inbox', id),
-  ).toMatchObject({
+  expect(await createServiceOperations({ storage: withoutInstances }).message('inbox', id)).toMatchObject({
     assumesHandlerName: true,
   })
 })
@@ -232,11 +230,10 @@ it.each(storageKinds)(
     })
     await using tested = await testStorage(kind)
     await using bus = createBus({ storage: tested.open(), handlers: [workflow], logger: silentLogger })
-    using _ = {
-      [Symbol.dispose]: () => {
-        attempt.resolve(undefined)
-      },
-    }
+    using scope = new DisposableStack()
+    scope.defer(() => {
+      attempt.resolve(undefined)
+    })
     await bus.start()
     await bus.send(order, 'plain')
     const operations = createServiceOperations({ storage: bus.storage })
