@@ -3,6 +3,7 @@ import type { Pool } from 'pg'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { RunInLibrary } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { hasKyselyEnded, isKyselyTransaction, watchKysely, type KyselyState } from './query-builders.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
@@ -30,9 +31,11 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
-    isOpen: isOpenKysely,
+    isTransaction: isKyselyTransaction,
+    hasEnded: hasKyselyEnded,
+    watch: watchKysely,
     // A manually started transaction may be inside a savepoint, and does not report it.
-    isCommittedWhole: (handle) => (handle as { readonly isCommitted?: unknown }).isCommitted === undefined,
+    isCommittedWhole: (handle) => (handle as KyselyState).isCommitted === undefined,
     clientOf: runInKysely,
     ...(open === undefined
       ? {}
@@ -45,14 +48,9 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
   })
 }
 
-/** Only manually controlled transactions report that they have ended; others just reject statements. */
+/** Whether a value is a transaction of Kysely that does not report its end. Only one that was started manually ever does. */
 export function isOpenKysely(handle: KyselyTransaction): boolean {
-  const { isTransaction, isCommitted, isRolledBack } = handle as {
-    readonly isTransaction?: unknown
-    readonly isCommitted?: boolean
-    readonly isRolledBack?: boolean
-  }
-  return isTransaction === true && isCommitted !== true && isRolledBack !== true
+  return isKyselyTransaction(handle) && !hasKyselyEnded(handle)
 }
 
 /** Sends SQL in a transaction of Kysely. */
