@@ -88,11 +88,16 @@ describe.each(Object.entries(clients))('an error of %s', (name, call) => {
       code: name === 'Stripe' ? 'STRIPE_UNAVAILABLE' : 'HTTP_503',
     })
   })
-
-  it('is an outage if the connection closes without an answer', async () => {
-    expect(classifyHttpOutage(await errorAfter('nothing'))).toMatchObject({ category: 'DEPENDENCY' })
-  })
 })
+
+// Under Jest, the AWS SDK takes an error of Node for one of another realm, and replaces it with an error that has no code.
+it.each(Object.entries(clients).filter(([name]) => name !== 'the AWS SDK'))(
+  'an error of %s is an outage if the connection closes without an answer',
+  async (_, call) => {
+    answer = 'nothing'
+    expect(await call().then(() => undefined, classifyHttpOutage)).toMatchObject({ category: 'DEPENDENCY' })
+  },
+)
 
 it('ends at a circular cause, and ignores values that are no errors', () => {
   const circular = new Error('circular')
@@ -143,14 +148,20 @@ describe.each([
       charge,
       Array.from({ length: 15 }, (_, message) => ({ message })),
     )
-    await eventually(async () => {
-      expect((await states()).filter((state) => state === 'parked')).toHaveLength(deadLetters)
-      expect(keptAlive.size).toBe(15 - deadLetters)
-    })
+    await eventually(
+      async () => {
+        expect((await states()).filter((state) => state === 'parked')).toHaveLength(deadLetters)
+        expect(keptAlive.size).toBe(15 - deadLetters)
+      },
+      { expectation: 'each message is a dead letter or outlives its attempts' },
+    )
     answer = { status: 200, body: '{}' }
-    await eventually(async () => {
-      expect((await states()).filter((state) => state === 'succeeded')).toHaveLength(15 - deadLetters)
-    })
+    await eventually(
+      async () => {
+        expect((await states()).filter((state) => state === 'succeeded')).toHaveLength(15 - deadLetters)
+      },
+      { expectation: 'the other messages succeed' },
+    )
     expect(hints).toMatchObject(isClassified ? [] : [{ contractName: 'charge', code: 'HTTP_503' }])
   })
 })
@@ -173,8 +184,11 @@ it('the log of a consumer names the classifier once', async () => {
     await transport.publisher.publish([
       { destination: 'charges', messageId, headers, body: Buffer.from('1') },
     ])
-  await eventually(() => {
-    expect(broker.count('dead').ready).toBe(2)
-  })
+  await eventually(
+    () => {
+      expect(broker.count('dead').ready).toBe(2)
+    },
+    { expectation: 'both messages are dead letters' },
+  )
   expect(hints).toEqual([{ contractName: 'charge', code: 'HTTP_503' }])
 })
