@@ -1,10 +1,22 @@
-import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
+import type {
+  ContractReturning,
+  JobReturn,
+  LiteralHint,
+  MessageHandler,
+  MessageStore,
+  Returning,
+} from '@litebus/core'
 import type { OpenTransaction, ResumableContext } from '../features/steps/types.ts'
 import { earlierRunnerOf } from './step-entries.ts'
 import { withSteps } from '../features/steps/with-steps.ts'
 
 /** Options of {@link defineResumableHandler}. `timeoutMs` limits each run, and `maxAttempts` counts from the last wait. */
-export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
+export interface ResumableHandlerOptions<
+  T,
+  TTransaction = unknown,
+  TReturned = never,
+  THint = never,
+> extends Omit<
   MessageHandler<T, TTransaction>,
   'handle' | 'transactional' | 'maxPerCommit' | 'batch' | 'acceptsSteps'
 > {
@@ -21,7 +33,7 @@ export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = 
   readonly handle: (
     message: T,
     context: ResumableContext<TTransaction>,
-  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
 }
 
 /**
@@ -31,8 +43,11 @@ export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = 
  *
  * @deprecated Use `defineWorkflow`, which retries a step before its error reaches `catch`. It continues the jobs in flight.
  */
-export function defineResumableHandler<T, TTransaction = unknown, TReturned = never>(
-  options: ResumableHandlerOptions<T, TTransaction, TReturned>,
-): MessageHandler<T, TTransaction> {
+export function defineResumableHandler<
+  T,
+  TTransaction = unknown,
+  TReturned = never,
+  THint extends LiteralHint = never,
+>(options: ResumableHandlerOptions<T, TTransaction, TReturned, THint>): MessageHandler<T, TTransaction> {
   return withSteps('resumable handler', options, (context) => earlierRunnerOf(context, 'resumable'))
 }

@@ -1,4 +1,11 @@
-import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
+import type {
+  ContractReturning,
+  JobReturn,
+  LiteralHint,
+  MessageHandler,
+  MessageStore,
+  Returning,
+} from '@litebus/core'
 import { executionOf } from '@litebus/core/internal'
 import { earlierRunnerOf } from '../../compat/index.ts'
 import type { OpenTransaction } from './types.ts'
@@ -55,8 +62,8 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
-/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. */
-export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never> extends Omit<
+/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. Leave `THint` at its default; see `LiteralHint`. */
+export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never, THint = never> extends Omit<
   WorkflowOptions<T, TTransaction, TReturned>,
   'errors' | 'handle'
 > {
@@ -68,7 +75,7 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
   readonly handle: (
     message: T,
     context: RevisedWorkflowContext<TTransaction>,
-  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
 }
 
 /**
@@ -93,9 +100,12 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
  * })
  * ```
  */
-export function defineWorkflow<T, TTransaction = unknown, TReturned = never>(
-  options: WorkflowDefinition<T, TTransaction, TReturned>,
-): MessageHandler<T, TTransaction> {
+export function defineWorkflow<
+  T,
+  TTransaction = unknown,
+  TReturned = never,
+  THint extends LiteralHint = never,
+>(options: WorkflowDefinition<T, TTransaction, TReturned, THint>): MessageHandler<T, TTransaction> {
   return withSteps(
     'workflow',
     options,
