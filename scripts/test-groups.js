@@ -52,7 +52,7 @@ function writeGroup(name, tests) {
   const path = join(folder, `${basename(name)}.${hash}.cjs`)
   mkdirSync(folder, { recursive: true })
   writeFileSync(path, text)
-  return { context, path, members: tests }
+  return { context, path, folder: join(rootDir, name), members: tests }
 }
 
 /** Replaces the test files of each package by one that runs them all. The largest group comes first. */

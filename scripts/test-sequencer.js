@@ -36,10 +36,15 @@ export default class SuitesFirst extends Sequencer {
 
   /** Records the result of a group for each of its files, where `--onlyFailures` looks for it. */
   cacheResults(tests, results) {
-    const filesOf = new Map(tests.map((test) => [test.path, test.members ?? [test]]))
+    const filesOf = new Map(
+      tests.flatMap((test) => [test.path, test.folder].map((name) => [name, test.members ?? [test]])),
+    )
     const testResults = results.testResults.flatMap((result) =>
       (filesOf.get(result.testFilePath) ?? []).map(({ path }) => ({ ...result, testFilePath: path })),
     )
-    super.cacheResults([...filesOf.values()].flat(), { ...results, testResults })
+    super.cacheResults(
+      tests.flatMap((test) => test.members ?? [test]),
+      { ...results, testResults },
+    )
   }
 }

@@ -4,17 +4,18 @@ import { join } from 'node:path'
 import { stagesOf } from './stages/plan.ts'
 import { describeResult, describeSlowestFiles, summarize } from './stages/report.ts'
 import { runStages } from './stages/run-stages.ts'
-import { describeOtherParts, readSelection } from './stages/selection.ts'
+import { describeOtherParts, describeSelection, isQuick, readSelection } from './stages/selection.ts'
 
 const parts = readSelection(process.argv.slice(2))
 const folder = join(import.meta.dirname, '../node_modules/.cache/test-results')
 mkdirSync(folder, { recursive: true })
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1))
 
+process.stdout.write(describeSelection(parts))
 const results = await runStages(stagesOf(parts, folder), (text) => process.stdout.write(text))
 if (results.some(({ failed }) => failed > 0)) process.exitCode = 1
 const report = [
-  ...results.map(describeSlowestFiles),
+  ...(isQuick(parts) && process.env['CI'] === undefined ? [] : results.map(describeSlowestFiles)),
   describeOtherParts(parts),
   ...results.map(describeResult),
 ]

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: npx --yes pnpm@12 test
+      - run: npx --yes pnpm@12 test unit integration
 
   gate:
     runs-on: ubuntu-24.04

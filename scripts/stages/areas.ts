@@ -1,13 +1,13 @@
-/* Divides the tests that `pnpm test` does not run between `.ci/run` and `.ci/full`. docs/contributing/ci.md says when to run an area. */
-import { globSync } from 'node:fs'
-import { join } from 'node:path'
+/* Divides the tests of the slower tiers between `.ci/run` and `.ci/full`. docs/contributing/ci.md says when to run an area. */
+import { findFiles } from './find-files.ts'
 
-/** What `.ci/run` adds to `pnpm test` and the static checks, for every commit. */
+/** What `.ci/run` adds to the tiers `unit` and `integration` and the static checks, for every commit. */
 export const gateFiles: readonly string[] = [
   'integration-tests/test/brokers/end-to-end/outbox-to-inbox.test.ts',
   'integration-tests/test/faults/bus/three-services.test.ts',
   'integration-tests/test/faults/store/dying-workers.test.ts',
   'integration-tests/test/packaging/compatibility/last-release.test.ts',
+  'integration-tests/test/packaging/compatibility/result-shapes.test.ts',
   'integration-tests/test/packaging/compatibility/stored-data.test.ts',
   'integration-tests/test/packaging/packages/installs.test.ts',
   'packages/storage-postgres/test/extended/conformance.test.ts',
@@ -45,8 +45,5 @@ export const areas = Object.keys(folders) as readonly Area[]
 
 /** The test files in the folders of an area, without those of the gate. */
 export function filesOf(area: Area): readonly string[] {
-  const patterns = folders[area].map((folder) => `${folder}/**/*.test.ts`)
-  return globSync(patterns, { cwd: join(import.meta.dirname, '../..') })
-    .filter((file) => !gateFiles.includes(file))
-    .toSorted()
+  return findFiles(folders[area], gateFiles)
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { areas, filesOf, gateFiles } from './areas.ts'
+import { featureFiles, otherIntegrationFiles } from './features.ts'
 import type { Stage } from './stage.ts'
 import { slowTiers, type Part } from './selection.ts'
 
@@ -35,14 +36,15 @@ export function stagesOf(parts: readonly Part[], results: string): readonly Stag
     jest(name, '--maxWorkers=4', '--runTestsByPath', ...paths)
   const selected = [
     countingTests(script('unit'), results),
-    tier('integration'),
+    jest('features', '--runTestsByPath', ...featureFiles),
+    jest('integration:rest', '--runTestsByPath', ...otherIntegrationFiles()),
     check,
     files('gate', gateFiles),
     ...areas.map((area) => files(`area:${area}`, filesOf(area))),
     ...slowTiers.map(tier),
   ].filter(({ name }) => parts.some((part) => part === name))
   // The unit and integration tests run on the sources, and need not wait for the build.
-  const inBackground = parts.every((part) => part === 'unit' || part === 'integration')
+  const inBackground = parts.every((part) => ['unit', 'features', 'integration:rest'].includes(part))
   return [{ ...script('build'), inBackground }, ...selected]
 }
 

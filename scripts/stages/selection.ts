@@ -1,26 +1,29 @@
 /* The command line of `pnpm test`. */
 import { areas, type Area } from './areas.ts'
+import { featureFiles } from './features.ts'
 
 /** The tiers that need more than Node. The gate and the areas divide their files. */
 export const slowTiers = ['extended', 'brokers', 'faults', 'packaging'] as const
 
-/** A tier, the static checks, the files of the gate, or an area. */
-export type Part = 'unit' | 'integration' | (typeof slowTiers)[number] | 'check' | 'gate' | `area:${Area}`
+/** A tier, a half of the tier `integration`, the static checks, the files of the gate, or an area. */
+export type Part =
+  'unit' | 'features' | 'integration:rest' | (typeof slowTiers)[number] | 'check' | 'gate' | `area:${Area}`
 
-const quickTiers: readonly Part[] = ['unit', 'integration']
+const quickParts: readonly Part[] = ['unit', 'features']
 const allAreas = areas.map((area): Part => `area:${area}`)
-const everything: readonly Part[] = [...quickTiers, 'check', 'gate', ...allAreas]
+const everything: readonly Part[] = [...quickParts, 'integration:rest', 'check', 'gate', ...allAreas]
 
 const partsByName = new Map<string, readonly Part[]>([
   ['all', everything],
   ...[...slowTiers, ...everything].map((part) => [part, [part]] as const),
+  ['integration', ['features', 'integration:rest']],
   ['area:all', allAreas],
 ])
 
-/** The parts that the command line names. Without any, the tiers that need only Node. */
+/** The parts that the command line names. Without any, the quick ones. */
 export function readSelection(args: readonly string[]): readonly Part[] {
   const names = args.filter((arg) => arg !== '--')
-  if (names.length === 0) return quickTiers
+  if (names.length === 0) return quickParts
   return names.flatMap((name) => {
     const parts = partsByName.get(name)
     if (parts !== undefined) return parts
@@ -31,8 +34,27 @@ export function readSelection(args: readonly string[]): readonly Part[] {
   })
 }
 
-/** Names the parts that were not selected. */
+/** Whether these are the parts of `pnpm test` without arguments. */
+export function isQuick(selected: readonly Part[]): boolean {
+  return selected.join() === quickParts.join()
+}
+
+/** Says what is about to run. */
+export function describeSelection(selected: readonly Part[]): string {
+  if (!isQuick(selected)) return `Running: build, ${selected.join(', ')}.\n\n`
+  return `This builds the packages, and runs:
+  unit      the unit tests of all packages
+  features  ${String(featureFiles.length)} test files on a temporary PostgreSQL server, for the guarantees and features in the README
+It takes about four minutes on two cores.\n\n`
+}
+
+/** Says how to run the parts that were not selected. */
 export function describeOtherParts(selected: readonly Part[]): string {
+  if (isQuick(selected))
+    return `To run the other tests (CONTRIBUTING.md says what they need):
+  npx pnpm@12 test integration:rest   the other integration tests, which need only Node
+  .ci/run                             these too, the static checks, brokers and killed workers
+  .ci/full                            the slower tests that .ci/run leaves out\n\n`
   const others = everything.filter((part) => !selected.includes(part))
   if (others.length === 0) return ''
   return `Not selected: ${others.join(', ')}.\nCONTRIBUTING.md says what they need, and when to run them.\n\n`

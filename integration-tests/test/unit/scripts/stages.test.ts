@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { relative } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
-import { areas, filesOf } from '../../../../scripts/stages/areas.ts'
+import { areas, filesOf, gateFiles } from '../../../../scripts/stages/areas.ts'
 import { stagesOf } from '../../../../scripts/stages/plan.ts'
-import { describeOtherParts, readSelection } from '../../../../scripts/stages/selection.ts'
+import { describeOtherParts, describeSelection, readSelection } from '../../../../scripts/stages/selection.ts'
 import { readPage, root } from '../../../support/readmes/pages.ts'
 
 const stagesFor = (...args: string[]) => stagesOf(readSelection(args), '')
@@ -18,9 +18,13 @@ function listTests(...args: string[]): string[] {
 }
 
 describe('the test command', () => {
-  test('runs the tiers that need only Node by default, and names the other parts', () => {
-    expect(namesFor()).toEqual(['build', 'unit', 'integration'])
-    expect(describeOtherParts(readSelection([]))).toContain('Not selected: check, gate, area:')
+  test('runs the quick parts by default, announces them, and says how to run the others', () => {
+    expect(namesFor()).toEqual(['build', 'unit', 'features'])
+    expect(describeSelection(readSelection([]))).toMatch(/unit .*features .*minutes/s)
+    expect(describeOtherParts(readSelection([]))).toContain('test integration:rest')
+    expect(describeOtherParts(readSelection(['unit', 'integration']))).toContain(
+      'Not selected: check, gate, area:',
+    )
   })
 
   test('rejects an unknown part or area instead of running fewer tests', () => {
@@ -35,6 +39,26 @@ describe('the test command', () => {
   test('runs the gate and every area for a release', () => {
     expect(namesFor('all')).toEqual(
       namesFor('unit', 'integration', 'check', 'gate', ...areas.map((area) => `area:${area}`)),
+    )
+  })
+})
+
+describe('.ci/run', () => {
+  test('calls pnpm test, and runs each file of the gate and of the tiers unit and integration once', () => {
+    const calls = [...readPage('.ci/run').matchAll(/^stage .*"\$\{pnpm\[@\]\}" test(.*)$/gm)].map(
+      ([, words = '']) => words.split(' ').filter(Boolean),
+    )
+    expect(calls).toContainEqual([])
+    const files = calls
+      .flatMap((words) => stagesFor(...words))
+      .filter(({ jestResults }) => jestResults !== undefined)
+      .flatMap(({ name, args }) =>
+        name === 'unit'
+          ? listTests('--selectProjects', 'unit')
+          : listTests('--runTestsByPath', ...args.filter((arg) => arg.endsWith('.test.ts'))),
+      )
+    expect(files.toSorted()).toEqual(
+      [...listTests('--selectProjects', 'unit', 'integration'), ...gateFiles].toSorted(),
     )
   })
 })

@@ -31,6 +31,7 @@ interface FileResult {
 }
 
 let rootDir: string
+let report: string
 let exitCode: number | null
 let results: readonly FileResult[]
 
@@ -41,6 +42,7 @@ function runJest(...args: readonly string[]) {
     cacheDirectory: join(rootDir, 'cache'),
     transform: {},
     extensionsToTreatAsEsm: ['.ts'],
+    reporters: [join(repository, 'scripts/test-group-names.js'), 'default'],
     testSequencer: join(repository, 'scripts/test-sequencer.js'),
   }
   const jest = join(repository, 'node_modules/jest/bin/jest.js')
@@ -64,8 +66,9 @@ beforeAll(() => {
     mkdirSync(dirname(join(rootDir, file)), { recursive: true })
     writeFileSync(join(rootDir, file), text)
   }
-  const { status, stdout } = runJest('one/test/[ab]')
+  const { status, stdout, stderr } = runJest('one/test/[ab]')
   exitCode = status
+  report = stderr
   results = (JSON.parse(stdout) as { testResults: FileResult[] }).testResults
 })
 
@@ -94,6 +97,11 @@ describe('the groups of unit tests', () => {
   ])('leave a file with %s to fail alone', (_, file) => {
     const result = results.find(({ name }) => name === join(rootDir, `one/test/${file}.test.ts`))
     expect(result?.status).toBe('failed')
+  })
+
+  test('are reported under the folder of their package', () => {
+    expect(report).toMatch(/^FAIL unit \S*one(?: \(.*\))?$/m)
+    expect(report).not.toMatch(/^FAIL .*\.cjs/m)
   })
 
   test('are remembered by their files, so that a failure can be run again', () => {

@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals'
 import { defineHandler } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
-import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { serviceGroup } from '../src/send/route.ts'
-import { forAll, partitionFixture, placed, storeOf, task, tenants } from './partition-fixture.ts'
+import { fc } from '../../../../integration-tests/support/random/fast-check.ts'
+import { serviceGroup } from '../../src/send/route.ts'
+import { forAll, partitionFixture, placed, storeOf, task, tenants } from '../partition-fixture.ts'
 
 const range = (length: number) => Array.from({ length }, (_, index) => index)
 

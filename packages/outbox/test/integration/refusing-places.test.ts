@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { noTelemetry } from '@litebus/core'
 import { publishFailures, sleep, type PublishOutcome } from '@litebus/core/adapter'
-import { answering, bench, id, orderPlaced, type Bench } from './arrange.ts'
+import { answering, bench, id, orderPlaced, type Bench } from '../arrange.ts'
 
 const confirmed: PublishOutcome = { status: 'confirmed' }
 const full: PublishOutcome = { status: 'rejected', failure: publishFailures.brokerRefused }

@@ -11,8 +11,8 @@ import {
 import type { ServiceTopology } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { memoryTransport } from '@litebus/transport-memory'
-import type { BusOptions, LiteBus } from '../src/index.ts'
-import { fixture } from './fixture.ts'
+import type { BusOptions, LiteBus } from '../../src/index.ts'
+import { fixture } from '../fixture.ts'
 
 type Options = Partial<BusOptions<MemoryTransaction>>
 type Service = LiteBus<MemoryTransaction>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { sleep } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
-import { partitionFixture, placed, storeOf, task } from './partition-fixture.ts'
+import { partitionFixture, placed, storeOf, task } from '../partition-fixture.ts'
 
 const keep = { duringOutage: 'keepInHome' } as const
 
