@@ -6,7 +6,7 @@ import { Logger, makeWorkerUtils, run, type Runner } from 'graphile-worker'
 import pg from 'pg'
 import { PgBoss, type Db, type Job } from 'pg-boss'
 import type { BenchmarkContext, Side } from '../harness/benchmark.ts'
-import { measure, medianRatio } from '../harness/measure.ts'
+import { measure, type Measured } from '../harness/measure.ts'
 import {
   bareSide,
   createInvoices,
@@ -26,15 +26,13 @@ interface Round {
 }
 
 /** Runs the one-insert job without a broker. The plain handler and graphile-worker complete a job apart from its insert. */
-export async function compareOneInsertJobs(
-  context: BenchmarkContext,
-): Promise<Record<string, Readonly<Record<'perSecond' | 'ofBare' | 'cpuMicros', number>>>> {
+export async function compareOneInsertJobs(context: BenchmarkContext): Promise<Measured[]> {
   await using scope = new AsyncDisposableStack()
   const url = await context.createDatabase()
   const jobs = Array.from({ length: Number(context.options['messages'] ?? 6000) }, (_, n) => ({ n }))
   const round: Round = { scope, url, invoices: scope.use(await createInvoices(url)), jobs }
   const tuned = { localConcurrency: 8, batchSize: 100, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 }
-  const measured = await measure(
+  return await measure(
     [
       scope.use(bareSide(url, round.invoices, jobs.length)),
       busSide('LiteBus, defaults', round, invoiceHandler()),
@@ -55,16 +53,6 @@ export async function compareOneInsertJobs(
       }),
     ],
     context,
-  )
-  return Object.fromEntries(
-    measured.map((side) => [
-      side.name,
-      {
-        perSecond: Number(side.median.toPrecision(3)),
-        ofBare: Number(medianRatio(side, measured[0] ?? side).toFixed(2)),
-        cpuMicros: Number(side.cpuMicros?.toFixed(0)),
-      },
-    ]),
   )
 }
 

@@ -40,7 +40,7 @@ export async function runContest(
   return entries
 }
 
-function paceOf({ rate = '50', minutes = '0.25' }: BenchmarkContext['options']): Pace {
+function paceOf({ rate = '50', minutes = '0.125' }: BenchmarkContext['options']): Pace {
   const [perSecond, ms] = [Number(rate), Number(minutes) * 60_000]
   if (!(perSecond > 0 && perSecond <= 1000 && ms > 0 && ms <= 600_000))
     throw new Error(

@@ -79,13 +79,13 @@ export async function startContestant(
 
   return {
     async warmUp() {
-      await inTurn(() => services.saturate(1.5 * ms))
+      await inTurn(() => services.saturate(3 * ms))
     },
     measure: () =>
       inTurn(async () => {
         // Pools have closed their connections since the last turn.
         await services.saturate(ms / 15)
-        const highestRate = await services.saturate(ms / 3)
+        const highestRate = await services.saturate(ms / 2)
         await ledger.vacuum()
         await services.steady(loadOf(ms / 15))
         return { highestRate, ...(await measureSteady()) }

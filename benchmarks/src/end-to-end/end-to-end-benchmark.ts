@@ -7,7 +7,6 @@ import { medianOf, ratioOf, tableOf } from './report.ts'
 export const endToEndBenchmark: Benchmark = {
   summary: 'highest rate of events between two services / a hand-made outbox; also CPU time and latency',
   bar: 0.5,
-  rounds: 3,
   async run(context) {
     const cases = casesOf(context.options['case'] ?? 'hand-made,litebus,pg-transactional-outbox')
     const outcomes = await runContest(cases, context)

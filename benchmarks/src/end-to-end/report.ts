@@ -1,3 +1,4 @@
+import { medianAndRange, ratioOfMedians } from '../harness/figure.ts'
 import { markdownTable } from '../harness/markdown-table.ts'
 import { median } from '../harness/measure.ts'
 import type { Outcome } from './contest.ts'
@@ -14,25 +15,25 @@ const columns: readonly (readonly [figure: keyof Figures, title: string])[] = [
   ['p99Ms', 'Latency p99'],
 ]
 
-export function medianOf({ rounds }: Outcome, figure: keyof Figures): number {
-  return median(rounds.map((round) => round[figure]))
+function roundsOf({ rounds }: Outcome, figure: keyof Figures): number[] {
+  return rounds.map((round) => round[figure])
 }
 
-/** The median of the ratios, round by round. */
-export function ratioOf({ rounds }: Outcome, baseline: Outcome, figure: keyof Figures): number {
-  return median(
-    rounds.map((round, index) => round[figure] / (baseline.rounds[index]?.[figure] ?? Number.NaN)),
-  )
+export function medianOf(outcome: Outcome, figure: keyof Figures): number {
+  return median(roundsOf(outcome, figure))
 }
 
-/** A Markdown table of the medians, each with its ratio to the first case. */
+export function ratioOf(outcome: Outcome, baseline: Outcome, figure: keyof Figures): number {
+  return ratioOfMedians(roundsOf(outcome, figure), roundsOf(baseline, figure))
+}
+
+/** A Markdown table of the medians, each with its range and its ratio to the first case. */
 export function tableOf(outcomes: readonly Outcome[]): string {
   const [baseline] = outcomes
   const cellOf = (outcome: Outcome, figure: keyof Figures): string => {
-    const value = medianOf(outcome, figure)
-    const text = value < 20 ? value.toFixed(1) : Math.round(value).toLocaleString('en')
+    const text = medianAndRange(roundsOf(outcome, figure))
     const ratio = baseline && baseline !== outcome ? ratioOf(outcome, baseline, figure) : Number.NaN
-    return Number.isFinite(ratio) && ratio > 0 ? `${text} (${ratio.toFixed(2)})` : text
+    return Number.isFinite(ratio) && ratio > 0 ? `${text}, ${ratio.toFixed(2)}×` : text
   }
   return markdownTable(
     ['Case', ...columns.map(([, title]) => title)],

@@ -6,8 +6,8 @@ export interface Measured {
   /** Units a second, in the order of the rounds. */
   readonly rates: readonly number[]
   readonly median: number
-  /** Median CPU time of this process for each unit, in microseconds. */
-  readonly cpuMicros?: number
+  /** CPU time of this process for each unit, in microseconds, in the order of the rounds. */
+  readonly cpuTimes?: readonly number[]
   /** Requests for each unit in the last round, where the side counts them. */
   readonly requestsPerUnit?: number
 }
@@ -44,7 +44,7 @@ export async function measure(
       name: side.name,
       rates: rates[index] ?? [],
       median: median(rates[index] ?? []),
-      cpuMicros: median(cpuTimes[index] ?? []),
+      cpuTimes: cpuTimes[index] ?? [],
       ...(requestsPerUnit === undefined ? {} : { requestsPerUnit }),
     }
   })

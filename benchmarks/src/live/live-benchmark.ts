@@ -8,7 +8,7 @@ import { startInstance, type Instance } from '../harness/instance.ts'
 import { median } from '../harness/measure.ts'
 import { percentile } from '../harness/percentile.ts'
 import type { Samples } from './instance.ts'
-import { chartOf, tableOf, type LiveFigures } from './report.ts'
+import { chartOf, medianOf, tableOf, type LiveFigures, type RoundFigures } from './report.ts'
 import { serverTotals, type Totals } from './server-totals.ts'
 import { sides } from './sides.ts'
 
@@ -25,45 +25,42 @@ export const liveBenchmark: Benchmark = {
     const names = options['case']?.split(',') ?? Object.keys(sides)
     if (!names.every((name) => Object.hasOwn(sides, name)))
       throw new Error(`expected --case to list some of ${Object.keys(sides).join()}, found ${names.join()}`)
-    const [rate, ms] = [Number(options['rate'] ?? 50), Number(options['minutes'] ?? 0.2) * 60_000]
+    const [rate, ms] = [Number(options['rate'] ?? 50), Number(options['minutes'] ?? 0.1) * 60_000]
     if (!(rate > 0 && ms > 0 && rate * ms <= 1e9))
       throw new Error('expected a positive --rate and --minutes, for at most a million messages')
     const fleets = (options['processes'] ?? '1,8').split(',').map(Number)
     if (!fleets.every((size) => Number.isInteger(size) && size >= 1 && size <= 8))
       throw new Error(`expected --processes to list numbers from 1 to 8, found ${fleets.join()}`)
-    const { sendMs: bareMs } = await measureSide(bare, { processes: 1, rate, ms: warmUpMs })
+    if (!(Number.isInteger(rounds) && rounds >= 1 && rounds <= 100))
+      throw new Error(`expected --rounds to be a whole number from 1 to 100, found ${String(rounds)}`)
+    const bareRounds = await measureSide(bare, { processes: 1, rate, ms, rounds: 1 })
+    const bareMs = median(bareRounds.map(({ sendMs }) => sendMs))
     const all: LiveFigures[] = []
-    for (const processes of fleets) {
-      const runs: LiveFigures[] = []
-      for (let round = 0; round < rounds; round += 1)
-        for (const name of names) {
-          const figures = await measureSide(name, { processes, rate, ms })
-          runs.push({ ...figures, sendMs: figures.sendMs - bareMs })
-          say(JSON.stringify(runs.at(-1)))
-        }
-      for (const [name, own] of Map.groupBy(runs, (run) => run.name))
-        all.push({ name, processes, ...mediansOf(own) })
-    }
+    for (const processes of fleets)
+      for (const name of names) {
+        const figures = await measureSide(name, { processes, rate, ms, rounds })
+        all.push({ name, processes, rounds: figures.map((one) => ({ ...one, sendMs: one.sendMs - bareMs })) })
+        say(JSON.stringify(all.at(-1)))
+      }
     say(tableOf(all))
     if (options['chart'] !== undefined) await writeFile(options['chart'], chartOf(all))
-    const costOf = (side: string): number => (all.findLast(({ name }) => name === side)?.cpuMs ?? NaN) * 1000
+    const costOf = (wanted: string): number => {
+      const side = all.findLast(({ name }) => name === wanted)
+      return side === undefined ? Number.NaN : medianOf(side, 'cpuMs') * 1000
+    }
     const [product, floor] = [costOf('job'), costOf('graphile-worker')]
     return { ratio: floor / product, product, floor, unit: 'µs/message', runs: rounds, details: { bareMs } }
   },
 }
 
-const measures = ['cpuMs', 'statements', 'leases', 'walBytes', 'sendMs', 'medianMs', 'p99Ms'] as const
-
-function mediansOf(runs: readonly LiveFigures[]): Record<(typeof measures)[number], number> {
-  const medians = measures.map((measure) => [measure, median(runs.map((run) => run[measure]))])
-  return Object.fromEntries(medians) as ReturnType<typeof mediansOf>
-}
-
-/** Each side has a new server, so that it pays for nobody else's vacuum. */
+/**
+ * Each side has a new server, so that it pays for nobody else's vacuum. Its rounds follow each other in the same
+ * processes, because sides that took turns would keep dozens of idle processes polling.
+ */
 async function measureSide(
   name: string,
-  { processes, rate, ms }: { readonly processes: number; readonly rate: number; readonly ms: number },
-): Promise<LiveFigures> {
+  { processes, rate, ms, rounds }: Readonly<Record<'processes' | 'rate' | 'ms' | 'rounds', number>>,
+): Promise<RoundFigures[]> {
   await using scope = new AsyncDisposableStack()
   const settings = { fsync: 'on', max_connections: '300', shared_preload_libraries: 'pg_stat_statements' }
   const { url } = scope.use(await startPostgresNode({ settings }))
@@ -93,21 +90,23 @@ async function measureSide(
     throw new Error(`expected ${name} to keep up, found a backlog a minute after the load: lower --rate`)
   }
   await run(warmUpMs)
-  const before = await serverTotals(monitor)
-  const { sends, latencies } = await run(ms)
-  const after = await serverTotals(monitor)
-  const each = (total: keyof Totals): number => (after[total] - before[total]) / sends.length
-  return {
-    name,
-    processes,
-    cpuMs: each('cpuMs'),
-    statements: each('statements'),
-    leases: each('leases'),
-    walBytes: each('walBytes'),
-    sendMs: median(sends),
-    medianMs: median(latencies),
-    p99Ms: percentile(latencies, 0.99),
+  const figures: RoundFigures[] = []
+  while (figures.length < rounds) {
+    const before = await serverTotals(monitor)
+    const { sends, latencies } = await run(ms)
+    const after = await serverTotals(monitor)
+    const each = (total: keyof Totals): number => (after[total] - before[total]) / sends.length
+    figures.push({
+      cpuMs: each('cpuMs'),
+      statements: each('statements'),
+      leases: each('leases'),
+      walBytes: each('walBytes'),
+      sendMs: median(sends),
+      medianMs: median(latencies),
+      p99Ms: percentile(latencies, 0.99),
+    })
   }
+  return figures
 }
 
 function ask(children: readonly Instance<Load, Samples>[], load: Load): Promise<Samples[]> {

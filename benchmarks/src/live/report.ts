@@ -1,13 +1,24 @@
+import { medianAndRange } from '../harness/figure.ts'
 import { markdownTable } from '../harness/markdown-table.ts'
+import { median } from '../harness/measure.ts'
 import type { Totals } from './server-totals.ts'
 
-/** The result of one side, per message. */
-export interface LiveFigures extends Totals {
-  readonly name: string
-  readonly processes: number
+/** The result of one round, per message. */
+export interface RoundFigures extends Totals {
   readonly sendMs: number
   readonly medianMs: number
   readonly p99Ms: number
+}
+
+/** The result of one side. */
+export interface LiveFigures {
+  readonly name: string
+  readonly processes: number
+  readonly rounds: readonly RoundFigures[]
+}
+
+export function medianOf({ rounds }: LiveFigures, figure: keyof RoundFigures): number {
+  return median(rounds.map((round) => round[figure]))
 }
 
 const isOwn = ({ name }: LiveFigures): boolean => /job|event/.test(name)
@@ -23,18 +34,24 @@ export function tableOf(all: readonly LiveFigures[]): string {
     'Lease calls',
     'WAL, bytes',
     'Added to the sender, ms',
-    'Latency, ms',
+    'Latency p50, ms',
+    'Latency p99, ms',
   ]
-  const rows = all.map((side) => [
-    labelOf(side),
-    side.processes,
-    side.cpuMs.toFixed(1),
-    side.statements.toFixed(1),
-    isOwn(side) ? side.leases.toFixed(1) : '',
-    Math.round(side.walBytes).toLocaleString('en'),
-    side.sendMs.toFixed(1),
-    `${side.medianMs.toFixed(1)} / ${side.p99Ms.toFixed(0)}`,
-  ])
+  const rows = all.map((side) => {
+    const cellOf = (figure: keyof RoundFigures): string =>
+      medianAndRange(side.rounds.map((round) => round[figure]))
+    return [
+      labelOf(side),
+      side.processes,
+      cellOf('cpuMs'),
+      cellOf('statements'),
+      isOwn(side) ? cellOf('leases') : '',
+      cellOf('walBytes'),
+      cellOf('sendMs'),
+      cellOf('medianMs'),
+      cellOf('p99Ms'),
+    ]
+  })
   return markdownTable(head, rows)
 }
 
@@ -45,7 +62,9 @@ export function chartOf(all: readonly LiveFigures[]): string {
   const panel = (x: number, title: string, figure: 'cpuMs' | 'medianMs'): string[] => [
     element('text', { x, y: 24, 'font-weight': 'bold' }, title),
     ...jobs.flatMap((side) => {
-      const width = Math.ceil((220 * side[figure]) / Math.max(...jobs.map((one) => one[figure])))
+      const width = Math.ceil(
+        (220 * medianOf(side, figure)) / Math.max(...jobs.map((one) => medianOf(one, figure))),
+      )
       return [
         element('rect', {
           x,
@@ -54,7 +73,7 @@ export function chartOf(all: readonly LiveFigures[]): string {
           height: 18,
           fill: isOwn(side) ? '#0969da' : '#8c959f',
         }),
-        element('text', { x: x + width + 6, y: yOf(side) }, side[figure].toFixed(1)),
+        element('text', { x: x + width + 6, y: yOf(side) }, medianOf(side, figure).toFixed(1)),
       ]
     }),
   ]

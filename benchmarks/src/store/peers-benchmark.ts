@@ -1,3 +1,4 @@
+import { jobTableOf } from '../bus/job-report.ts'
 import type { Benchmark, BenchmarkContext } from '../harness/benchmark.ts'
 import { measure, medianRatio, type Measured } from '../harness/measure.ts'
 import { graphileSide, pgBossSide } from './peer-sides.ts'
@@ -8,15 +9,12 @@ export const peersBenchmark: Benchmark = {
   summary: 'engine + PostgreSQL / the faster of graphile-worker and pg-boss',
   bar: 2,
   async run(context) {
-    const oneInsert = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
-    context.say(`one insert: ${JSON.stringify(oneInsert)}`)
+    const jobs = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
+    context.say(jobTableOf(jobs))
+    const oneInsert = Object.fromEntries(jobs.map(({ name, rates }) => [name, rates.map(Math.round)]))
     if (context.options['case'] === 'one-insert') {
       const fastest = (prefix: string): number =>
-        Math.max(
-          ...Object.entries(oneInsert).map(([name, { perSecond }]) =>
-            name.startsWith(prefix) ? perSecond : 0,
-          ),
-        )
+        Math.max(...jobs.filter(({ name }) => name.startsWith(prefix)).map(({ median }) => median))
       const [product, floor] = [fastest('LiteBus'), fastest('pg-boss')]
       return {
         ratio: product / floor,
