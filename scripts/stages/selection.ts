@@ -45,7 +45,7 @@ export function describeSelection(selected: readonly Part[]): string {
   return `This builds the packages, and runs:
   unit      the unit tests of all packages
   features  ${String(featureFiles.length)} test files on a temporary PostgreSQL server, for the guarantees and features in the README
-It takes about four minutes on two cores.\n\n`
+It takes about three minutes on two cores.\n\n`
 }
 
 /** Says how to run the parts that were not selected. */
