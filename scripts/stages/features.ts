@@ -5,11 +5,13 @@ const acrossPackages = 'integration-tests/test/integration'
 
 /**
  * What `pnpm test` runs on PostgreSQL: a file for each guarantee and feature in the README.
- * Prefer quick files, because this is the first command that a newcomer runs.
+ * Prefer quick files, because this is the first command that a newcomer runs. Do not list a test of unawaited writes: it has to
+ * queue one statement behind another on the application's own client, for which `pg` prints a deprecation warning.
  */
 export const featureFiles: readonly string[] = [
   // A message is stored if and only if its transaction commits, with `pg` or an ORM.
   `${acrossPackages}/libraries/transactions.test.ts`,
+  `${acrossPackages}/libraries/tracking.test.ts`,
   // It survives the end of the process that has leased it.
   'packages/storage-postgres/test/integration/gone-owners.test.ts',
   // The writes of a transactional handler commit once, and in the order of their key.
