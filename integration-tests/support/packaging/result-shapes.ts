@@ -54,8 +54,10 @@ const statements = (value: string): string[] => [
   ...asyncStyles(value, 'unknown').flatMap((work) => [
     `void workflow.step<Result>('step', ${work.replace("if (flag) return retry({ code: 'BUSY' }); ", '')})`,
     `defineSaga({ state, steps: ({ onJob }) => [onJob(job, { handle: ${work} })] })`,
-    `defineSaga({ state, steps: ({ start }) => [start(event, { ${start} })], timeouts: { due: ${work} } })`,
   ]),
+  ...[`(_) => (${value})`, `async (_) => (${value})`].map(
+    (due) => `defineSaga({ state, steps: () => [], timeouts: { due: ${due} } })`,
+  ),
   ...styles(value, 'Result').flatMap((derive) => [
     `defineSaga({ state, steps: ({ start }) => [start(job, { ${start}, result: ${derive} })] })`,
     `defineSaga({ state, steps: ({ on }) => [on(job, { ${start}, result: ${derive} })] })`,
@@ -108,6 +110,10 @@ const order = defineSaga({
   steps: () => [],
 })
 true satisfies Same<typeof order, Saga<Order>>
+declare function loadAny<T = any>(): Promise<T>
+defineHandler({ contract: {} as JobContract<string, { row: Order }>, handle: async (_) => ({ row: await loadAny() }) })
+const named: typeof defineHandler = (handler) => defineHandler({ ...handler, name: 'named' })
+const same: typeof defineWorkflow = (options) => defineWorkflow(options)
 const wrap = <T, R>(contract: JobContract<T, R>, work: (message: T) => Promise<R>) => [
   defineHandler({ contract, handle: (message) => work(message) }),
   defineWorkflow({ contract, handle: work }),

@@ -155,7 +155,6 @@ export {
   type JobReturn,
   type Returning,
 } from './api/jobs/define-job.ts'
-export type { LiteralHint } from './api/jobs/literal-hint.ts'
 export { failureOf, type FailedMessage, type FinalFailure } from './api/jobs/failure-of.ts'
 export type { Priority } from './api/messages/priority.ts'
 export type { TenantLimit, TenantLimits } from './ports/lease.ts'

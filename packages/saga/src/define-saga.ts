@@ -3,7 +3,6 @@ import {
   type AnyMessageHandler,
   type HandlerResult,
   type HandlingContext,
-  type LiteralHint,
   type MessageContract,
 } from '@litebus/core'
 import type { SagaHost } from '@litebus/core/adapter'
@@ -50,13 +49,8 @@ import type { Saga, SagaOptions, StepMethods } from './types.ts'
  * })
  * ```
  */
-export function defineSaga<
-  TState,
-  TTimeout extends string = never,
-  TTransaction = unknown,
-  THint extends LiteralHint = never,
->(
-  options: SagaOptions<TState, TTimeout, TTransaction, StepMethods<NoInfer<TTransaction>>, THint>,
+export function defineSaga<TState, TTimeout extends string = never, TTransaction = unknown>(
+  options: SagaOptions<TState, TTimeout, TTransaction, StepMethods<NoInfer<TTransaction>>>,
 ): Saga<TState, TTransaction> {
   const definition = readDefinition(options as unknown as SagaOptions<unknown, string>)
   const { name, retentionMs, routes, jobs } = definition

@@ -6,7 +6,6 @@ import type {
   FinalFailure,
   HandlerContext,
   JobContract,
-  LiteralHint,
   MessageContract,
   MessageSender,
   Visibility,
@@ -83,7 +82,7 @@ export interface SagaStep {
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
   /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. */
-  readonly start: <T, TResult = never, THint extends LiteralHint = never>(
+  readonly start: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
       readonly key: (message: T) => string
@@ -93,11 +92,11 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       /** Skips a start whose instance has ended, unless `late` takes it. @defaultValue false: it becomes a dead letter */
       readonly ignoreEnded?: boolean
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
-      readonly result?: (state: TState, message: T) => NoInfer<TResult> | NoInfer<THint>
+      readonly result?: NoInfer<(state: TState, message: T) => TResult>
     },
   ) => SagaStep
   /** Continues the instance. A message that precedes the start is kept until then. */
-  readonly on: <T, TResult = never, THint extends LiteralHint = never>(
+  readonly on: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
       readonly key: (message: T) => string
@@ -109,7 +108,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
        */
       readonly instance?: 'asking' | 'current'
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
-      readonly result?: (state: TState, message: T) => NoInfer<TResult> | NoInfer<THint>
+      readonly result?: NoInfer<(state: TState, message: T) => TResult>
     } & StepHandlers<T, TState, TTimeout, TTransaction, TMethods>,
   ) => SagaStep
   /** Continues the instance once for each of these jobs that it has sent. */
@@ -119,13 +118,12 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
   ) => SagaStep
 }
 
-/** Options of {@link defineSaga}. Leave `THint` at its default; see `LiteralHint`. */
+/** Options of {@link defineSaga}. */
 export interface SagaOptions<
   TState,
   TTimeout extends string = never,
   TTransaction = unknown,
   TMethods = unknown,
-  THint = never,
 > {
   /** Type, version, schema and upcasters of the state. Its name is that of the saga and of its handler group. */
   readonly state: MessageContract<TState>
@@ -135,10 +133,9 @@ export interface SagaOptions<
   ) => readonly SagaStep[]
   /** The step of each timeout, by name. @defaultValue none */
   readonly timeouts?: {
-    readonly [Name in TTimeout]: (
-      state: NoInfer<TState>,
-      saga: NoInfer<SagaContext<TTimeout, TTransaction> & TMethods>,
-    ) => NextState<NoInfer<TState> | NoInfer<THint>>
+    readonly [Name in TTimeout]: NoInfer<
+      (state: TState, saga: SagaContext<TTimeout, TTransaction> & TMethods) => NextState<TState>
+    >
   }
   /** Opens the transaction of a step, for an ORM that has to do so itself. @defaultValue the storage opens it */
   readonly transaction?: (work: (transaction: TTransaction) => Promise<void>) => PromiseLike<unknown>

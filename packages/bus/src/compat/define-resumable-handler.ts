@@ -1,22 +1,10 @@
-import type {
-  ContractReturning,
-  JobReturn,
-  LiteralHint,
-  MessageHandler,
-  MessageStore,
-  Returning,
-} from '@litebus/core'
+import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
 import type { OpenTransaction, ResumableContext } from '../features/steps/types.ts'
 import { earlierRunnerOf } from './step-entries.ts'
 import { withSteps } from '../features/steps/with-steps.ts'
 
 /** Options of {@link defineResumableHandler}. `timeoutMs` limits each run, and `maxAttempts` counts from the last wait. */
-export interface ResumableHandlerOptions<
-  T,
-  TTransaction = unknown,
-  TReturned = never,
-  THint = never,
-> extends Omit<
+export interface ResumableHandlerOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
   MessageHandler<T, TTransaction>,
   'handle' | 'transactional' | 'maxPerCommit' | 'batch' | 'acceptsSteps'
 > {
@@ -33,7 +21,7 @@ export interface ResumableHandlerOptions<
   readonly handle: (
     message: T,
     context: ResumableContext<TTransaction>,
-  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
 /**
@@ -43,11 +31,8 @@ export interface ResumableHandlerOptions<
  *
  * @deprecated Use `defineWorkflow`, which retries a step before its error reaches `catch`. It continues the jobs in flight.
  */
-export function defineResumableHandler<
-  T,
-  TTransaction = unknown,
-  TReturned = never,
-  THint extends LiteralHint = never,
->(options: ResumableHandlerOptions<T, TTransaction, TReturned, THint>): MessageHandler<T, TTransaction> {
+export function defineResumableHandler<T, TTransaction = unknown, TReturned = never>(
+  options: ResumableHandlerOptions<T, TTransaction, TReturned>,
+): MessageHandler<T, TTransaction> {
   return withSteps('resumable handler', options, (context) => earlierRunnerOf(context, 'resumable'))
 }

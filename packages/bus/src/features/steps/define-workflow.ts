@@ -1,11 +1,4 @@
-import type {
-  ContractReturning,
-  JobReturn,
-  LiteralHint,
-  MessageHandler,
-  MessageStore,
-  Returning,
-} from '@litebus/core'
+import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
 import { executionOf } from '@litebus/core/internal'
 import { earlierRunnerOf } from '../../compat/index.ts'
 import type { OpenTransaction } from './types.ts'
@@ -62,8 +55,8 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
-/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. Leave `THint` at its default; see `LiteralHint`. */
-export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never, THint = never> extends Omit<
+/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. */
+export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never> extends Omit<
   WorkflowOptions<T, TTransaction, TReturned>,
   'errors' | 'handle'
 > {
@@ -75,7 +68,7 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
   readonly handle: (
     message: T,
     context: RevisedWorkflowContext<TTransaction>,
-  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
+  ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
 /**
@@ -100,12 +93,9 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
  * })
  * ```
  */
-export function defineWorkflow<
-  T,
-  TTransaction = unknown,
-  TReturned = never,
-  THint extends LiteralHint = never,
->(options: WorkflowDefinition<T, TTransaction, TReturned, THint>): MessageHandler<T, TTransaction> {
+export function defineWorkflow<T, TTransaction = unknown, TReturned = never>(
+  options: WorkflowDefinition<T, TTransaction, TReturned>,
+): MessageHandler<T, TTransaction> {
   return withSteps(
     'workflow',
     options,

@@ -9,7 +9,6 @@ import type {
 } from './message-handler.ts'
 import type { MessageBusContext } from './bus-context.ts'
 import type { ContractReturning, JobReturn, Returning } from '../jobs/define-job.ts'
-import type { LiteralHint } from '../jobs/literal-hint.ts'
 
 /**
  * Declares a handler; the type of the message comes from the contract.
@@ -30,18 +29,13 @@ import type { LiteralHint } from '../jobs/literal-hint.ts'
  * })
  * ```
  */
-export function defineHandler<
-  T,
-  TTransaction = unknown,
-  TReturned = never,
-  THint extends LiteralHint = never,
->(
+export function defineHandler<T, TTransaction = unknown, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
       context: HandlingContext<TTransaction> & MessageBusContext<TTransaction>,
-    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
+    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)
@@ -73,18 +67,13 @@ function requireHandler(given: unknown): void {
  * })
  * ```
  */
-export function defineTransactionalHandler<
-  T,
-  TTransaction,
-  TReturned = never,
-  THint extends LiteralHint = never,
->(
+export function defineTransactionalHandler<T, TTransaction, TReturned = never>(
   handler: Omit<MessageHandler<T, TTransaction>, 'handle'> & {
     readonly contract: ContractReturning<T, TReturned>
     readonly handle: (
       message: T,
       context: TransactionalContext<TTransaction> & MessageBusContext<TTransaction>,
-    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>> | JobReturn<NoInfer<THint>>
+    ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
   },
 ): MessageHandler<T, TTransaction> {
   requireHandler(handler)

@@ -1,5 +1,4 @@
 import type { MessageStore } from '../../ports/message-store.ts'
-import type { LiteralHint } from '../jobs/literal-hint.ts'
 import { defineBatchHandler } from './define-batch-handler.ts'
 import { defineHandler, defineTransactionalHandler } from './define-handler.ts'
 import type { MessageHandler } from './message-handler.ts'
@@ -13,14 +12,14 @@ export type TransactionOf<TStorage> = TStorage extends { readonly inbox: Message
 export interface HandlersFor<TTransaction> {
   // Declared as methods, so that an implementation that knows fewer members of the context stays assignable.
   /** Declares a plain handler. */
-  defineHandler<T, TReturned = never, THint extends LiteralHint = never>(
+  defineHandler<T, TReturned = never>(
     this: void,
-    handler: Parameters<typeof defineHandler<T, TTransaction, TReturned, THint>>[0],
+    handler: Parameters<typeof defineHandler<T, TTransaction, TReturned>>[0],
   ): MessageHandler<T, TTransaction>
   /** Declares a handler that runs in the transaction that completes its message. */
-  defineTransactionalHandler<T, TReturned = never, THint extends LiteralHint = never>(
+  defineTransactionalHandler<T, TReturned = never>(
     this: void,
-    handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned, THint>>[0],
+    handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned>>[0],
   ): MessageHandler<T, TTransaction>
   /** Declares a handler that takes several messages in one transaction. */
   defineBatchHandler<T>(

@@ -20,7 +20,31 @@ export type ContractReturning<T, TReturned> = MessageContract<T> &
   Pick<JobContract<T, unknown, T, TReturned>, '~result'>
 
 /** What the handler of a {@link ContractReturning} returns. */
-export type Returning<TReturned> = [TReturned] extends [never] ? HandlerReturn : JobReturn<TReturned>
+export type Returning<TReturned> =
+  | ([TReturned] extends [never] ? HandlerReturn : JobReturn<TReturned>)
+  | ([TReturned] extends [unknown] ? never : JobReturn<LiteralHint<TReturned>>)
+
+/**
+ * Tells the compiler to keep the literals and tuples that a handler returns.
+ *
+ * The compiler determines what a handler returns before it has read the type of the result from the contract. It would therefore
+ * widen `{ state: 'paid' }` to `{ state: string }`, and `['a', 1]` to an array, and then refuse the handler. It does not widen a
+ * value whose expected type has a literal or a tuple at the same place, and this type has them everywhere.
+ *
+ * It stands in a branch of {@link Returning} that no type takes. The compiler considers that branch only while `TReturned` is
+ * still unresolved, so no further result is accepted.
+ */
+type LiteralHint<TReturned> =
+  | ''
+  | 0
+  | boolean
+  | readonly []
+  | readonly MemberHint<TReturned>[]
+  | { readonly [key: string]: MemberHint<TReturned> }
+
+/** Resolves to `any`, so that a generic call inside a result, as in `{ row: await load() }`, does not infer the hint as its type. */
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- With `unknown`, the compiler would ignore the other branch.
+type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 
 /** What the handler of a job returns. Unlike {@link Returning}, it can be checked inside a generic function. */
 export type JobReturn<TReturned> =
