@@ -19,6 +19,7 @@ export {
   type ServiceLayout,
   type ServiceNames,
 } from './transport-kit/deliveries/service-layout.ts'
+export { unquoted } from './util/options/unquoted.ts'
 export { processWide } from './util/process/process-wide.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
@@ -60,13 +61,14 @@ export {
   versionListRule,
   type ContractVersion,
 } from './api/contracts/ignored-versions.ts'
-export { sourceInService, idOfGroupCopy } from './util/ids/deterministic-ids.ts'
+export { sourceInService, idOfGroupCopy, identityOfStep } from './util/ids/deterministic-ids.ts'
 export { isPostponed, reasonOfResult } from './api/handlers/handler-result.ts'
 export { applicationHeaders, type ApplicationHeaders } from './transport-kit/wire/read-headers.ts'
 export { readForeign, type Recognized } from './api/foreign/foreign-message.ts'
 export {
   copyForGroup,
   keyOfGroupCopy,
+  sendersKeyOf,
   defaultGroup,
   forwardedCopy,
   rerunCopy,
@@ -271,6 +273,8 @@ export {
 } from './store-kit/stores/row-selection.ts'
 export { markRun, runTimeOf } from './store-kit/stores/run-time.ts'
 export { callingGroup } from './store-kit/stores/calling-group.ts'
+export { outcomeOf, statesOfOutcomes, type CancellationFacts } from './store-kit/stores/outcomes.ts'
 export { stepWaitOf } from './store-kit/stalls/step-waits.ts'
 export { nameOfAction } from './store-kit/stores/action-name.ts'
 export { createTimeoutBudgets, type TimeoutBudgets } from './engine-kit/policies/timeout-budget.ts'
+export { createHttpOutageHint } from './engine-kit/policies/http-outage.ts'
