@@ -96,6 +96,10 @@ const specialChecks: Readonly<Record<string, string>> = {
     'Now.handlerKeyOf(...released<Parameters<typeof Released.handlerKeyOf>>()) satisfies Now.DataKey | undefined',
   withHandlerKey:
     'Now.withHandlerKey(released<Parameters<typeof Released.withHandlerKey>[0]>(), released<Now.DataKey | undefined>())',
+  executionOf:
+    "Now.executionOf(...released<Parameters<typeof Released.executionOf>>()) satisfies Omit<Released.Execution, 'key'>",
+  startExecution:
+    "Now.startExecution(released<Parameters<typeof Released.startExecution>[0]>(), released<Omit<Released.Execution, 'key'>>()) satisfies Omit<Released.Execution, 'key'>",
   // So is a unique symbol.
   busEncryption: 'Now.busEncryption satisfies symbol',
   leaseKey: 'Now.leaseKey satisfies symbol',
@@ -125,7 +129,7 @@ function checksOf(node: ts.Statement, specifier: string): readonly string[] {
   const name = node.name.text
   const type = typeOf(node)
   // Assignability alone would not notice that an optional member is gone.
-  const keys = name === 'WorkflowContext' ? `string & keyof Released.${type}` : `keyof Released.${type}`
+  const keys = name.endsWith('WorkflowContext') ? `string & keyof Released.${type}` : `keyof Released.${type}`
   const members = `released<${keys}>() satisfies keyof Now.${type}`
   // The check of `defineWorkflow` passes its options.
   if (name === 'WorkflowOptions') return [exists(name), members]
@@ -143,7 +147,12 @@ function implementationChecksOf(node: ts.Statement): readonly string[] {
   // It holds a `SuspectGate`, which is compared by identity.
   if (node.name.text === 'SuspectGating') return []
   // Its brand keeps programs from implementing it.
-  if (node.name.text === 'WorkflowContext') return []
+  if (node.name.text.endsWith('WorkflowContext')) return []
+  // Its `handle` gets such a context. The released program of a workflow covers that member.
+  if (node.name.text === 'WorkflowDefinition')
+    return [
+      "released<Omit<Released.WorkflowDefinition<string>, 'handle'>>() satisfies Omit<Now.WorkflowDefinition<string>, 'handle'>",
+    ]
   if (node.name.text === 'WorkflowOptions')
     return [
       `released<${workflowOptions('Now', 'Released')}>() satisfies Released.WorkflowOptions<string, 1, 2>`,

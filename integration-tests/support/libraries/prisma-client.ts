@@ -32,6 +32,7 @@ const { WebAssembly } = globalThis as unknown as {
 export interface Client extends Omit<PrismaTransaction, '$connect' | '$disconnect'> {
   $transaction<T>(
     work: (transaction: PrismaTransaction & Pick<Client, '$executeRaw'>) => Promise<T>,
+    options?: { readonly maxWait: number; readonly timeout: number },
   ): Promise<T>
   $executeRaw(query: TemplateStringsArray, ...values: unknown[]): PromiseLike<number>
   $disconnect(): Promise<void>

@@ -20,7 +20,7 @@ export interface OpenLibrary<T> {
 }
 
 /** How a library is connected. */
-export interface OpenOptions {
+interface OpenOptions {
   /** The size of its pool. @defaultValue 10 */
   readonly max?: number
   /** Whether `trackTransactions` is called, if the library needs it. @defaultValue true */

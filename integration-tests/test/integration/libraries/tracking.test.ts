@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { createBus, type BusStorage } from '@litebus/bus'
-import { defineContract, handlersFor, silentLogger, type MessageHandler } from '@litebus/core'
+import { defineContract, defineTransactionalHandler, silentLogger, type MessageHandler } from '@litebus/core'
 import { postgresStorage, trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
@@ -268,7 +268,7 @@ describe('the log', () => {
 
 describe.each([
   ['tracked', trackTransactions],
-  ['untracked', <T>(db: T): T => db],
+  ['untracked', (<T>(db: T): T => db) as typeof trackTransactions],
 ] as const)('an unawaited send through %s Drizzle', (_, track) => {
   it('is stored if it begins a few microtasks after the callback has returned', async () => {
     await using app = await start(drizzleStorage)
@@ -289,9 +289,10 @@ describe.each([
     const wrap = (plain: PostgresStorage) => drizzleStorage(plain, (client) => track(drizzle(client)))
     const order = defineContract<string>({ name: 'order', version: 1 })
     const sent = Promise.withResolvers<PromiseSettledResult<unknown>[]>()
-    const handler = handlersFor<
+    const handler = defineTransactionalHandler<
+      string,
       Parameters<Parameters<ReturnType<typeof drizzle>['transaction']>[0]>[0]
-    >().defineTransactionalHandler({
+    >({
       contract: order,
       async handle(_, { transaction }) {
         let inner: unknown

@@ -3,7 +3,7 @@
  * date, or generate other defaults. So the first run stores what the schema has returned.
  */
 import { createContractRegistry } from './contract-registry.ts'
-import { findGenerated, isContainer, withMembers, type Member } from './generated-members.ts'
+import { findGenerated, isContainer, withMembers, type FullMember, type Member } from './generated-members.ts'
 import type { MessageContract } from './message-contract.ts'
 
 /** A payload as its sender has stored it. */
@@ -17,7 +17,7 @@ export interface EncodedPayload {
 /** What a schema has made of a payload. It is JSON, and empty if the schema has changed nothing. */
 export interface Accepted {
   /** The members that the sender has omitted, each with its path. */
-  readonly generated?: readonly Member<Tagged>[]
+  readonly generated?: readonly FullMember<Tagged>[]
   /** Further such members, whose paths are too long to be written in full. */
   readonly distant?: readonly Member<Tagged>[] | undefined
   /** The whole result. `null`: it cannot be stored, because it has an instance of a class or is nested too deeply. */

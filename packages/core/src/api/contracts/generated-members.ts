@@ -8,6 +8,9 @@
 /** The keys that lead from the root of a value to one of its members. */
 type Path = readonly string[]
 
+/** A member with its whole path. */
+export type FullMember<T> = readonly [path: Path, value: T]
+
 /**
  * A member with its place. In a list of members, `path` omits the first `shared` keys, which are those of the previous member.
  *
@@ -18,7 +21,7 @@ export type Member<T> = readonly [path: Path, value: T, shared?: number]
 /** The members of a result that its input lacks. */
 export interface Members<T> {
   /** The members with a short path, which is written in full. Releases that do not know `distant` read only these. */
-  readonly generated: readonly Member<T>[]
+  readonly generated: readonly FullMember<T>[]
   /** The other members, whose full paths could be far larger than the payload. */
   readonly distant?: readonly Member<T>[] | undefined
 }
@@ -50,7 +53,7 @@ export function findGenerated<T>(
   result: unknown,
   encode: (member: unknown) => readonly [T] | undefined,
 ): Members<T> {
-  const generated: Member<T>[] = []
+  const generated: FullMember<T>[] = []
   const distant: Member<T>[] = []
   const levels: Level[] = []
   /** The key that is being visited on each level. */
