@@ -46,7 +46,7 @@ const lentClient = library<PostgresTransaction>((url, { max }) => {
   return Promise.resolve({
     storage,
     plain: pool,
-    transaction: async (work) => lender.transaction?.(work),
+    transaction: (work) => lender.transaction(work),
     insert,
     close: () => lender.close().then(() => pool.end()),
   })

@@ -108,11 +108,14 @@ it('ends at a circular cause, and ignores values that are no errors', () => {
 
 const charge = defineContract<number>({ name: 'charge', version: 1 })
 const quick = { maxAttempts: 2, backoff: { kind: 'fixed', initialDelayMs: 1 } } as const
-const call = async () => void (await clients.axios())
+const call = async () => {
+  await clients.axios()
+}
 function hintLog() {
   const hints: unknown[] = []
-  const warn = (line: string, fields?: unknown) =>
-    void (line.includes('classifyHttpOutage') && hints.push(fields))
+  const warn = (line: string, fields?: unknown) => {
+    if (line.includes('classifyHttpOutage')) hints.push(fields)
+  }
   return { hints, logger: { ...silentLogger, warn } }
 }
 

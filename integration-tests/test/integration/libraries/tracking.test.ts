@@ -8,7 +8,6 @@ import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
 import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import { MikroORM, TransactionPropagation, type EntityManager } from '@mikro-orm/postgresql'
-import { Module } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { drizzle, NodePgSession, NodePgTransaction } from 'drizzle-orm/node-postgres'
 import { PgDatabase, withReplicas } from 'drizzle-orm/pg-core'
@@ -193,17 +192,18 @@ describe('trackTransactions', () => {
       const adapter = isDrizzle
         ? new TransactionalAdapterDrizzleOrm({ drizzleInstanceToken: 'db' })
         : new TransactionalAdapterTypeOrm({ dataSourceToken: 'db' })
-      @Module({ providers: [provider], exports: ['db'] })
-      class Database {}
+      const module = { module: Object, providers: [provider], exports: ['db'] }
       const plugin = new ClsPluginTransactional({
-        imports: [Database],
+        imports: [module],
         adapter,
         enableTransactionProxy: true,
       })
+      /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment -- Nest and nestjs-cls declare their options as classes. */
       const nest = await NestFactory.createApplicationContext(
         ClsModule.forRoot({ global: true, plugins: [plugin] }),
         { logger: false },
       )
+      /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
       const host = nest.get(TransactionHost)
       const proxy = nest.get<unknown>(getTransactionToken())
       await host.withTransaction(async () => {
@@ -231,13 +231,15 @@ describe('the log', () => {
         const library = await open(url, { isTracked })
         await using app = await start(library.storage)
         for (const id of ['a', 'b'])
-          await library.transaction(async (transaction) => void (await app.send(id, transaction)))
+          await library.transaction(async (transaction) => {
+            await app.send(id, transaction)
+          })
         await library.close()
         const line = name.startsWith('Drizzle')
           ? 'trackTransactions(drizzle(…))'
           : 'trackTransactions(postgres(…))'
         const isNeeded = !isTracked && /Drizzle|postgres\.js/u.test(name)
-        expect(app.warnings).toEqual(isNeeded ? [expect.stringContaining(line)] : [])
+        expect(app.warnings.map((warning) => warning.includes(line))).toEqual(isNeeded ? [true] : [])
       }
     },
   )
@@ -268,7 +270,7 @@ describe('the log', () => {
 
 describe.each([
   ['tracked', trackTransactions],
-  ['untracked', (<T>(db: T): T => db) as typeof trackTransactions],
+  ['untracked', <T>(db: T): T => db],
 ] as const)('an unawaited send through %s Drizzle', (_, track) => {
   it('is stored if it begins a few microtasks after the callback has returned', async () => {
     await using app = await start(drizzleStorage)
@@ -305,7 +307,7 @@ describe.each([
         )
       },
     })
-    await using app = await start<never>(wrap as never, [handler as never])
+    await using app = await start<never>(wrap as never, [handler])
     await app.bus.send(order, '')
     expect(await sent.promise).toMatchObject([{ reason: ended }, { status: 'fulfilled' }])
     await app.bus.drain()
