@@ -39,6 +39,7 @@ describe('a connection string', () => {
     'postgres://app:a,b@127.0.0.1/shop?options=-c%20search_path=a,b',
     'postgres://app@/shop?host=/run/postgresql',
     'socket:/run/postgresql?db=shop',
+    'postgres://app:a@b@127.0.0.1/shop@eu?user=app@example.com/a',
     '/run/postgresql shop',
     'shop?host=127.0.0.1',
   ])('that pg can read is passed on as it is: %s', (connectionString) => {
@@ -50,6 +51,8 @@ describe('a connection string', () => {
     ['jdbc:postgresql://127.0.0.1:1,127.0.0.1:2/shop?password=hunter2', 'found several'],
     ['host=127.0.0.1,127.0.0.2 password=hunter2', 'found several'],
     ['postgres://app:hunter2,a/b@127.0.0.1:1/shop', 'percent-encode'],
+    ['postgres://app:a@127.0.0.1/hunter2@127.0.0.1:1/shop', 'an @ after the host'],
+    ['postgres://app:a@127.0.0.1#hunter2@127.0.0.1', 'an @ after the host'],
     ['PGPASSWORD=hunter2 psql -h 127.0.0.1 -U app shop', 'a psql command'],
     [`DATABASE_URL=${url}`, 'the name of a variable'],
     ['Server=127.0.0.1;Database=shop;Password=hunter2', 'semicolons'],

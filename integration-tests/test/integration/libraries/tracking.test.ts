@@ -103,11 +103,23 @@ describe('trackTransactions', () => {
     expect(Reflect.get(db, 'transaction')).toBe(wrapped)
   })
 
-  it('tracks a database of Drizzle with replicas', async () => {
+  it('ends a transaction of untracked Drizzle with the checkout from a tracked pool, and still warns', async () => {
     await using app = await start(drizzleStorage)
-    const db = trackTransactions(withReplicas(drizzle(pool), [drizzle(pool)]))
+    const tracked = trackTransactions(new pg.Pool({ connectionString: url, max: 1 }))
+    const db = drizzle(tracked)
     const first = await db.transaction((transaction) => Promise.resolve(transaction))
     await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
+    await tracked.end()
+    expect(app.warnings).toEqual([expect.stringContaining('are not tracked'), 'message dropped'])
+  })
+
+  it('tracks a database of Drizzle with replicas, and its primary', async () => {
+    await using app = await start(drizzleStorage)
+    const db = trackTransactions(withReplicas(drizzle(pool), [drizzle(pool)]))
+    for (const opener of [db, db.$primary]) {
+      const first = await opener.transaction((transaction) => Promise.resolve(transaction))
+      await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
+    }
     expect(await app.shipped()).toEqual([])
   })
 
@@ -223,6 +235,33 @@ describe('trackTransactions', () => {
   )
 })
 
+// The other libraries have no tracked callback for a savepoint.
+it.each(testedLibraries.filter(({ name }) => !/Prisma|Kysely/u.test(name)))(
+  '$name rejects the write of a savepoint that outlives the rollback of the savepoint around it',
+  async ({ open }) => {
+    const library = await open(url)
+    await using app = await start(library.storage)
+    const hasBegun = Promise.withResolvers<undefined>()
+    let late = (): Promise<unknown> => Promise.resolve()
+    await library.transaction(async (transaction) => {
+      const outer = library.nested?.(transaction, async (within) => {
+        // It never ends, since the release of its savepoint would abort the whole transaction.
+        void library.nested?.(within, (innermost) => {
+          late = AsyncLocalStorage.bind(() => app.send('late', innermost))
+          hasBegun.resolve(undefined)
+          return new Promise(() => undefined)
+        })
+        await hasBegun.promise
+        throw undone
+      })
+      await expect(outer).rejects.toBe(undone)
+      await expect(late()).rejects.toMatchObject(ended)
+    })
+    await library.close()
+    expect(await app.shipped()).toEqual([])
+  },
+)
+
 describe('the log', () => {
   it.each(testedLibraries)(
     'shows the line that tracks $name once, if that is missing and needed',
@@ -268,10 +307,8 @@ describe('the log', () => {
   )
 })
 
-describe.each([
-  ['tracked', trackTransactions],
-  ['untracked', <T>(db: T): T => db],
-] as const)('an unawaited send through %s Drizzle', (_, track) => {
+describe.each(['tracked', 'untracked'])('an unawaited send through %s Drizzle', (how) => {
+  const track = <T extends object>(db: T): T => (how === 'tracked' ? trackTransactions(db) : db)
   it('is stored if it begins a few microtasks after the callback has returned', async () => {
     await using app = await start(drizzleStorage)
     const db = track(drizzle(pool))

@@ -38,7 +38,15 @@ export function drizzleStorage<TTransaction extends DrizzleTransaction = Drizzle
     isTransaction: (handle) =>
       typeof handle.rollback === 'function' &&
       kindsOf((handle as TTransaction & { readonly dialect: object }).dialect).includes('PgDialect'),
-    scopeOf: (handle) => scopeOf(handle) ?? scopeOf(postgresJsBehind(handle)) ?? untracked,
+    scopeOf(handle) {
+      const own = scopeOf(handle)
+      if (own !== undefined) return own
+      const driver = driverOf(handle)
+      const below = scopeOf(driver)
+      if (below === undefined) return untracked
+      // A tracked `sql` of postgres.js covers the savepoints too. A tracked pool of `pg` covers only whole transactions.
+      return typeof driver === 'function' ? below : { ...untracked, hasEnded: () => below.hasEnded() }
+    },
     isCommittedWhole: () => false,
     clientOf: (handle) => clientBehind(handle) ?? runIn(handle),
     ...(open === undefined
@@ -69,12 +77,6 @@ function kindsOf(handle: object): readonly unknown[] {
 
 function driverOf(handle: object): unknown {
   return (handle as { readonly session?: { readonly client?: unknown } }).session?.client
-}
-
-/** The underlying transaction of postgres.js, if any. It has a scope if the application has tracked its `sql`. */
-function postgresJsBehind(handle: object): unknown {
-  const driver = driverOf(handle)
-  return typeof driver === 'function' ? driver : undefined
 }
 
 /** The underlying `pg` client, if any: only it reports whether the transaction is still open. */

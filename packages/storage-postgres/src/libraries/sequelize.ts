@@ -19,7 +19,7 @@ interface Internals {
   /** The same for a transaction and those that are nested in it. */
   readonly id: string
   readonly finished?: string
-  readonly parent?: unknown
+  readonly parent?: Internals | null
   /** Private from version 7 on. */
   readonly savepoints?: readonly Internals[]
   readonly sequelize: {
@@ -54,7 +54,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
   return storageFor<TTransaction>(storage, {
     expected: 'the transaction of sequelize.transaction(async (transaction) => …) of Sequelize',
     isTransaction: (handle) => typeof (handle as unknown as Internals).sequelize.query === 'function',
-    hasEnded: (handle) => (handle as unknown as Internals).finished !== undefined,
+    hasEnded: (handle) => hasEnded(handle as unknown as Internals),
     isCommittedWhole(handle) {
       const { parent, savepoints } = handle as unknown as Internals
       return parent == null && savepoints?.every(({ finished }) => finished !== undefined) !== false
@@ -67,6 +67,13 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
       return rows
     },
   })
+}
+
+/** Sequelize does not end a savepoint when the savepoint around it is rolled back. */
+function hasEnded(transaction: Internals): boolean {
+  for (let outer = transaction.parent; outer != null; outer = outer.parent)
+    if (outer.finished === 'rollback') return true
+  return transaction.finished !== undefined
 }
 
 const watchedHooks = new WeakSet<Hooks>()

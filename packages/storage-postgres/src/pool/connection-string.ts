@@ -33,7 +33,18 @@ function describe(text: string): string {
   return 'text that is neither a URL nor a list of keywords such as host=… dbname=…'
 }
 
+/**
+ * An `@` that still has a host after it, in what a parser takes for the path or the fragment. The password then has a `/` or
+ * `#` that is not encoded, and a part of it would be looked up as the host, and be quoted in the error.
+ */
+const splitPassword = /^postgres(?:ql)?:\/\/[^/?#]+(?:\/[^?#@]*@[^?#/:]*[/:]|[^#]*#[^@]*@)/iu
+
 function fromUrl(text: string): ConnectionString {
+  if (splitPassword.test(text))
+    return {
+      text,
+      fault: `${expected}, found an @ after the host; percent-encode characters such as #, / and ? in the password`,
+    }
   const hosts = /^[^/]*\/\/(?:[^/?#]*@)?([^/?#@]*)(?:[/?][^@]*)?$/u.exec(text)?.[1] ?? ''
   if (hosts.includes(',') && !/^%2f/iu.test(hosts)) return { text, fault: severalHosts }
   const [address, parameters] = splitUrl(text)

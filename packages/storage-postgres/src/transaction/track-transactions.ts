@@ -29,7 +29,9 @@ const trackedKey = Symbol.for('litebus.tracksTransactions')
  */
 export function trackTransactions<TDatabase extends object>(database: TDatabase): TDatabase {
   const given = Object(database) as Handle
-  if (isDrizzle(given) && has(given, 'transaction') && !has(given, 'rollback')) once(given, trackCallbacks)
+  if (isDrizzle(given) && has(given, 'transaction') && !has(given, 'rollback'))
+    // The result of `withReplicas` begins its transactions through its primary.
+    once((given.$primary ?? given) as Handle, trackCallbacks)
   else if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint')) once(given, trackCallbacks)
   else if (given['@instanceof'] === Symbol.for('DataSource')) once(given, trackTypeOrm)
   else if (has(given, 'connect') && typeof given.totalCount === 'number') once(given, trackPool)
