@@ -24,9 +24,11 @@ import { eventually, postgres } from '../../../support/services/index.ts'
 const server = await postgres()
 
 /** What the provider answers. */
-let answer: { readonly status: number; readonly body: string } | 'nothing'
+let answer: { readonly status: number; readonly body: string } | 'nothing' | 'half'
 const provider = createServer((incoming, response) => {
   if (answer === 'nothing') incoming.socket.destroy()
+  else if (answer === 'half')
+    response.writeHead(200, { 'content-length': 100 }).write('{', () => incoming.socket.end())
   else response.writeHead(answer.status, { connection: 'close' }).end(answer.body)
 })
 await once(provider.listen(0, '127.0.0.1'), 'listening')
@@ -96,6 +98,16 @@ it.each(Object.entries(clients).filter(([name]) => name !== 'the AWS SDK'))(
   async (_, call) => {
     answer = 'nothing'
     expect(await call().then(() => undefined, classifyHttpOutage)).toMatchObject({ category: 'DEPENDENCY' })
+  },
+)
+
+it.each(['fetch', 'axios', 'got', 'Stripe'] as const)(
+  'an error of %s is an outage if the connection closes within the answer',
+  async (name) => {
+    answer = 'half'
+    expect(await clients[name]().then(() => undefined, classifyHttpOutage)).toMatchObject({
+      category: 'DEPENDENCY',
+    })
   },
 )
 

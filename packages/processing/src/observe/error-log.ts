@@ -139,7 +139,7 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
     stepExceedsAttempts({ id: messageId, contractName }, step) {
       if (once(`${contractName} step exceeds`) === 0) return
       logger.warn(
-        'a step gets further attempts instead of failing, because its timeoutBudget is used up; steps whose names contain an id share one budget, which successes do not refill: for a strict limit, set maxAttempts on the step itself',
+        'a step gets further attempts instead of failing, because its timeoutBudget is used up. In an outage, that is intended. But if the names of steps contain an id, they share one budget, which successes do not refill: for a strict limit, set maxAttempts on the step itself',
         { processor, messageId, contractName, step },
       )
     },

@@ -25,6 +25,9 @@ interface ClientError {
   readonly type?: unknown
   /** Stripe's original error, if the answer was not JSON. */
   readonly raw?: { readonly exception?: unknown } | null
+  /** The request of Node that axios has made, with its response. */
+  readonly request?: { readonly res?: { readonly complete?: unknown } | null } | null
+  readonly code?: unknown
   readonly cause?: unknown
 }
 
@@ -47,7 +50,7 @@ interface ClientError {
 export function classifyHttpOutage(error: unknown): Failure | undefined {
   let link = error
   for (let depth = 0; depth < maxCauses && typeof link === 'object' && link !== null; depth += 1) {
-    const failure = classifyClientError(link) ?? classifyByCode(link)
+    const failure = classifyClientError(link) ?? classifyCutAnswer(link) ?? classifyByCode(link)
     if (failure !== undefined) return failure
     link = (link as ClientError).cause
   }
@@ -69,6 +72,14 @@ function classifyClientError({
   const isUnanswered =
     type === 'StripeConnectionError' || (type === 'StripeAPIError' && raw?.exception !== undefined)
   return isUnanswered ? { category: 'DEPENDENCY', code: 'STRIPE_UNAVAILABLE' } : undefined
+}
+
+/** axios and got have codes of their own for a connection that closes in the middle of the body. axios uses its code for other faults too. */
+function classifyCutAnswer({ code, status, request }: ClientError): Failure | undefined {
+  const isCut =
+    code === 'ERR_HTTP_CONTENT_LENGTH_MISMATCH' ||
+    (code === 'ERR_BAD_RESPONSE' && Number(status) < 300 && request?.res?.complete === false)
+  return isCut ? { category: 'DEPENDENCY', code: 'HTTP_ANSWER_INCOMPLETE' } : undefined
 }
 
 /**
