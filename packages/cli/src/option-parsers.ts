@@ -15,6 +15,15 @@ export function oneId(flags: string, description: string): Option {
   return new Option(flags, description).argParser((value: string) => value.trim())
 }
 
+/**
+ * Trims ids, and drops the blank ones, which come from the empty lines of a file with Windows line ends. If all are blank, they
+ * stay, and are refused later, since an empty list would select everything.
+ */
+export function trimmedIds(given: readonly string[]): string[] {
+  const ids = given.map((id) => id.trim())
+  return ids.every((id) => id === '') ? ids : ids.filter((id) => id !== '')
+}
+
 /** An option that takes an id, and may be repeated. */
 export function severalIds(flags: string, description: string): Option {
   return new Option(flags, description).argParser((value: string, before: readonly string[] | undefined) => [

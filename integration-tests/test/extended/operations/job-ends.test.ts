@@ -178,6 +178,19 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect((await bus.reruns.preview({ ids: caught })).notes.join('\n')).not.toMatch(warning)
   })
 
+  it('warns of a step that an earlier rerun has deleted, if it would get a new stepId too', async () => {
+    await using bus = await operatedBus(kind, { handlers: shop().handlers })
+    const ids = [(await bus.send(order, 'refused')).id]
+    await bus.runUntilIdle()
+    const reruns = createStepReruns(bus.options)
+    await reruns.act({ ids, fromStep: 'charge' }, by)
+    const planOf = async (asNew: boolean) =>
+      (await reruns.preview({ ids, fromStep: 'reserve', asNew, again: true })).notes.join('\n')
+    const warning = /^Warning: steps that an earlier rerun has deleted.*"charge" \(1\)/mu
+    expect(await planOf(true)).toMatch(warning)
+    expect(await planOf(false)).not.toMatch(warning)
+  })
+
   it('names the contracts that a repeated compensation could not send, and logs asNew without sends', async () => {
     await using bus = await operatedBus(kind, { handlers: shop().handlers })
     const { id } = await bus.send(order, 'refused')

@@ -1,6 +1,7 @@
 import { isUuid } from '@litebus/core/adapter'
 import type { MessageSelection } from '@litebus/operations'
 import type { DeadLetterFilter } from '@litebus/redrive'
+import { trimmedIds } from '../option-parsers.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
@@ -92,5 +93,5 @@ export function spellingsOf(given: string): readonly string[] {
 export function withIds<T extends LetterOptions>(ids: readonly string[], options: T): T {
   return ids.length === 0
     ? options
-    : { ...options, message: [...ids.map((id) => id.trim()), ...(options.message ?? [])] }
+    : { ...options, message: [...trimmedIds(ids), ...(options.message ?? [])] }
 }

@@ -10,7 +10,7 @@ import {
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dashed, type Flags } from '../command-line.ts'
 import { stateNames } from './message-columns.ts'
-import { several } from '../option-parsers.ts'
+import { several, trimmedIds } from '../option-parsers.ts'
 import type { Terminal } from '../terminal.ts'
 import { periodOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'
@@ -138,7 +138,7 @@ export function criteriaOf(
   args: readonly string[] = [],
 ): MessageSelection {
   const { state, message = [], contract, tenant, key: orderingKey, error, why, encryptionKey } = options
-  const ids = [...args, ...message].map((id) => id.trim())
+  const ids = trimmedIds([...args, ...message])
   if (state === 'cancelled' && (why ?? state) !== state)
     throw new UsageError('expected --state cancelled or --why, found both: leave one out')
   const handled = periodOf(

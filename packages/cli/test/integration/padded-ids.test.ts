@@ -27,4 +27,9 @@ it('ignores the white space around an id in every command', async () => {
     expect(await run(...words.with(-1, ` ${String(words.at(-1))}\r`))).toMatchObject({ code, out })
   }
   expect((await run('redrive', '--dry-run', '--message', `${id}\r`)).out).toContain(id)
+  // An empty line of such a file is a carriage return. Alone, it must not become a selection of everything.
+  for (const command of [['messages'], ['redrive', '--dry-run']]) {
+    expect((await run(...command, `${id}\r`, '\r')).out).toContain(id)
+    expect((await run(...command, '\r')).out).not.toContain(id)
+  }
 })

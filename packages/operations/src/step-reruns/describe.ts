@@ -52,6 +52,11 @@ export function describe(
       ),
       ...warnOfRenewedFailures(rewinds.flatMap(({ renewed }) => renewed)),
       ...noteOnSteps(
+        'Warning: steps that an earlier rerun has deleted, and that get a new stepId too',
+        rewinds.flatMap(({ renewedAgain }) => renewedAgain),
+        'They have not run since, so they are no longer listed. If such a step had its effect before that rerun, a new stepId would repeat the effect.',
+      ),
+      ...noteOnSteps(
         'Warning: steps that began after a failure, and may have compensated it',
         rewinds.flatMap(({ compensations }) => compensations),
         'Their effects stay. Those that you do not keep (--keep-step, --alone) run again if they are reached.',

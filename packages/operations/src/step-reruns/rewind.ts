@@ -21,6 +21,8 @@ export interface PlannedRewind {
   readonly compensations: readonly StepOutline[]
   /** The stored steps that get a new `stepId`. */
   readonly renewed: readonly StepOutline[]
+  /** The steps that an earlier rerun has deleted, that have not run since, and that get a new `stepId`. */
+  readonly renewedAgain: readonly RepeatedStep[]
   /** The descendants that a plain redrive would revive. */
   readonly returning: readonly FamilyMember[]
   /** Whether a step that stays has lost the result of a child, so that the function could take another branch. */
@@ -90,6 +92,7 @@ export async function planRewind(
       (step) => fates.has(step) && step.endedAt !== undefined,
     ),
     renewed: request.asNew === true ? [...removed] : [],
+    renewedAgain: request.asNew === true ? deletedBefore(source) : [],
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
     keepsDeadline: [...fates].some(
@@ -151,6 +154,12 @@ export function repeatedBefore({ steps }: FamilyMember): readonly RepeatedStep[]
   return steps.find(({ kind }) => kind === 'correction')?.rewind ?? []
 }
 
+/** The steps that earlier reruns have deleted, and that have not run since. */
+function deletedBefore(source: FamilyMember): readonly RepeatedStep[] {
+  const stored = new Set(source.steps.map(({ name }) => name))
+  return repeatedBefore(source).filter(({ name }) => !stored.has(name))
+}
+
 /** The only contracts that a step which had finished may send again. Undefined if it may send all. */
 export function limitOfSends({ sends, asNew = false }: StepRerunRequest): readonly string[] | undefined {
   return sends ?? (asNew ? undefined : [])
@@ -174,8 +183,7 @@ function repeatedSteps(
     })
   }
   // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.
-  const stored = new Set(source.steps.map(({ name }) => name))
-  for (const { name } of before) if (!stored.has(name)) repeat(name, false)
+  for (const { name } of deletedBefore(source)) repeat(name, false)
   for (const { name, kind, endedAt } of steps) repeat(name, kind === 'step' && endedAt !== undefined)
   // The unfinished copy of a whole rerun keeps its choice, since its original has finished the steps that it lacks.
   const overridesCopy = source.state === 'succeeded' || before[0]?.overridesCopy
