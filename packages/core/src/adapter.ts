@@ -1,6 +1,7 @@
 /*
- * The API for authors of stores and transports. Names that the adapter guides do not use are helpers of the LiteBus
- * packages: they stay exported, but are not meant for users. New helpers go to `internal.ts`.
+ * The API for authors of stores and transports. Our broker transports import nothing else from core but its main entry,
+ * so a helper that they need belongs here, and in `docs/reference/adapters.md`. Helpers that only the other LiteBus
+ * packages need go to `internal.ts`.
  */
 import './node-version.ts'
 
@@ -13,6 +14,7 @@ export {
 } from './api/contracts/contract-registry.ts'
 export {
   createDeliveryLedger,
+  maxBufferedBytes,
   type DeliveryFacts,
   type SendResult,
   type SettlementDriver,
@@ -232,7 +234,31 @@ export {
 } from './ports/transport.ts'
 export { hasMessageShape } from './transport-kit/publishing/has-message-shape.ts'
 export { publishFailures } from './transport-kit/publishing/publish-failures.ts'
-export { publishInKeyOrder } from './transport-kit/publishing/publish-in-key-order.ts'
+export { collectOutcomes, publishInKeyOrder } from './transport-kit/publishing/publish-in-key-order.ts'
+export {
+  createPublishCall,
+  PendingPublish,
+  type PublishCall,
+  type PublishCallOptions,
+} from './transport-kit/publishing/publish-call.ts'
+export {
+  deadLettersIn,
+  isMissingPermission,
+  isMissingResource,
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
+  unsafeResource,
+  type ServiceLayout,
+  type ServiceNames,
+} from './transport-kit/deliveries/service-layout.ts'
+export { RecreatedSources } from './transport-kit/deliveries/recreated-sources.ts'
+export { inFreshContext } from './api/handlers/fresh-context.ts'
+export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
+export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
+export { unquoted } from './util/options/unquoted.ts'
+export { processWide } from './util/process/process-wide.ts'
 export { storeRule } from './store-kit/stores/store-rule.ts'
 export {
   leaseRequestDefaults,
@@ -283,7 +309,14 @@ export {
 export { createDeadline, type Deadline } from './util/time/deadline.ts'
 export { createCommonLimit, type CommonLimit } from './util/time/common-limit.ts'
 export { inTime, within, withinOr, type Patience, type TimeLimit } from './compat/timeout-aliases.ts'
-export { sleep, untilAborted, whenAborted } from './util/time/waits.ts'
+export {
+  sleep,
+  untilAborted,
+  whenAborted,
+  withTimeout,
+  withTimeoutOr,
+  type Timeout,
+} from './util/time/waits.ts'
 export { maxTimerMs, clampTimerMs } from './util/time/system-clock.ts'
 export { headerBounds, checkHeaderBounds, type HeaderBounds } from './transport-kit/wire/header-bounds.ts'
 export {

@@ -1,6 +1,7 @@
 /*
  * Helpers that the LiteBus packages share. They are not meant for applications or third-party adapters. Packages of
- * different versions share one core, so names are only added within a major version.
+ * different versions share one core, so names are only added within a major version. For that reason, a name that has
+ * become public in `adapter.ts` is still exported here.
  */
 import './node-version.ts'
 

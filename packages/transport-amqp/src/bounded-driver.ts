@@ -1,5 +1,4 @@
-import { boundCalls, unpatched } from '@litebus/core/adapter'
-import { withTimeout, type Timeout } from '@litebus/core/internal'
+import { boundCalls, unpatched, withTimeout, type Timeout } from '@litebus/core/adapter'
 import type { AmqpDriverChannel, AmqpDriverConnection } from './driver.ts'
 
 /** A connection whose promises all settle. */

@@ -1,5 +1,12 @@
-import { absenceOf, backoffDelayMs, brokerUnavailable, sleep, whenAborted } from '@litebus/core/adapter'
-import { createLogThrottle, withTimeout } from '@litebus/core/internal'
+import {
+  absenceOf,
+  backoffDelayMs,
+  brokerUnavailable,
+  createLogThrottle,
+  sleep,
+  whenAborted,
+  withTimeout,
+} from '@litebus/core/adapter'
 import { boundDriver, type BoundConnection } from './bounded-driver.ts'
 import { ConnectionLossError } from './connection-loss.ts'
 import type { AmqpDriverConnection } from './driver.ts'

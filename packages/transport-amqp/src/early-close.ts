@@ -1,7 +1,7 @@
 import nodeModule from 'node:module'
 import { dirname, join } from 'node:path'
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 import { connect } from 'amqplib'
 
 /** The part of the client's own connection that matters here; the client does not export it. */

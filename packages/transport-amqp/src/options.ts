@@ -8,10 +8,10 @@ import {
   reconnectDefaults,
   resolveOptions,
   resolveReconnect,
+  unquoted,
   type OptionShape,
   type OutboundMessage,
 } from '@litebus/core/adapter'
-import { unquoted } from '@litebus/core/internal'
 import type { AmqpDriverConnection } from './driver.ts'
 import { topologyFaults } from './topology/check-topology.ts'
 import { limitsInArguments, withNamedQueueArguments } from './topology/named-arguments.ts'

@@ -1,5 +1,9 @@
-import { publishFailures, type OutboundMessage, type PublishOutcome } from '@litebus/core/adapter'
-import { PendingPublish } from '@litebus/core/internal'
+import {
+  PendingPublish,
+  publishFailures,
+  type OutboundMessage,
+  type PublishOutcome,
+} from '@litebus/core/adapter'
 import type { OpenConnection } from './connection.ts'
 import type { AmqpDriverMessage } from './driver.ts'
 import { gatherWrites } from './gather-writes.ts'

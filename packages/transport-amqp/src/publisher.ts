@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Failure } from '@litebus/core'
 import {
+  createPublishCall,
   publishFailures,
   publishInKeyOrder,
   publishRefusal,
@@ -8,7 +9,6 @@ import {
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { createPublishCall } from '@litebus/core/internal'
 import type { AmqpConnection } from './connection.ts'
 import { carriedBytes } from './headers.ts'
 import { createKnownExchanges } from './known-exchanges.ts'

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 import { connect as connectAmqplib, credentials } from 'amqplib'
 import type { AmqpDriverConnection } from './driver.ts'
 import { hearEarlyClose } from './early-close.ts'

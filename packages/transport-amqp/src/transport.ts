@@ -4,8 +4,9 @@ import {
   createTransportConsumer,
   shareAbsence,
   transportInstruments,
+  withTimeout,
+  withTimeoutOr,
 } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
 import type { AmqpDriverConnection } from './driver.ts'

@@ -1,6 +1,5 @@
 import { ServiceBusClient, ServiceBusError } from '@azure/service-bus'
-import { transportClosed } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { transportClosed, withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import type { ResolvedServiceBusOptions } from './options.ts'
 import { watchConnection } from './sdk-internals.ts'
 

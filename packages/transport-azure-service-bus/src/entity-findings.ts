@@ -1,6 +1,5 @@
 import type { QueueProperties, TopicProperties } from '@azure/service-bus'
-import type { Finding, TopologyResource } from '@litebus/core/adapter'
-import { unsafeResource } from '@litebus/core/internal'
+import { unsafeResource, type Finding, type TopologyResource } from '@litebus/core/adapter'
 
 /** The properties of a queue, topic or subscription. */
 export type Properties = Partial<QueueProperties & TopicProperties>

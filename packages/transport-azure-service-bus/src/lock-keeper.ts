@@ -1,6 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { createLinkedList, type ListEntry, type Timer } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { createLinkedList, withTimeout, type ListEntry, type Timer } from '@litebus/core/adapter'
 import { codeOf } from './errors.ts'
 
 /** A lock of a message or session that is held. */

@@ -14,9 +14,9 @@ import {
   resolveGroup,
   resolveOptions,
   resolveReconnect,
+  unquoted,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { unquoted } from '@litebus/core/internal'
 import { destinationOf } from './entity-path.ts'
 
 /**

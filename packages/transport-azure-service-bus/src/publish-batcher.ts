@@ -4,9 +4,9 @@ import {
   sleep,
   untilAborted,
   type OutboundMessage,
+  type PendingPublish,
   type PublishOutcome,
 } from '@litebus/core/adapter'
-import type { PendingPublish } from '@litebus/core/internal'
 import { maxBatchBytes, maxBatchMessages } from './capabilities.ts'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { busyDelaysMs, codeOf, isRefusal, outcomeOf } from './errors.ts'

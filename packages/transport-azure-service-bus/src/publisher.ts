@@ -1,5 +1,10 @@
-import { publishInKeyOrder, publishRefusal, type TransportPublisher } from '@litebus/core/adapter'
-import { createPublishCall, PendingPublish } from '@litebus/core/internal'
+import {
+  createPublishCall,
+  PendingPublish,
+  publishInKeyOrder,
+  publishRefusal,
+  type TransportPublisher,
+} from '@litebus/core/adapter'
 import { publishLimits } from './capabilities.ts'
 import type { ServiceBusConnection } from './connection.ts'
 import { carriedBytes } from './headers.ts'

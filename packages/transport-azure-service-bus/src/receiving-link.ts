@@ -8,12 +8,12 @@ import type {
 import type { Clock, Logger } from '@litebus/core'
 import {
   createLinkedList,
+  withTimeoutOr,
   type LinkedList,
   type ListEntry,
   type SettlementResult,
   type Timer,
 } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
 import { codeOf } from './errors.ts'
 import type { HeldLock } from './lock-keeper.ts'
 import {

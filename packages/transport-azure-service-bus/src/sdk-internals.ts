@@ -5,7 +5,7 @@ import type {
   ServiceBusReceiver,
 } from '@azure/service-bus'
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 
 /*
  * Access to SDK internals that have no public API. Each access is guarded, and a missing part is logged once. The

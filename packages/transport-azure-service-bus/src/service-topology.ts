@@ -1,20 +1,18 @@
 import { ServiceBusAdministrationClient } from '@azure/service-bus'
 import { OptionsError, TopologyMismatchError } from '@litebus/core'
 import {
-  sleep,
-  type Finding,
-  type ServiceDescription,
-  type ServiceTopology,
-  type TopologyResource,
-} from '@litebus/core/adapter'
-import {
   missingPermission,
   missingResource,
   serviceLayout,
   serviceNames,
+  sleep,
   withTimeout,
+  type Finding,
+  type ServiceDescription,
   type ServiceLayout,
-} from '@litebus/core/internal'
+  type ServiceTopology,
+  type TopologyResource,
+} from '@litebus/core/adapter'
 import { entityFindings, type Properties } from './entity-findings.ts'
 import { codeOf, unusable } from './errors.ts'
 import type { ResolvedServiceBusOptions, ServiceBusEntity } from './options.ts'

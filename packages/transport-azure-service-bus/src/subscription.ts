@@ -1,13 +1,13 @@
 import type { ServiceBusReceiver } from '@azure/service-bus'
 import {
   createSubscription,
+  maxBufferedBytes,
   type Delivery,
   type ManagedSubscription,
   type SettlementResult,
   type SubscribeRequest,
 } from '@litebus/core/adapter'
 import { isLiteBusError } from '@litebus/core'
-import { maxBufferedBytes } from '@litebus/core/internal'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { isDeadLetterPath } from './entity-path.ts'

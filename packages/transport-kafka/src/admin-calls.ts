@@ -1,4 +1,4 @@
-import { withTimeout, type Timeout } from '@litebus/core/internal'
+import { withTimeout, type Timeout } from '@litebus/core/adapter'
 
 /** An admin client. */
 interface Administrator {

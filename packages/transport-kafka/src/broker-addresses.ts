@@ -1,5 +1,5 @@
 /* Reads the option `brokers`, whose addresses providers often print with a scheme, such as `SASL_SSL://host:9092`. */
-import { unquoted } from '@litebus/core/internal'
+import { unquoted } from '@litebus/core/adapter'
 
 type ClientOptions = Readonly<Record<string, unknown>>
 

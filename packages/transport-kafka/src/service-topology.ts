@@ -1,12 +1,15 @@
 import { isLiteBusError, OptionsError, TopologyMismatchError } from '@litebus/core'
 import {
   brokerUnavailable,
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
   sleep,
   type Finding,
   type ServiceDescription,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { missingPermission, missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
 import type { DescribedPartition, KafkaDriver, NewTopic } from './driver.ts'
 import { innerErrorOf, safeText } from './errors.ts'
 import type { ResolvedKafkaOptions } from './options.ts'

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
 import { safeText } from './errors.ts'
 import type { ResolvedKafkaOptions } from './options.ts'
 

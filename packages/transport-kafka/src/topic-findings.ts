@@ -1,5 +1,4 @@
-import type { Finding } from '@litebus/core/adapter'
-import { unsafeResource } from '@litebus/core/internal'
+import { unsafeResource, type Finding } from '@litebus/core/adapter'
 import type { DescribedPartition, KafkaDriver } from './driver.ts'
 
 /** The settings of a topic that can lose or stop records, as far as the client can read them. */

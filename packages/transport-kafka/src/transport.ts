@@ -1,6 +1,5 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { brokerUnavailable, transportClosed } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { brokerUnavailable, transportClosed, withTimeoutOr } from '@litebus/core/adapter'
 import { boundDriver } from './bounded-driver.ts'
 import { kafkaCapabilities } from './capabilities.ts'
 import { configuredGroup, createKafkaConsumer } from './consuming/consumer.ts'

@@ -1,5 +1,7 @@
 import type { Failure } from '@litebus/core'
 import {
+  createPublishCall,
+  PendingPublish,
   publishFailures,
   publishInKeyOrder,
   publishRefusal,
@@ -8,7 +10,6 @@ import {
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import { createPublishCall, PendingPublish } from '@litebus/core/internal'
 import type { MemoryQueue } from './broker/memory-queue.ts'
 import { queueDefaults } from './broker/topology.ts'
 import type { MemoryConnection } from './connection.ts'

@@ -1,5 +1,10 @@
-import type { ServiceDescription, ServiceTopology } from '@litebus/core/adapter'
-import { missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
+import {
+  missingResource,
+  serviceLayout,
+  serviceNames,
+  type ServiceDescription,
+  type ServiceTopology,
+} from '@litebus/core/adapter'
 import type { MemoryBroker } from './broker/memory-broker.ts'
 import type { MemoryQueueOptions } from './broker/topology.ts'
 

@@ -1,4 +1,4 @@
-import { withTimeout, type Timeout } from '@litebus/core/internal'
+import { withTimeout, type Timeout } from '@litebus/core/adapter'
 
 /** Sends a request and aborts it on timeout. The wait ends even if the SDK client hangs. */
 export async function abortableRequest<T>(

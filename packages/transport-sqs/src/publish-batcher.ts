@@ -1,7 +1,12 @@
 import type { SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs'
 import type { Clock, Failure } from '@litebus/core'
-import { backoffDelayMs, publishFailures, sleep, type PublishOutcome } from '@litebus/core/adapter'
-import type { PendingPublish } from '@litebus/core/internal'
+import {
+  backoffDelayMs,
+  publishFailures,
+  sleep,
+  type PendingPublish,
+  type PublishOutcome,
+} from '@litebus/core/adapter'
 import type { BatchAnswer } from './batch-answer.ts'
 import { maxEntries } from './calls.ts'
 import {

@@ -1,18 +1,16 @@
 import { isLiteBusError } from '@litebus/core'
 import {
+  createLogThrottle,
+  createPublishCall,
+  PendingPublish,
   publishFailures,
   publishInKeyOrder,
   publishRefusal,
   type OutboundMessage,
+  type PublishCall,
   type PublishOutcome,
   type TransportPublisher,
 } from '@litebus/core/adapter'
-import {
-  createLogThrottle,
-  createPublishCall,
-  PendingPublish,
-  type PublishCall,
-} from '@litebus/core/internal'
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'

@@ -1,6 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { backoffDelayMs, sleep } from '@litebus/core/adapter'
-import { missingResource } from '@litebus/core/internal'
+import { backoffDelayMs, missingResource, sleep } from '@litebus/core/adapter'
 import { setBounded } from './bounded-map.ts'
 import type { SqsCalls } from './calls.ts'
 import { isAccess, isMissingQueue, isTransient, missingQueue, readFault, isDenied } from './errors.ts'

@@ -1,6 +1,5 @@
 import { isLiteBusError, TransportClosedError, type Transport } from '@litebus/core'
-import { createTransportConsumer } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { createTransportConsumer, withTimeoutOr } from '@litebus/core/adapter'
 import { createSqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
 import { readFault, unavailable } from './errors.ts'

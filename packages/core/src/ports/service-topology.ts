@@ -52,7 +52,10 @@ export interface StreamStateWithRetired extends StreamState {
 
 /** The streams, subscriptions and dead-letter queues of one service. Messages of one ordering key keep their order. */
 export interface ServiceTopology {
-  /** The sources of its events. They may also deliver contracts that it has not subscribed to, which are skipped. */
+  /**
+   * The sources of its events, one for each entry of `subscribes` and in that order. They may also deliver contracts that
+   * it has not subscribed to, which are skipped.
+   */
   readonly eventSources: readonly string[]
   /** The source of its commands, if it receives any. It is separate, because an unknown command is kept. */
   readonly commandSource?: string
@@ -74,7 +77,15 @@ export interface ServiceTopology {
    * @throws TransportUnavailableError if the broker cannot be reached.
    */
   apply(): Promise<void>
-  /** Like `apply`, but changes nothing: a missing object is a `TopologyMismatchError`. */
+  /**
+   * Checks the objects of `resources`, and changes nothing. A bus calls it before `apply` to find out whether a queue
+   * that once existed has been deleted with its messages. It reports that loss only for an error that
+   * `missingResource` has created, since any other mismatch leaves the messages in place.
+   *
+   * @throws the error of `missingResource` if an object does not exist.
+   * @throws the error of `missingPermission` if the broker denies access, or a `TopologyMismatchError` for a conflicting object.
+   * @throws TransportUnavailableError if the broker cannot be reached.
+   */
   verify(): Promise<void>
   /**
    * For `litebus verify`: deletes one of `resources` with its messages, even if other services use it. Stop the readers first,

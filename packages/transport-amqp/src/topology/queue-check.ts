@@ -1,6 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Finding } from '@litebus/core/adapter'
-import { deadLettersIn, type ServiceLayout } from '@litebus/core/internal'
+import { deadLettersIn, type Finding, type ServiceLayout } from '@litebus/core/adapter'
 import type { AmqpDriverConnection } from '../driver.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose } from '../server-close.ts'

@@ -1,6 +1,5 @@
 import { InvalidOperationError } from '@litebus/core'
-import type { TopologyResource } from '@litebus/core/adapter'
-import { missingPermission } from '@litebus/core/internal'
+import { missingPermission, type TopologyResource } from '@litebus/core/adapter'
 import type { AmqpDriverConnection } from '../driver.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'

@@ -1,19 +1,17 @@
 import { isLiteBusError, OptionsError, type TopologyMismatchError } from '@litebus/core'
 import {
   brokerUnavailable,
-  type Finding,
-  type ServiceDescription,
-  type ServiceTopology,
-  type TopologyResource,
-} from '@litebus/core/adapter'
-import {
   missingPermission,
   missingResource,
   serviceLayout,
   serviceNames,
   withTimeout,
+  type Finding,
+  type ServiceDescription,
   type ServiceLayout,
-} from '@litebus/core/internal'
+  type ServiceTopology,
+  type TopologyResource,
+} from '@litebus/core/adapter'
 import type { AmqpConnection } from '../connection.ts'
 import type { AmqpDriverConnection } from '../driver.ts'
 import { safeText } from '../errors.ts'

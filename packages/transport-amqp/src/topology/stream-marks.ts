@@ -1,5 +1,4 @@
-import type { ServiceTopology } from '@litebus/core/adapter'
-import { serviceNames } from '@litebus/core/internal'
+import { serviceNames, type ServiceTopology } from '@litebus/core/adapter'
 import type { AmqpDriverChannel, AmqpDriverConnection } from '../driver.ts'
 import { onReusedChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose } from '../server-close.ts'

@@ -1,5 +1,5 @@
 import type { Clock, Logger, TopologyMismatchError } from '@litebus/core'
-import { RecreatedSources, withTimeout } from '@litebus/core/internal'
+import { RecreatedSources, withTimeout } from '@litebus/core/adapter'
 import type { AmqpDriverConnection } from '../driver.ts'
 import type { AmqpConnectionRole } from '../options.ts'
 import { readServerClose } from '../server-close.ts'

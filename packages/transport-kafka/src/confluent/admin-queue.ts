@@ -1,5 +1,4 @@
-import { transportClosed } from '@litebus/core/adapter'
-import { withTimeout, type Timeout } from '@litebus/core/internal'
+import { transportClosed, withTimeout, type Timeout } from '@litebus/core/adapter'
 import type { ConfluentAdmin } from './client-shape.ts'
 import { isAnswer } from './confluent-errors.ts'
 import { createSemaphore, type Semaphore } from './thread-share.ts'

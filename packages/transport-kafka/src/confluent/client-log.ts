@@ -1,5 +1,4 @@
-import { withoutSecrets } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle, withoutSecrets } from '@litebus/core/adapter'
 import type { ResolvedKafkaOptions } from '../options.ts'
 
 /** Creates the logger of one client. `onError` gets each of its error lines. */

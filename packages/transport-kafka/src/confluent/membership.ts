@@ -1,7 +1,13 @@
 import { setMaxListeners } from 'node:events'
 import type { Logger } from '@litebus/core'
-import { sleep, untilAborted } from '@litebus/core/adapter'
-import { inFreshContext, withTimeout, withTimeoutOr, type Timeout } from '@litebus/core/internal'
+import {
+  inFreshContext,
+  sleep,
+  untilAborted,
+  withTimeout,
+  withTimeoutOr,
+  type Timeout,
+} from '@litebus/core/adapter'
 import type { GroupTopic, KafkaMembership, MembershipEvents, OffsetToCommit } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'

@@ -1,5 +1,5 @@
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 import type { ConfluentConsumer } from './client-shape.ts'
 
 interface Position {

@@ -1,5 +1,4 @@
-import { untilAborted } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { processWide, untilAborted } from '@litebus/core/adapter'
 
 /** Runs work when a slot is free, in the order of the calls. If the signal aborts first, the work never runs. */
 export type Semaphore = <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>

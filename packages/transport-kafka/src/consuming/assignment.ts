@@ -1,5 +1,10 @@
-import type { DeliveryFacts, ReturnOptions, SendResult, SubscribeOptions } from '@litebus/core/adapter'
-import { maxBufferedBytes } from '@litebus/core/internal'
+import {
+  maxBufferedBytes,
+  type DeliveryFacts,
+  type ReturnOptions,
+  type SendResult,
+  type SubscribeOptions,
+} from '@litebus/core/adapter'
 import type { EmptyRange, FetchedBatch, FetchedRecord } from '../driver.ts'
 import type { Committer } from './committer.ts'
 import { readDelivery, readMessage } from './delivery-facts.ts'

@@ -1,6 +1,12 @@
 import { isLiteBusError } from '@litebus/core'
-import { backoffDelayMs, brokerUnavailable, sleep, type SubscribeOptions } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import {
+  backoffDelayMs,
+  brokerUnavailable,
+  sleep,
+  withTimeout,
+  withTimeoutOr,
+  type SubscribeOptions,
+} from '@litebus/core/adapter'
 import type { GroupTopic, KafkaDriver } from '../driver.ts'
 import { membershipFault, missingTopic } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'

@@ -1,5 +1,5 @@
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 import { hideAborted, type FetchedPartition } from './aborted-records.ts'
 import type { ClientSettings } from './client-settings.ts'
 import type { KafkaJsConsumer } from './client-shape.ts'

@@ -1,4 +1,4 @@
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import { createAdminCalls } from '../admin-calls.ts'
 import { deleteWith } from '../deletion.ts'
 import {

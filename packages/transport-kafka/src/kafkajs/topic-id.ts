@@ -1,5 +1,5 @@
 import type { Logger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
+import { warnOfMissingInternal } from '@litebus/core/adapter'
 import type { TopicIdentity } from '../topic-identity.ts'
 import type { KafkaJsClient } from './client-shape.ts'
 import { clusterFactoryOf } from './request-queues.ts'

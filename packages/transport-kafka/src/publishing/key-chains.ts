@@ -1,5 +1,4 @@
-import type { OutboundMessage, PublishOutcome } from '@litebus/core/adapter'
-import { PendingPublish } from '@litebus/core/internal'
+import { PendingPublish, type OutboundMessage, type PublishOutcome } from '@litebus/core/adapter'
 import type { ProducedRecord } from '../driver.ts'
 
 /** The messages of one ordering key in one call. They share requests; once one fails, later ones are not sent. */

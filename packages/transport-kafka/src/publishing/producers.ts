@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
 import type { KafkaDriver, KafkaDriverProducer } from '../driver.ts'
 
 /** A producer that could not be opened: nothing was sent. */

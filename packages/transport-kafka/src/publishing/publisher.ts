@@ -1,6 +1,12 @@
 import { isLiteBusError, type Failure } from '@litebus/core'
-import { publishFailures, type PublishOutcome, type TransportPublisher } from '@litebus/core/adapter'
-import { createLogThrottle, collectOutcomes, createPublishCall } from '@litebus/core/internal'
+import {
+  collectOutcomes,
+  createLogThrottle,
+  createPublishCall,
+  publishFailures,
+  type PublishOutcome,
+  type TransportPublisher,
+} from '@litebus/core/adapter'
 import { WriteFailures, type DescribedPartition, type KafkaDriver } from '../driver.ts'
 import { safeText } from '../errors.ts'
 import type { ResolvedKafkaOptions } from '../options.ts'

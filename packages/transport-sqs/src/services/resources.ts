@@ -1,5 +1,4 @@
-import type { TopologyResource } from '@litebus/core/adapter'
-import type { ServiceLayout, ServiceNames } from '@litebus/core/internal'
+import type { ServiceLayout, ServiceNames, TopologyResource } from '@litebus/core/adapter'
 import { queuePolicy } from './queue-policy.ts'
 
 type Attributes = Record<string, string>

@@ -1,18 +1,16 @@
 import { isLiteBusError, OptionsError, TopologyMismatchError, type Clock } from '@litebus/core'
 import {
   brokerUnavailable,
-  type Finding,
-  type ServiceDescription,
-  type ServiceTopology,
-  type StreamState,
-} from '@litebus/core/adapter'
-import {
   isMissingPermission,
   missingPermission,
   missingResource,
   serviceLayout,
   unsafeResource,
-} from '@litebus/core/internal'
+  type Finding,
+  type ServiceDescription,
+  type ServiceTopology,
+  type StreamState,
+} from '@litebus/core/adapter'
 import type { SqsCalls } from '../calls.ts'
 import { isDenied, isMissingQueue, readFault, unavailable } from '../errors.ts'
 import { readConsistently, rereadMs, rereadMsOf } from '../eventual-consistency.ts'

@@ -31,7 +31,7 @@ export interface ServiceLayout {
   readonly paths: Omit<ServiceTopology, 'resources' | 'apply' | 'verify'>
 }
 
-/** Names the objects of a service. */
+/** Derives the names of a service's objects, and the sources and routes of its `ServiceTopology`. */
 export function serviceLayout(
   { service, publishes, subscribes, sendsTo, receivesCommands }: ServiceDescription,
   names: ServiceNames = serviceNames,
@@ -56,7 +56,10 @@ export function serviceLayout(
 
 const missing = Symbol.for('@litebus/missing-resource')
 
-/** An object of a service does not exist. */
+/**
+ * Creates the error that `ServiceTopology.verify` throws if an object of a service does not exist. The error has a mark,
+ * by which a bus tells a deleted queue from other mismatches and reports that messages may be lost.
+ */
 export function missingResource({
   kind,
   name,
@@ -75,7 +78,7 @@ export function isMissingResource(error: Error): boolean {
 
 const denied = Symbol.for('@litebus/missing-permission')
 
-/** The broker denied a request to create or inspect an object of a service. */
+/** Creates the error for a request to create or inspect an object of a service that the broker has denied. */
 export function missingPermission(permission: string, name: string): TopologyMismatchError {
   const error = new TopologyMismatchError(
     `expected the permission ${permission} for ${name}, found that the broker denies access; grant it, or create the ` +
@@ -94,7 +97,10 @@ export function isMissingPermission(error: Error): boolean {
   return denied in error
 }
 
-/** An existing object has a setting that can lose or reorder messages. */
+/**
+ * Creates an entry of `ServiceTopology.findings` for an object with a setting that can lose or reorder messages. `fault`
+ * continues the sentence "The queue NAME", as in `'drops its oldest messages when it is full'`.
+ */
 export function unsafeResource(
   { kind, name }: Pick<TopologyResource, 'kind' | 'name'>,
   fault: string,
@@ -103,7 +109,7 @@ export function unsafeResource(
   return { check: 'queues', severity: 'error', problem: `The ${kind} ${name} ${fault}.`, remedy }
 }
 
-/** Reports a dead-letter queue that is not empty. `flags` tell the CLI where it is. */
+/** Creates the findings for a dead-letter queue: none if it is empty. `flags` are the options by which the CLI reaches the broker. */
 export function deadLettersIn(queue: string, count: number, flags: string): Finding[] {
   if (count === 0) return []
   return [
