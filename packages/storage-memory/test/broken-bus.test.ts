@@ -81,6 +81,50 @@ const faults: [fault: string, foundBy: string, damage: Damage][] = [
     }),
   ],
   [
+    'ignores the case of contracts in subscriptions',
+    'exact texts: similar contracts',
+    ({ subscriptions }) => ({
+      subscriptions: {
+        ...subscriptions,
+        add: (rows) =>
+          subscriptions.add(rows.map((row) => ({ ...row, contract: row.contract.toLowerCase() }))),
+      },
+    }),
+  ],
+  [
+    'ignores trailing spaces in the keys of timers',
+    'exact texts: a timer',
+    ({ timers }) => ({
+      timers: { ...timers, set: (timer) => timers.set({ ...timer, key: timer.key.trimEnd() }) },
+    }),
+  ],
+  [
+    'ignores the case of step names',
+    'exact texts: steps',
+    ({ inbox, inbox: { steps } }) => ({
+      inbox: {
+        ...inbox,
+        steps: {
+          ...steps!,
+          save: (lease, step) => steps!.save(lease, { ...step, name: step.name.toLowerCase() }),
+        },
+      },
+    }),
+  ],
+  [
+    'ignores the case of saga keys',
+    'exact texts: similar keys',
+    ({ inbox, inbox: { sagas } }) => ({
+      inbox: {
+        ...inbox,
+        sagas: {
+          ...sagas!,
+          lock: (key, transaction) => sagas!.lock({ ...key, key: key.key.toLowerCase() }, transaction),
+        },
+      },
+    }),
+  ],
+  [
     'cancels outside the transaction',
     'timers: change with',
     ({ timers }) => ({ timers: { ...timers, cancel: (timer) => timers.cancel(timer) } }),

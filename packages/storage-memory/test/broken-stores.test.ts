@@ -1,6 +1,7 @@
 import { storeConformance } from '@litebus/conformance'
 import { appendFaults } from './broken/append-faults.ts'
 import { damaged } from './broken/broken-store.ts'
+import { comparisonFaults } from './broken/comparison-faults.ts'
 import { deadLetterFaults } from './broken/dead-letter-faults.ts'
 import { describeFaults } from './broken/describe-faults.ts'
 import { goingOnFaults } from './broken/going-on-faults.ts'
@@ -14,6 +15,7 @@ describeFaults({
   subject: 'store',
   faults: [
     ...appendFaults,
+    ...comparisonFaults,
     ...leaseFaults,
     ...laneFaults,
     ...otherFaults,

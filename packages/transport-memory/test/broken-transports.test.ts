@@ -6,9 +6,10 @@ import { memoryProfile, openMemoryFixture } from './memory-fixture.ts'
 import { brokenDeliveries } from './broken/deliveries.ts'
 import { brokenPublishers } from './broken/publishers.ts'
 import { brokenSubscriptions } from './broken/subscriptions.ts'
+import { brokenTopologies } from './broken/topologies.ts'
 import { later, withPublish, wrapTransport } from './broken/wrap.ts'
 
-const broken = [...brokenPublishers, ...brokenDeliveries, ...brokenSubscriptions]
+const broken = [...brokenPublishers, ...brokenDeliveries, ...brokenSubscriptions, ...brokenTopologies]
 
 /** A correct transport without delays, for the cases that run only on such a transport. */
 function withoutDelay(base: Transport): Transport {
@@ -123,7 +124,7 @@ describe('the transport suite', () => {
   it('lists exactly the capabilities that a profile rules out', () => {
     const suite = transportConformance({
       adapter: 'plain only',
-      profile: { ...delayless(memoryProfile()), foreignPublisher: false },
+      profile: { ...delayless(memoryProfile()), foreignPublisher: false, topology: false },
       open: (scope) => Promise.resolve(openMemoryFixture(scope)),
     })
     expect([...new Set(suite.ruledOut.map(({ capability }) => capability))].sort()).toEqual([
@@ -134,6 +135,7 @@ describe('the transport suite', () => {
       'ordered',
       'outlivesConnections',
       'routed',
+      'topology',
     ])
   })
 })

@@ -102,6 +102,7 @@ export function memoryProfile(): TransportProfile {
       limited: transport.capabilitiesOf('limited'),
     },
     refusingDestination: true,
+    topology: true,
     foreignPublisher: true,
   }
 }

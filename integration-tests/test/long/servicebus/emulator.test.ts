@@ -31,7 +31,11 @@ await describeWithServices(
       registerSuite(
         transportConformance({
           adapter: `emulator, ${source}`,
-          profile: { ...serviceBusProfile(source, options, maxDeliveryCount), refusingDestination: false },
+          profile: {
+            ...serviceBusProfile(source, options, maxDeliveryCount),
+            refusingDestination: false,
+            topology: false,
+          },
           open: (scope) => openServiceBusFixture(scope, source, { server, options, maxDeliveryCount }),
         }),
         { describe, it },

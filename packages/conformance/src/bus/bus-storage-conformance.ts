@@ -2,6 +2,7 @@ import { bindSuite, type BoundSuite, type SuiteBinding } from '../frame/suite.ts
 import type { BusStorageCapabilities, BusStorageFixture } from './bus-storage-fixture.ts'
 import { choreCases } from './cases/chores.ts'
 import { busCompletionCases } from './cases/completion.ts'
+import { busExactTextCases } from './cases/exact-texts.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
 import { partitionCases } from './cases/partitions.ts'
@@ -39,6 +40,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...timerTriggerCases,
     ...scheduleCases,
     ...redriveAuditCases,
+    ...busExactTextCases,
   ]
   return bindSuite('bus storage', cases, binding)
 }

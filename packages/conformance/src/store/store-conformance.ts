@@ -10,11 +10,13 @@ import { clockSkewCases } from './cases/clock-skew.ts'
 import { completionCases } from './cases/completion.ts'
 import { deadLetterSearchCases } from './cases/dead-letter-search.ts'
 import { dedupCases } from './cases/dedup.ts'
+import { exactTextCases } from './cases/exact-texts.ts'
 import { fairTenantCases } from './cases/fair-tenants.ts'
 import { fencingCases } from './cases/fencing.ts'
 import { goingOnCases } from './cases/going-on.ts'
 import { groupLimitCases } from './cases/group-limits.ts'
 import { groupCases } from './cases/groups.ts'
+import { lateDuplicateCases } from './cases/late-duplicates.ts'
 import { leaseCases } from './cases/lease.ts'
 import { keyTurnCases } from './cases/key-turns.ts'
 import { lineCases } from './cases/line.ts'
@@ -36,6 +38,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
   const cases = [
     ...appendCases,
     ...dedupCases,
+    ...exactTextCases,
     ...leaseCases(options),
     ...byteLimitCases,
     ...groupCases,
@@ -52,6 +55,7 @@ export function storeConformance(binding: StoreBinding, options: StoreSuiteOptio
     ...settleCases,
     ...completionCases,
     ...callersTransactionCases,
+    ...lateDuplicateCases,
     ...unawaitedWriteCases,
     ...administrationCases,
     ...administrationInputCases,

@@ -22,7 +22,10 @@ export interface CallersTransaction<TTransaction = unknown> {
 export interface StoreFixture<TTransaction = unknown> extends StorePair<TTransaction> {
   /** A second storage on the same data, as another process would have it. */
   another(): Promise<StorePair<TTransaction>>
-  /** Opens a transaction of the caller. */
+  /**
+   * Opens a transaction of the caller. If applications may use REPEATABLE READ, run the suite at that level too: only then
+   * can it find a store that misses a duplicate outside the snapshot.
+   */
   begin(): Promise<CallersTransaction<TTransaction>>
   /** A handle of the caller that has no open transaction. */
   withoutTransaction(): Promise<TTransaction>

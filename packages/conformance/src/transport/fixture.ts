@@ -72,6 +72,12 @@ export interface TransportProfile {
   readonly foreignPublisher: boolean
   /** The fixture has `disrupt.refusePublishes`. @defaultValue false */
   readonly refusingDestination?: boolean
+  /**
+   * The transport has `topologyOf`, and the login of `connect` may create and delete the objects of services. The cases
+   * delete them with `ServiceTopology.remove`. Without that method they call `deleteSource`, and leave the other objects to
+   * the fixture. @defaultValue false
+   */
+  readonly topology?: boolean
   /** Deliveries belong to no connection: a cut revokes none, and they are settled after it. @defaultValue false */
   readonly outlivesConnections?: boolean
 }

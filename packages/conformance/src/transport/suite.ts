@@ -16,6 +16,7 @@ import { roundTripCases } from './cases/round-trip.ts'
 import { settleOnceCases } from './cases/settle-once.ts'
 import { shutdownCases } from './cases/shutdown.ts'
 import { staleSettleCases } from './cases/stale-settle.ts'
+import { topologyCases } from './cases/topology.ts'
 import { unroutableCases } from './cases/unroutable.ts'
 import type { TransportFixture, TransportProfile } from './fixture.ts'
 import { stressCases } from './cases/stress.ts'
@@ -53,6 +54,7 @@ export function transportConformance(binding: TransportBinding): BoundSuite {
     ...cancelledConsumerCases,
     ...refusalCases,
     ...foreignCases,
+    ...topologyCases,
   ]
   const rest = { adapter: binding.adapter, capabilities: binding.profile, open: binding.open }
   const bound = bindSuite('transport', cases, rest)

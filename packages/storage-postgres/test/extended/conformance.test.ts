@@ -3,6 +3,7 @@ import {
   dedupConformance,
   operationsConformance,
   registerSuite,
+  storeConformance,
   type StoreSuiteOptions,
 } from '@litebus/conformance'
 import pg from 'pg'
@@ -14,6 +15,7 @@ import {
   freshSchema,
   migratedSchema,
   ownDatabase,
+  postgresBinding,
   postgresDedupBinding,
   postgresOperationsBinding,
 } from '../postgres-fixture.ts'
@@ -25,6 +27,26 @@ const options: StoreSuiteOptions = isLong ? { checkerMs: 600_000, raceRows: 20_0
 registerSuite(postgresStoreSuite('postgres', ownDatabase, options), { describe, it })
 registerSuite(dedupConformance(postgresDedupBinding()), { describe, it })
 registerSuite(operationsConformance(postgresOperationsBinding), { describe, it })
+
+const binding = postgresBinding('postgres under REPEATABLE READ')
+const withSnapshots = storeConformance({
+  ...binding,
+  async open(scope) {
+    const fixture = await binding.open(scope)
+    return {
+      ...fixture,
+      async begin() {
+        const open = await fixture.begin()
+        await (open.transaction as pg.PoolClient).query('set transaction isolation level repeatable read')
+        return open
+      },
+    }
+  },
+})
+registerSuite(
+  { ...withSnapshots, cases: withSnapshots.cases.filter(({ title }) => title.endsWith('its snapshot')) },
+  { describe, it },
+)
 
 async function versionOf(url: string): Promise<number> {
   const client = new pg.Client({ connectionString: url })

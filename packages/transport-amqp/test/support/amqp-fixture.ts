@@ -158,6 +158,7 @@ export function amqpProfile(queueKind: 'quorum' | 'classic'): TransportProfile {
       ...(queueKind === 'quorum' ? { limited: transport.capabilitiesOf('limited') } : {}),
     },
     refusingDestination: true,
+    topology: true,
     foreignPublisher: true,
   }
 }

@@ -162,6 +162,7 @@ export function serviceBusProfile(
       limited: transport.capabilitiesOf(sourceOf('limited', source)),
     },
     refusingDestination: true,
+    topology: true,
     // Properties of Service Bus are simple values: `foreign-messages.test.ts` has those that it can carry.
     foreignPublisher: false,
   }

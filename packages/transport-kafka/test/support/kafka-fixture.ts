@@ -172,5 +172,10 @@ function foreignHeader(value: HeaderValue): Buffer {
 /** What the adapter declares: the same for every topic. */
 export function kafkaProfile(): TransportProfile {
   const declared = kafkaTransport({ ...fixtureOptions, brokers: ['localhost:9092'] }).capabilitiesOf('any')
-  return { kinds: { plain: declared, ordered: declared }, foreignPublisher: false, refusingDestination: true }
+  return {
+    kinds: { plain: declared, ordered: declared },
+    foreignPublisher: false,
+    refusingDestination: true,
+    topology: true,
+  }
 }

@@ -71,6 +71,16 @@ export const brokenPublishers: readonly BrokenTransport[] = [
     }),
     ['round trip: the id, the content type and every header arrive unchanged'],
   ),
+  changing(
+    'shortens the names of headers',
+    (message) => ({
+      ...message,
+      headers: Object.fromEntries(
+        Object.entries(message.headers).map(([name, value]) => [name.slice(0, 255), value]),
+      ),
+    }),
+    ['oversize: a header with a long name arrives unchanged unless it is rejected'],
+  ),
   changing('forgets the ordering key', (message) => without('orderingKey', message), [
     'ordering: what follows a rejected message of its key is not sent, and other keys go on',
   ]),

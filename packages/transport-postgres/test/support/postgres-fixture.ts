@@ -20,6 +20,7 @@ export function postgresProfile(): TransportProfile {
   return {
     kinds: { plain: queue, ordered: queue, deadLetter: queue },
     refusingDestination: true,
+    topology: true,
     foreignPublisher: false,
     outlivesConnections: true,
   }

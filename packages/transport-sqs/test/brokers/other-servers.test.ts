@@ -40,7 +40,8 @@ for (const { name, service, kinds, options } of servers) {
     for (const kind of kinds) {
       const suite = transportConformance({
         adapter: `${name}, ${kind} queue`,
-        profile: sqsProfile(kind, options),
+        // These servers run without SNS.
+        profile: { ...sqsProfile(kind, options), topology: false },
         open: (scope) => openSqsFixture(scope, { url: server.url, prefix: 'suite-' }, kind, options),
       })
       // Outside long mode, run only the cases where this server reveals more than the default one.

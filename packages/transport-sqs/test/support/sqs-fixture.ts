@@ -124,6 +124,7 @@ export function sqsProfile(kind: SqsQueueKind, options: SqsTransportOptions = {}
   return {
     kinds: { plain: kind === 'fifo' ? ordered : transport.capabilitiesOf('any'), ordered },
     refusingDestination: true,
+    topology: true,
     foreignPublisher: false,
     outlivesConnections: true,
   }

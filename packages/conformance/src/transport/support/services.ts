@@ -1,0 +1,85 @@
+import { randomBytes } from 'node:crypto'
+import { wireHeaders, type Transport } from '@litebus/core'
+import type {
+  OutboundMessage,
+  ServiceDescription,
+  ServiceRoute,
+  ServiceTopology,
+} from '@litebus/core/adapter'
+import type { Scope } from '../../frame/scope.ts'
+import type { TransportFixture } from '../fixture.ts'
+import { bytes } from './messages.ts'
+
+/** The contract of every event and command of the topology cases. */
+export const contractName = 'order.placed'
+
+/** A service with a transport of its own. */
+export interface TestService {
+  readonly transport: Transport
+  readonly topology: ServiceTopology
+}
+
+/** Opens the services of one case. */
+export interface TestServices {
+  /** Makes the name of a service or stream unique, since fixtures can share a broker. */
+  readonly named: (name: string) => string
+  /** Derives the topology of a service, and creates nothing. */
+  readonly open: (service: string, needs: Partial<ServiceDescription>) => TestService
+  /** Like `open`, and creates the objects. */
+  readonly start: (service: string, needs: Partial<ServiceDescription>) => Promise<TestService>
+}
+
+/** The scope closes the services, and then removes their objects if the transport can. */
+export function testServices(fixture: TransportFixture, scope: Scope): TestServices {
+  const prefix = `conformance-${randomBytes(4).toString('hex')}`
+  const descriptions = new Map<string, ServiceDescription>()
+  const named = (name: string): string => `${prefix}-${name}`
+  scope.defer(async () => {
+    await using transport = fixture.connect()
+    for (const description of [...descriptions.values()].reverse()) {
+      const topology = topologyOf(transport, description)
+      // An object without the prefix may belong to other services too.
+      for (const resource of topology.resources.toReversed())
+        if (resource.name.includes(prefix)) await topology.remove?.(resource)
+    }
+  })
+  const open: TestServices['open'] = (service, needs) => {
+    const nothing = { publishes: [], subscribes: [], sendsTo: [], receivesCommands: false }
+    const description = { ...nothing, ...needs, service: named(service) }
+    const transport = scope.use(fixture.connect())
+    const topology = topologyOf(transport, description)
+    descriptions.set(JSON.stringify(description), description)
+    return { transport, topology }
+  }
+  return {
+    named,
+    open,
+    async start(service, needs) {
+      const opened = open(service, needs)
+      await opened.topology.apply()
+      return opened
+    },
+  }
+}
+
+function topologyOf(transport: Transport, description: ServiceDescription): ServiceTopology {
+  if (transport.topologyOf === undefined)
+    throw new Error('expected the member topologyOf, found none: add it, or remove topology from the profile')
+  return transport.topologyOf(description)
+}
+
+/** The part of a description that subscribes to streams. */
+export function subscriberOf(...streams: readonly string[]): Pick<ServiceDescription, 'subscribes'> {
+  return { subscribes: streams.map((stream) => ({ stream, contracts: [contractName] })) }
+}
+
+/** Builds messages of one ordering key for a route. Each id is also the body. */
+export function routed(route: ServiceRoute, ...ids: readonly string[]): OutboundMessage[] {
+  return ids.map((messageId) => ({
+    ...route,
+    messageId,
+    body: bytes(messageId),
+    headers: { [wireHeaders.contractName]: contractName },
+    orderingKey: 'key',
+  }))
+}
