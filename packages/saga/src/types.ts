@@ -92,7 +92,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       /** Skips a start whose instance has ended, unless `late` takes it. @defaultValue false: it becomes a dead letter */
       readonly ignoreEnded?: boolean
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
-      readonly result?: (state: TState, message: T) => NoInfer<TResult>
+      readonly result?: NoInfer<(state: TState, message: T) => TResult>
     },
   ) => SagaStep
   /** Continues the instance. A message that precedes the start is kept until then. */
@@ -108,7 +108,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
        */
       readonly instance?: 'asking' | 'current'
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */
-      readonly result?: (state: TState, message: T) => NoInfer<TResult>
+      readonly result?: NoInfer<(state: TState, message: T) => TResult>
     } & StepHandlers<T, TState, TTimeout, TTransaction, TMethods>,
   ) => SagaStep
   /** Continues the instance once for each of these jobs that it has sent. */
