@@ -67,6 +67,6 @@ export function workOf({ work }: Visit): NonNullable<Service['work']> {
   if (work !== undefined) return work
   throw new HttpError(
     501,
-    'Expected a storage with operations.work, found one without. Update the storage to use this page.',
+    'Expected a storage with operations.work, found one without. This page is not available with this storage.',
   )
 }

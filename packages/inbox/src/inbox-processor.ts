@@ -146,7 +146,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   )
   if (largestBatch > 0 && !store.supports.batches) {
     throw new OptionsError('inbox processor', [
-      'expected a store that supports batch handlers, found one without completeBatchInTransaction: upgrade the storage package',
+      'expected a store that supports batch handlers, found one without completeBatchInTransaction: use a storage that has this feature',
     ])
   }
   const contracts = handlers.map(({ contract }) => contract)

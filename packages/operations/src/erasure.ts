@@ -111,7 +111,7 @@ async function traceFor(work: CompleteWork, erasure: Erasure): Promise<ErasureTr
   const { ids, encryptionKey, followUps = false } = erasure
   if (!work.tracesFollowUps && (followUps || (ids ?? encryptionKey) !== undefined))
     throw new InvalidOperationError(
-      'expected a storage that erases by ids, encryptionKey and followUps, found one without trailOf: update it',
+      'expected a storage that erases by ids, encryptionKey and followUps, found one without trailOf: use a storage that has this feature',
     )
   const trail = await trace(work, erasure)
   if (trail !== undefined || !followUps) return trail
@@ -215,7 +215,7 @@ async function resultOf(
     shared.length > 0 &&
       `The selection has changed sagas that it did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
     trail === undefined &&
-      `Follow-ups were not searched: ${work.tracesFollowUps ? `the trail has more than ${String(maxTrailIds)} ids` : 'update the storage'}.`,
+      `Follow-ups were not searched: ${work.tracesFollowUps ? `the trail has more than ${String(maxTrailIds)} ids` : 'this storage cannot trace them'}.`,
     sampled.length > 0 &&
       `The statistics of the server have samples of ${sampled.join(', ')}: see litebus doctor.`,
   ].filter((warning) => warning !== false)

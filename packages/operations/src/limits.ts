@@ -64,7 +64,7 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
     if (log === undefined)
       throw new InvalidOperationError(
-        'expected a storage with control.limits, found one without: update the storage package',
+        'expected a storage with control.limits, found one without: use a storage that has this feature',
       )
     await requireGroup(context, group)
     await log.record({ group, actor, reason }, patch)

@@ -48,7 +48,7 @@ export function withheldBy(terms: readonly RerunTerms[]): WorkCount[] {
 export async function refusalOfSends(context: Context): Promise<string | undefined> {
   const stores = await inEachStore(context, ({ storage }) => Promise.resolve(storage.inbox.rerunCopies))
   if (stores.includes(undefined))
-    return 'expected a storage that supports sends, found an older one: update its package'
+    return 'expected a storage that supports sends, found one that does not: use a storage that has this feature'
   return refusalOfEarlierWorkers(await context.store.instances())
 }
 

@@ -153,7 +153,7 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const { reruns: store } = context.store
   if (store === undefined)
     throw new InvalidOperationError(
-      'expected a storage that supports reruns, found an older one: update its package',
+      'expected a storage that supports reruns, found one that does not: use a storage that has this feature',
     )
   const { ids, group, contract, orderingKey, payload, again = false, skipOvertaken = false } = request
   if ((ids ?? group ?? contract) === undefined)

@@ -47,7 +47,7 @@ export function createServiceOperations({
   const { work } = base.store
   if (work === undefined)
     throw new OptionsError('operations', [
-      'expected a storage with operations.work, found one without: update it, or use createOperations',
+      'expected a storage with operations.work, found one without: use a storage that has this feature, or createOperations',
     ])
   // Refuses invalid contracts now, and not during an incident.
   createContractRegistry(contracts)

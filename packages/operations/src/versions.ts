@@ -16,7 +16,9 @@ export async function storedVersions(
   const context = readOptions(options)
   const read = async (one: Context): Promise<VersionUse[]> => {
     if (one.store.work?.versionUses !== undefined) return versionUsesOf(one)
-    throw new InvalidOperationError('expected a storage that counts versions, found an older one: update it')
+    throw new InvalidOperationError(
+      'expected a storage that counts versions, found one that does not: use a storage that has this feature',
+    )
   }
   const uses = (await context.partitioned?.each.within(undefined).all(read))?.flat() ?? (await read(context))
   return summarizeVersions(uses, await context.store.instances())

@@ -348,7 +348,7 @@ export function resolveProcessorOptions<TTransaction>(
   for (const feature of Object.keys(leaseFeaturesOf(resolved)) as LeaseFeature[]) {
     checks.that(
       resolved.store.leaseFeatures[feature] === true,
-      `expected a store that supports ${feature}, found one without it in leaseFeatures: upgrade the storage package`,
+      `expected a store that supports ${feature}, found one without it in leaseFeatures: use a storage that has this feature`,
     )
   }
   if (checks.faults.length > 0) throw new OptionsError('processor', checks.faults)

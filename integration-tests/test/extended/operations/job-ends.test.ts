@@ -256,5 +256,5 @@ it('refuses to select by outcome in a storage that reports none', async () => {
   const older = { ...storage, operations: { ...storage.operations, listsByOutcome: false } } as typeof storage
   await expect(
     createServiceOperations({ storage: older }).messages({ outcome: 'cancelled' }),
-  ).rejects.toThrow('update its package')
+  ).rejects.toThrow('use a storage that has this feature')
 })

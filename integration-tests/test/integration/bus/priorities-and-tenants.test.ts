@@ -122,9 +122,9 @@ it('names an invalid priority or limit, and a store that lacks them', async () =
   await expect(bus.send(job, '', { priority: 1 as never })).rejects.toThrow(
     "expected priority to be 'high', 'normal' or 'low', found number",
   )
-  await expect(bus.send(job, '', { priority: 'high' })).rejects.toThrow('upgrade the storage package')
+  await expect(bus.send(job, '', { priority: 'high' })).rejects.toThrow('use a storage that has this feature')
   expect(() => createBus({ ...options, worker: { tenantLimits: hourly } })).toThrow(
-    'upgrade the storage package',
+    'use a storage that has this feature',
   )
   expect(() =>
     createBus({ ...options, worker: { tenantLimits: { overrides: { a: { concurrency: 0 } } } } }),

@@ -194,6 +194,6 @@ it('a storage that would ignore the rules refuses only them', async () => {
   await using bus = createBus({ storage, handlers: [recorder([])], logger })
   await bus.schedule(job, '', { key, afterMs: 0, unique: false })
   await expect(bus.schedule(job, '', { key, afterMs: 0, unique: true })).rejects.toThrow(
-    'update the storage package',
+    'use a storage that has this feature',
   )
 })

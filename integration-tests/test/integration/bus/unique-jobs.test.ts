@@ -335,9 +335,9 @@ describe('uniqueKey is refused', () => {
     await using bus = createBus({ storage: { ...base, timers }, handlers: [recorder()], logger })
     const schedule = () => bus.schedule(job, '', { key, afterMs: 0, unique: true })
     expect((await schedule()).id).toBe((await schedule()).id)
-    await expect(bus.send(job, '', { uniqueKey: key })).rejects.toThrow('update the storage')
+    await expect(bus.send(job, '', { uniqueKey: key })).rejects.toThrow('use a storage that has this feature')
     await expect(bus.scheduleRecurring(job, '', { key, everyMs: hour, overlap: 'skip' })).rejects.toThrow(
-      'update the storage',
+      'use a storage that has this feature',
     )
   })
 })

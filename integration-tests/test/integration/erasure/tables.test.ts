@@ -143,6 +143,8 @@ it('finds the triggers of a timer that are not merged yet, and refuses a storage
   expect(await columnsContaining(service.url, secret)).toEqual([])
 
   Object.assign(service.storage.operations.work ?? {}, { trailOf: undefined })
-  await expect(operations.erase({ encryptionKey: 'k1' }, by)).rejects.toThrow('update it')
+  await expect(operations.erase({ encryptionKey: 'k1' }, by)).rejects.toThrow(
+    'use a storage that has this feature',
+  )
   expect((await operations.erase(erasure, by)).warnings).toEqual([expect.stringContaining('not searched')])
 })

@@ -361,7 +361,7 @@ it('a storage of release 1.2 runs workflows, and refuses the options that it can
   await using bus = await createTestBus({ storage, handlers, logger })
   expect(await bus.jobOf(job, (await bus.deliver(job, 1)).id).status()).toEqual(succeeded(1))
   await bus.deliver(other, 1)
-  expect(String(bus.handlerErrors()[0]?.error)).toContain('update the storage package')
+  expect(String(bus.handlerErrors()[0]?.error)).toContain('use a storage that has this feature')
 })
 
 describe('the log', () => {

@@ -38,7 +38,7 @@ export function bindLayout<TTransaction>(
   for (const [name, { inbox }] of stores) {
     if (inbox.partition === undefined)
       throw refusal(
-        `expected a storage that can be partition ${name}, found one without inbox.partition; update the storage package`,
+        `expected a storage that can be partition ${name}, found one without inbox.partition; use a storage that has this feature`,
       )
     inbox.partition.bind(name, (tenantId) => {
       const holds = directory.find(tenantId) === name

@@ -169,7 +169,7 @@ function serviceFaults<TTransaction>(
     all.some(({ stream, receiver }) => (stream ?? receiver) !== undefined)
   )
     faults.push(
-      'expected a transport with streams, found one without topologyOf; update its package, or use source and routing',
+      'expected a transport with streams, found one without topologyOf; use a transport that has it, or source and routing',
     )
   return faults
 }

@@ -109,7 +109,7 @@ const refusals = {
 
 /** The error text for a capability that is needed and missing. */
 export function unsupported(capability: keyof typeof refusals): string {
-  return `expected a storage ${refusals[capability]}; update the storage package`
+  return `expected a storage ${refusals[capability]}; use a storage that has this feature`
 }
 
 /** The capabilities of a storage. */

@@ -120,7 +120,7 @@ export function createTransactions<TTransaction>(
     const nested = outer && opener.savepoint(outer.transaction, () => enter(outer.transaction, true))
     if (outer !== undefined && nested === undefined && once('savepoint') > 0)
       logger.warn(
-        'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
+        'a nested bus.transaction commits on its own, because the storage has no savepoints: use one transaction, or a storage that has savepoints',
       )
     if (nested !== undefined && options?.independent !== false && once('nested') > 0)
       logger.warn(

@@ -36,6 +36,7 @@ import { createTimers } from '../features/timers/timers.ts'
 import { createUniqueWrite } from '../features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from '../features/versions/versions.ts'
 import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handler.ts'
+import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
 import { createSenders, type Senders } from '../send/methods.ts'
 import { createRoute } from '../send/route.ts'
@@ -112,6 +113,7 @@ export function planStore<TTransaction>(
   const options = withSagas(withSqlHandlers(given), () => plan)
   const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule], share)
   warnOfVersions(plan)
+  warnOfUnmetNeeds(plan)
   return plan
 }
 

@@ -226,7 +226,7 @@ export interface MessageStore<TTransaction = unknown>
   readonly partition?: PartitionRecord
   /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
   readonly jobs?: JobStore
-  /** Inbox only. @defaultValue resumable handlers fail */
+  /** Inbox only. @defaultValue a bus warns at its start, and the messages of workflows fail */
   readonly steps?: StepStore<TTransaction>
   /** Inbox only. @defaultValue a rerun refuses `sends` */
   readonly rerunCopies?: RerunCopies

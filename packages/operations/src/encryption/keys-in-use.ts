@@ -27,6 +27,6 @@ export function assertListsByKey(
 ): void {
   if (request.encryptionKey !== undefined && store.listsByEncryptionKey !== true)
     throw new InvalidOperationError(
-      'expected a storage that lists by encryption key, found an older one: update it',
+      'expected a storage that lists by encryption key, found one that does not: use a storage that has this feature',
     )
 }

@@ -57,7 +57,7 @@ export function fanOut<TPort>(
         faults.set(
           name,
           new StoreUnavailableError(
-            'expected a storage that supports this operation, found one that does not: update its package',
+            'expected a storage that supports this operation, found one that does not: use a storage that has this feature',
           ),
         )
       } catch (error) {

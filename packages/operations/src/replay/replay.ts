@@ -35,7 +35,7 @@ export function createReplayOperations(
     if (store.replays !== undefined && (needed === undefined || store.replays.hasFullFilter === true))
       return store.replays
     throw new InvalidOperationError(
-      `expected a storage with operations.replays${needed === undefined ? '' : ` that knows ${needed}`}, found none: upgrade the storage package`,
+      `expected a storage with operations.replays${needed === undefined ? '' : ` that knows ${needed}`}, found none: use a storage that has this feature`,
     )
   }
   const readFilter = async (given: ReplayFilter): Promise<ReplayFilter> => {

@@ -39,7 +39,7 @@ export async function searchPayloads(
     )
   if (work.scanPayloads === undefined)
     throw new InvalidOperationError(
-      'expected a storage that can search payloads, found an older one: update its package',
+      'expected a storage that can search payloads, found one that does not: use a storage that has this feature',
     )
   const deadline = clock.monotonic() + budgetMs
   const coverage: { -readonly [Name in keyof PayloadCoverage]: PayloadCoverage[Name] } = {

@@ -126,7 +126,7 @@ async function requireOutcomes(context: Context): Promise<void> {
   const answers = await inEachStore(context, ({ store }) => Promise.resolve(store.listsByOutcome === true))
   if (answers.includes(false))
     throw new InvalidOperationError(
-      'expected a storage that selects by outcome, found an older one: update its package',
+      'expected a storage that selects by outcome, found one that does not: use a storage that has this feature',
     )
 }
 
@@ -232,7 +232,7 @@ export async function select(
   const { work } = context.store
   if (work === undefined)
     throw new InvalidOperationError(
-      'expected a storage that lists messages, found an older one: update its package',
+      'expected a storage that lists messages, found one that does not: use a storage that has this feature',
     )
   const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }
   let count = 0

@@ -50,7 +50,7 @@ export async function planIn(
   const { reruns, families: store } = context.store
   if (reruns === undefined || store === undefined)
     throw new InvalidOperationError(
-      'expected a storage that reruns workflows from a step, found an older one: update its package',
+      'expected a storage that reruns workflows from a step, found one that does not: use a storage that has this feature',
     )
   const states =
     (request.state ?? request.ids ?? request.why ?? request.activity ?? request.outcome) === undefined

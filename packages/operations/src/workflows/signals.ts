@@ -155,7 +155,7 @@ function signalsOf(
         })
         if (outcome === undefined || (outcome === 'full' && 'id' in request))
           throw new InvalidOperationError(
-            `expected to store the signal, found ${outcome ? 'that the job has too many: cancel it, and send a new one' : 'an older storage: update its package'}. Nothing was changed`,
+            `expected to store the signal, found ${outcome ? 'that the job has too many: cancel it, and send a new one' : 'a storage that cannot store it: use a storage that has this feature'}. Nothing was changed`,
           )
         count += Number(outcome === 'sent')
         full += Number(outcome === 'full')

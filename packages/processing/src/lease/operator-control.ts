@@ -68,7 +68,7 @@ export function createOperatorControl(
     logger.info('an operator has paused or resumed a contract', { ...fields, paused: contracts.join(', ') })
     if (!storeCanPause && contracts.length > 0)
       logger.warn(
-        'paused contracts may keep running, because the store lacks paused in leaseFeatures: upgrade the storage package',
+        'paused contracts may keep running, because the store lacks paused in leaseFeatures: use a storage that has this feature',
         fields,
       )
     onChange('contracts')

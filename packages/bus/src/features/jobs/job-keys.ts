@@ -21,7 +21,7 @@ export function createJobKeys(
   const storedKeys: JobKeys['storedKeys'] = async (contractName, key, transaction) => {
     if (store?.findByKey === undefined)
       throw new InvalidOperationError(
-        'expected a storage that finds jobs by their idempotency key, found an older one; update the storage package',
+        'expected a storage that finds jobs by their idempotency key, found one that does not; use a storage that has this feature',
       )
     if (!isStorableText(key)) return []
     await refresh(transaction)

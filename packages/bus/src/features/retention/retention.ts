@@ -81,7 +81,9 @@ function deletionTask<TTransaction>(
       ([scope, times]) => scope === axis || !isDeepStrictEqual(times, all.get(axis)),
     )
     if (runGroupRetention === undefined && policies.splice(1).length > 0)
-      warnOnce('the retention of the default group applies to all groups: update the storage package')
+      warnOnce(
+        'the retention of the default group applies to all groups, because the storage has no runGroupRetention',
+      )
     const groups = policies.map(([scope]) => scope.slice('inbox:'.length))
     let most = 0
     for (const [index, [scope, times]] of policies.entries()) {

@@ -140,7 +140,7 @@ export function createSignalSender<TTransaction>(
     const transaction = plan.storage.transactionOf(outgoing.options)
     if (store === undefined)
       throw new InvalidOperationError(
-        'expected a storage with signals, found one without; update the storage package',
+        'expected a storage with signals, found one without; use a storage that has this feature',
       )
     const inherited = (outgoing.options.from as Partial<HandlerContext> | undefined)?.transaction
     if (transaction === undefined && (inherited !== undefined || plan.options.requireTransaction))
@@ -149,7 +149,7 @@ export function createSignalSender<TTransaction>(
       )
     if (address.keepIfFailed === true && store.lifetime === undefined)
       throw new InvalidOperationError(
-        'expected a storage that supports keepIfFailed, found an older one; update the storage package. Nothing was written',
+        'expected a storage that supports keepIfFailed, found one that does not; use a storage that has this feature. Nothing was written',
       )
     const encoded = encode(outgoing, address, transaction)
     const signal =

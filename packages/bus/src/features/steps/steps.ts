@@ -18,6 +18,7 @@ import {
   type StepHost,
 } from '@litebus/core/internal'
 import { progressKey } from '../../compat/index.ts'
+import { needsLifetime } from '../../plan/handler-needs.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { CompleteSteps } from '../../plan/storage.ts'
 import { inStep } from '../../send/step-sends.ts'
@@ -247,7 +248,7 @@ function withWorkflowParts<TTransaction>(
 
 function outdated(): Error {
   return new InvalidOperationError(
-    'expected an inbox that supports this kind of steps, found an older one; update the storage package, @litebus/inbox and @litebus/processing',
+    'expected an inbox that supports this kind of steps, found one that does not; use a storage that has this feature. If yours has it, update @litebus/inbox and @litebus/processing',
   )
 }
 
@@ -255,13 +256,13 @@ function refuseOutdated(): never {
   throw outdated()
 }
 
-function requireWorkflows<TTransaction>(
-  { store, host }: Leased<TTransaction>,
-  { revision, onCancel, onWait }: WorkflowTerms,
-) {
+function requireWorkflows<TTransaction>({ store, host }: Leased<TTransaction>, terms: WorkflowTerms) {
   const { workflows, lifetime } = store
-  const needsLifetime = revision !== undefined || onCancel === 'throw' || onWait === 'releaseKey'
-  if (workflows === undefined || host?.attempts === undefined || (needsLifetime && lifetime === undefined))
+  if (
+    workflows === undefined ||
+    host?.attempts === undefined ||
+    (needsLifetime(terms) && lifetime === undefined)
+  )
     throw outdated()
   if (!host.acceptsSteps)
     throw new InvalidOperationError(

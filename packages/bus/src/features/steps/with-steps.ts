@@ -15,6 +15,7 @@ import {
   type WorkflowTerms,
 } from '@litebus/core/adapter'
 import { wiringKey, wiringOf } from '@litebus/core/internal'
+import { workflowTerms } from '../../plan/handler-needs.ts'
 import { errorClassFaults, listedClasses, type ErrorClasses } from './error-classes.ts'
 import type { WorkflowCall } from './run-parts.ts'
 import type { OpenTransaction } from './types.ts'
@@ -69,7 +70,7 @@ export function withSteps<T, TTransaction>(
     errors: errors && listedClasses(errors),
     terms,
   }
-  return defineHandler<T, TTransaction>({
+  const handler = defineHandler<T, TTransaction>({
     ...rest,
     acceptsSteps: true,
     handle(message, context) {
@@ -81,4 +82,6 @@ export function withSteps<T, TTransaction>(
       return run(context, { ...workflow, message }) as Promise<HandlerResult>
     },
   })
+  if (label === 'workflow') workflowTerms.set(handler.handle, terms)
+  return handler
 }

@@ -143,7 +143,7 @@ export function createMessageWriter<TTransaction>(
   const appender = completeAppender(options.store)
   checks.that(
     options.encryption === undefined || appender.supportsEncryption,
-    'expected a store that supports encryption, found one without supportsEncryption: upgrade the storage package',
+    'expected a store that supports encryption, found one without supportsEncryption: use a storage that has this feature',
   )
   if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
   const store = withGroups(appender, options)

@@ -152,7 +152,7 @@ function newMessage(
   } = options
   if (priority !== 'normal' && settings.lacksPriorities === true)
     throw new ArgumentError(
-      'expected a store that supports priority, found one without it in leaseFeatures: upgrade the storage package',
+      'expected a store that supports priority, found one without it in leaseFeatures: use a storage that has this feature',
     )
   const tenantId = options.tenantId ?? from?.tenantId
   const correlationId = options.correlationId ?? from?.correlationId ?? (from && firstIdOf(from))

@@ -93,7 +93,7 @@ function checkContractPause(contract: string, instances: readonly LiveInstance[]
       severity: 'error',
       problem: `The contract ${contract} is paused, but may keep running on ${first.host ?? first.id}${more}, which cannot confirm the pause.`,
       remedy:
-        'Update @litebus/bus and the storage package there, and let their role read the table control. Until then, pause the handler group or stop those instances.',
+        'Update @litebus/bus there, check that the storage supports pausing a contract, and let their role read the table control. Until then, pause the handler group or stop those instances.',
     },
   ]
 }

@@ -32,7 +32,10 @@ export interface SimpleBroker {
   close?(): Promise<void> | void
 }
 
-/** Builds a transport whose publishes keep the order of keys, and which refuses everything once it is closed. */
+/**
+ * Builds a transport whose publishes keep the order of keys, and which refuses everything once it is closed. The result is
+ * a plain object, so add optional members with a spread: `{ ...createTransport(broker), topologyOf }`.
+ */
 export function createTransport(broker: SimpleBroker): Transport {
   const consumer = createTransportConsumer(broker.system, broker.subscribe)
   let closing: Promise<void> | undefined
