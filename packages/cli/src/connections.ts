@@ -20,9 +20,10 @@ export interface OpenStorage extends OperationsStorage, AsyncDisposable {
 
 /** Opens the configured storage. That of a module is closed by its `Locator`. */
 export function openStorage(settings: Settings): OpenStorage {
-  if (settings.partitioned === undefined) return openDatabase(settings)
+  const { exported } = settings
+  if (exported === undefined) return openDatabase(settings)
   const close = (): Promise<void> => Promise.resolve()
-  return { ...settings.partitioned, close, [Symbol.asyncDispose]: close }
+  return { ...exported, close, [Symbol.asyncDispose]: close }
 }
 
 /** Opens the store of `database`, with its own connections or those of `pool`. */

@@ -1,8 +1,8 @@
 import { isLiteBusError } from '@litebus/core'
+import { definedOptions } from '@litebus/core/adapter'
 import { combinePartitions } from '@litebus/operations'
 import { checkServiceName, locateService } from './catalog.ts'
-import { loadExport } from './load-export.ts'
-import type { PartitionedStorage, PartitionStore } from './partitions/storage.ts'
+import { loadStorage, type ExportedStorage } from './exported-storage.ts'
 import type { Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
@@ -23,36 +23,21 @@ export class Locator implements AsyncDisposable {
     return this.#unavailable.size > 0
   }
 
-  /** Adds `schema` or, for a module, replaces `database` with `partitioned`. */
+  /** Adds `schema` or, for a module, replaces `database` with `exported`. */
   async locate(settings: Settings): Promise<Settings> {
-    const { storage: path, partition: only, service, schema, tablePrefix } = settings
+    const { storage: path, partition: only, schema, tablePrefix } = settings
     if (path === undefined && only === undefined) return locateService(settings)
     if (path === undefined) throw new UsageError('expected --storage MODULE with --partition, found none')
     if ((schema ?? tablePrefix) !== undefined)
       throw new UsageError(
         'expected no --schema or --table-prefix with --storage, found one: set it in the module',
       )
-    const exported = ((await loadExport('storage', path)) ?? {}) as Partial<
-      PartitionedStorage & AsyncDisposable
-    >
-    this.#opened.add(exported)
-    if (exported.partitions === undefined)
-      throw new UsageError(
-        `expected ${path} to export a partitioned storage, found another value: for a single store, pass --database`,
-      )
-    const stores = [...exported.partitions.stores].map(
-      async ([name, store]) => [name, await this.#ofService(store, service)] as const,
-    )
-    const partitions = { ...exported.partitions, stores: new Map(await Promise.all(stores)) }
-    const onUnavailable = (name: string, { message }: Error): void => {
-      if (this.#unavailable.has(name)) return
-      this.#unavailable.add(name)
-      this.#terminal.err(plain(`Warning: partition ${name} is unavailable, and is left out: ${message}`))
-    }
-    const located = {
-      ...settings,
-      partitioned: { ...combinePartitions({ partitions }, { only, onUnavailable }), partitions },
-    }
+    const given = await loadStorage(path)
+    this.#opened.add(given)
+    const exported = await (given.partitions === undefined
+      ? this.#single(given, settings)
+      : this.#combined(given.partitions, settings))
+    const located = { ...settings, exported }
     delete located.database
     return located
   }
@@ -62,10 +47,41 @@ export class Locator implements AsyncDisposable {
       await Promise.allSettled([storage[Symbol.asyncDispose]?.()])
   }
 
-  async #ofService(store: PartitionStore, service: string | undefined): Promise<PartitionStore> {
+  async #single(given: ExportedStorage, { partition, service }: Settings): Promise<ExportedStorage> {
+    if (partition !== undefined)
+      throw new UsageError(
+        'expected a partitioned storage for --partition, found a single one: omit the option',
+      )
+    // The members are named, since a spread of the instance of a class would lose its getters.
+    const { inbox, outbox, operations, control, subscriptions, timers, redriveAudit, schema, claim } =
+      await this.#ofService(given, service)
+    const optional = { operations, control, subscriptions, timers, redriveAudit, schema, claim }
+    return { inbox, outbox, ...definedOptions<Omit<ExportedStorage, 'inbox' | 'outbox'>>(optional) }
+  }
+
+  async #combined(
+    given: NonNullable<ExportedStorage['partitions']>,
+    { partition: only, service }: Settings,
+  ): Promise<ExportedStorage> {
+    const stores = [...given.stores].map(
+      async ([name, store]) => [name, await this.#ofService(store, service)] as const,
+    )
+    const partitions = { ...given, stores: new Map(await Promise.all(stores)) }
+    const onUnavailable = (name: string, { message }: Error): void => {
+      if (this.#unavailable.has(name)) return
+      this.#unavailable.add(name)
+      this.#terminal.err(plain(`Warning: partition ${name} is unavailable, and is left out: ${message}`))
+    }
+    return { ...combinePartitions({ partitions }, { only, onUnavailable }), partitions }
+  }
+
+  async #ofService<Store extends Omit<ExportedStorage, 'partitions'>>(
+    store: Store,
+    service: string | undefined,
+  ): Promise<Store> {
     if (service === undefined || store.forService === undefined) return store
     checkServiceName(service)
-    const own = store.forService({ service, sources: [], handles: [], sends: [], hasHandlers: true })
+    const own = store.forService({ service, sources: [], handles: [], sends: [], hasHandlers: true }) as Store
     this.#opened.add(own)
     await own.claim?.locate().catch((error: unknown) => {
       // The command reports it.

@@ -3,7 +3,7 @@ import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { unquoted } from '@litebus/core/internal'
 import type { OperationsOptions } from '@litebus/operations'
 import { readConnectionString } from '@litebus/storage-postgres/internal'
-import type { PartitionedStorage } from './partitions/storage.ts'
+import type { ExportedStorage } from './exported-storage.ts'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
 
@@ -11,7 +11,7 @@ import type { Terminal } from './terminal.ts'
 interface GivenSettings {
   /** URL of the PostgreSQL database with the inbox and outbox. */
   readonly database?: string
-  /** Path of a module that exports a partitioned `storage`. It replaces `database`. */
+  /** Path of a module that exports the `storage` of the bus. It replaces `database`. */
   readonly storage?: string
   /** The one of its partitions to which a command is confined. */
   readonly partition?: string
@@ -49,8 +49,8 @@ interface GivenSettings {
 
 /** The settings of a running command. */
 export interface Settings extends GivenSettings {
-  /** What `storage` exports, as one view. */
-  readonly partitioned?: PartitionedStorage
+  /** What `storage` exports for this service. Partitions are combined into one view. */
+  readonly exported?: ExportedStorage
 }
 
 /** The environment variable for each setting that has one. */

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { litebus, type Ran } from './run-litebus.ts'
 
-/** Runs a command with a module that exports this value as `transport`. */
-export async function withModule(transport: unknown, args: readonly string[]): Promise<Ran> {
+/** Runs a command with a module that exports this value as `transport`, or under another name. */
+export async function withModule(value: unknown, args: readonly string[], name = 'transport'): Promise<Ran> {
   const folder = await mkdtemp(join(tmpdir(), 'litebus-transport-'))
   const path = join(folder, 'transport.mjs')
-  Reflect.set(globalThis, path, transport)
+  Reflect.set(globalThis, path, value)
   try {
-    await writeFile(path, `export const transport = globalThis[${JSON.stringify(path)}]`)
-    return await litebus([...args, '--transport', path])
+    await writeFile(path, `export const ${name} = globalThis[${JSON.stringify(path)}]`)
+    return await litebus([...args, `--${name}`, path])
   } finally {
     Reflect.deleteProperty(globalThis, path)
     await rm(folder, { recursive: true })

@@ -2,6 +2,7 @@ import { silentLogger, type Logger } from '@litebus/core'
 import { errorType } from '@litebus/core/adapter'
 import type { SchemaManager } from '@litebus/storage-postgres'
 import { openDatabase } from '../connections.ts'
+import type { ExportedStorage } from '../exported-storage.ts'
 import type { PartitionedStorage } from '../partitions/storage.ts'
 import type { Settings } from '../settings.ts'
 import { json as toJson, plain, type Terminal } from '../terminal.ts'
@@ -18,8 +19,10 @@ export async function migrate(
   terminal: Terminal,
   { json, sql }: MigrateOptions,
 ): Promise<boolean | void> {
-  if (settings.partitioned !== undefined)
-    return migratePartitions(settings.partitioned, terminal, { json, sql })
+  const { exported } = settings
+  if (exported?.partitions !== undefined)
+    return migratePartitions({ ...exported, partitions: exported.partitions }, terminal, { json, sql })
+  if (exported !== undefined) return migrateExported(exported, terminal, { json, sql })
   if (sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
     await using offline = openDatabase({ ...settings, database: 'postgres://' })
@@ -30,6 +33,24 @@ export async function migrate(
   }
   await using storage = openDatabase(settings, warningsTo(terminal))
   await migrateSchema(storage.schema, terminal, { json, sql })
+}
+
+/** Migrates the single store of a module. Only a schema with the members of PostgreSQL's tells its versions and its SQL. */
+async function migrateExported(
+  { schema, claim }: ExportedStorage,
+  terminal: Terminal,
+  { json, sql }: MigrateOptions,
+): Promise<void> {
+  if (schema === undefined)
+    throw new UsageError(
+      'expected a storage with schema.migrate, found one without: create its tables as its documentation says',
+    )
+  await claim?.locate()
+  if ('version' in schema && 'sql' in schema)
+    return migrateSchema(schema as SchemaManager, terminal, { json, sql })
+  if (sql) throw new UsageError('expected a storage that prints its SQL, found one that does not: omit --sql')
+  await schema.migrate()
+  terminal.out(json ? toJson({}) : 'The schema is up to date.')
 }
 
 /** Migrates each partition that answers, and returns whether all did. */

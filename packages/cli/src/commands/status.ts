@@ -85,8 +85,7 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
 }
 
 async function readStatus(settings: Settings): Promise<Overview & { readonly schema?: SchemaInfo }> {
-  if (settings.partitioned !== undefined)
-    return createOperations({ storage: settings.partitioned }).overview()
+  if (settings.exported !== undefined) return createOperations({ storage: settings.exported }).overview()
   await using storage = openDatabase(settings)
   const { installed, expected } = await storage.schema.version()
   // Not `probe()`, which requires write permission.

@@ -81,7 +81,7 @@ async function applicationUsers(
  * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = postgresStorageDefaults.schema, partitioned }: Settings,
+  { application = [], schema = postgresStorageDefaults.schema, exported }: Settings,
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
@@ -93,7 +93,13 @@ function refuseApplication(
       `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
     )
   }
-  terminal.err(partitioned === undefined ? roleSql(schema) : partitionRoleSql)
+  terminal.err(
+    exported === undefined
+      ? roleSql(schema)
+      : exported.partitions === undefined
+        ? moduleRoleSql
+        : partitionRoleSql,
+  )
   throw new UsageError(
     used === undefined
       ? `${noApplication}; no running instance reports it`
@@ -110,6 +116,10 @@ grant select, insert, update, delete on all tables in schema ${quoted} to litebu
 grant usage, select on all sequences in schema ${quoted} to litebus_admin;
 grant execute on all functions in schema ${quoted} to litebus_admin;`
 }
+
+/** The storage of a module does not tell its schema, or the kind of its database. */
+const moduleRoleSql = `${roleSql('SCHEMA')}
+-- Put the schema of the storage in place of SCHEMA. If its database is not PostgreSQL, create an equivalent user.`
 
 /** A partitioned storage does not tell its schemas. */
 const partitionRoleSql = `${roleSql('SCHEMA')}

@@ -116,15 +116,15 @@ export async function openTool(
   }
 }
 
-/** The user who writes the audit of a partitioned storage. */
-async function homeUserOf({ partitioned }: Settings): Promise<string | undefined> {
-  const home = partitioned?.partitions.stores.get(partitioned.partitions.home)
+/** The user who writes the audit of a module's storage. */
+async function homeUserOf({ exported }: Settings): Promise<string | undefined> {
+  const home = exported?.partitions?.stores.get(exported.partitions.home) ?? exported
   return home?.operations?.user?.().catch(() => undefined)
 }
 
 function openStorageIfNeeded(settings: Settings, changes: boolean): OpenStorage | undefined {
-  const { database, partitioned, queue = [] } = settings
-  if ((database ?? partitioned) !== undefined || queue.length === 0) return openStorage(settings)
+  const { database, exported, queue = [] } = settings
+  if ((database ?? exported) !== undefined || queue.length === 0) return openStorage(settings)
   if (!changes) return undefined
   throw new UsageError(
     'expected a database for the audit of this change, found none: pass --database postgres://user@host/name, and run litebus migrate once; --dry-run needs none',

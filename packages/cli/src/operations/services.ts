@@ -40,7 +40,7 @@ async function openServices(
     // In a suggested command, the variable would override the file.
     const database =
       Boolean(terminal.env['LITEBUS_DATABASE_URL']) &&
-      other.partitioned === undefined &&
+      other.exported === undefined &&
       printableUrl(other.database ?? '')
     sources.push({ settings: other, scope: { database, config } })
   }
@@ -49,7 +49,7 @@ async function openServices(
   for (const source of sources) {
     const {
       database,
-      partitioned,
+      exported,
       tablePrefix,
       service: selected,
       schema: own = postgresStorageDefaults.schema,
@@ -66,8 +66,8 @@ async function openServices(
         scope: flags,
       })
     }
-    if (partitioned !== undefined) {
-      await add(selected ?? own, partitioned, source.scope)
+    if (exported !== undefined) {
+      await add(selected ?? own, exported, source.scope)
       continue
     }
     const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })

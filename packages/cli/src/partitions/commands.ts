@@ -21,9 +21,12 @@ export function addPartitionCommands(
 ): void {
   const withRun = ({ application, ...options }: Options, work: (run: Run) => Promise<void>): Promise<void> =>
     withSettings(application === undefined ? {} : { application }, async (settings, json) => {
-      if (settings.partitioned === undefined)
-        throw new UsageError('expected a partitioned storage, found none: pass --storage MODULE')
-      await work({ partitions: settings.partitioned.partitions, settings, terminal, json, options })
+      const partitions = settings.exported?.partitions
+      if (partitions === undefined)
+        throw new UsageError(
+          'expected a partitioned storage, found none: pass a module that exports one as --storage',
+        )
+      await work({ partitions, settings, terminal, json, options })
     })
   const partitions = program.command('partitions').description('change which partition has a tenant')
   const add = (usage: string, description: string): Command =>

@@ -40,6 +40,6 @@ async function remove({ resource, topology }: Planned, id: string): Promise<void
   if (!resource.name.includes(id))
     throw new Error('its name is not of this run, so other services may use it')
   if (topology.remove === undefined)
-    throw new Error('this transport cannot delete objects; update its package')
+    throw new Error('this transport cannot delete objects, because its topology has no remove')
   await topology.remove(resource)
 }
