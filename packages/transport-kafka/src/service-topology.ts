@@ -127,8 +127,12 @@ export function kafkaServiceTopology(
     apply: () => run(true),
     verify: () => run(false),
     async remove({ kind, name }) {
-      if (kind === 'topic' && (await describe(name)) === undefined) return
-      await driver.remove(kind, name).catch(explain('Delete', name, kind))
+      const isMissing = async (): Promise<boolean> => kind === 'topic' && (await describe(name)) === undefined
+      if (await isMissing()) return
+      await driver.remove(kind, name).catch(async (error: unknown) => {
+        // The metadata of a broker can still list a topic that has just been deleted.
+        if (!(await isMissing())) explain('Delete', name, kind)(error)
+      })
     },
     findings: () => [...findings.values()].flat(),
     inspect: async (stream) => ({

@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, describe, it } from '@jest/globals'
-import { registerSuite, transportConformance } from '@litebus/conformance'
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { registerSuite, transportConformance, withScope } from '@litebus/conformance'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import type { TestTopics } from '../../../../integration-tests/support/services/index.ts'
 import { kafkaProfile, openKafkaFixture } from '../support/kafka-fixture.ts'
@@ -13,6 +13,23 @@ await describeWithServices('the Kafka transport', ['kafka'], ({ kafka }) => {
   afterAll(async () => {
     await space[Symbol.asyncDispose]()
   })
+
+  it('removes a topic that another call is removing too', () =>
+    withScope(async (scope) => {
+      const transport = scope.use((await openKafkaFixture(scope, space, { partitions: 1 })).connect())
+      const name = `${space.prefix}twice`
+      const description = {
+        service: name,
+        publishes: [name],
+        subscribes: [],
+        sendsTo: [],
+        receivesCommands: false,
+      }
+      const topology = transport.topologyOf!(description)
+      await topology.apply()
+      await Promise.all([1, 2].map(() => topology.remove!(topology.resources[0]!)))
+      await expect(topology.verify()).rejects.toThrow('found none')
+    }))
 
   const long = process.env['LITEBUS_LONG'] === '1'
   for (const partitions of [1, 4]) {

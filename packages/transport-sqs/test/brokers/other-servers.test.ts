@@ -40,7 +40,7 @@ for (const { name, service, kinds, options } of servers) {
     for (const kind of kinds) {
       const suite = transportConformance({
         adapter: `${name}, ${kind} queue`,
-        // These servers run without SNS.
+        // Streams need SNS, which ElasticMQ does not have.
         profile: { ...sqsProfile(kind, options), topology: false },
         open: (scope) => openSqsFixture(scope, { url: server.url, prefix: 'suite-' }, kind, options),
       })

@@ -44,8 +44,9 @@ export const roundTripCases: readonly TransportCase[] = concern('round trip', [
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
       const { binaryBody, maxMessageBytes } = scope.use(fixture.connect()).capabilitiesOf(target.destination)
-      // Base64 turns three bytes into four, and headers for the id and the encoding are added.
-      const room = binaryBody ? maxMessageBytes : Math.floor((maxMessageBytes - 1024) / 4) * 3
+      // The limit includes the headers for the id and the encoding. Base64 turns three bytes into four.
+      const available = Math.max(0, maxMessageBytes - 1024)
+      const room = binaryBody ? available : Math.floor(available / 4) * 3
       const body = new Uint8Array(Math.min(1024 * 1024, room))
       for (let index = 0; index < body.length; index += 1) body[index] = (index * 31) & 255
       await expectSameBody(fixture, scope, body)

@@ -2,6 +2,7 @@ import { isLiteBusError } from '@litebus/core'
 import { isMissingResource, type ServiceTopology } from '@litebus/core/adapter'
 import type { TransportFixture } from '../fixture.ts'
 import { concern, type TransportCase } from '../support/define.ts'
+import { eventually } from '../support/eventually.ts'
 import { expectEqual, expectThat, publishAll } from '../support/expect.ts'
 import { accepting, receive } from '../support/receiver.ts'
 import { contractName, routed, subscriberOf, testServices, type TestService } from '../support/services.ts'
@@ -103,7 +104,13 @@ export const topologyCases: readonly TransportCase[] = concern('topology', [
       const { topology } = await start('billing', { receivesCommands: true })
       await topology.verify()
       await deleteQueue(fixture, topology, topology.commandSource, named('billing'))
-      await expectMissing(topology, 'for the receiver of a deleted queue')
+      await eventually(
+        'verify to throw missingResource for a deleted queue',
+        () => reportsMissing(topology),
+        {
+          until: (isReported) => isReported,
+        },
+      )
       await expectMissing(
         open('shop', { sendsTo: [named('billing')] }).topology,
         'for a sender to a deleted queue',

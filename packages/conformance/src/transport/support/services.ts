@@ -35,12 +35,16 @@ export function testServices(fixture: TransportFixture, scope: Scope): TestServi
   const descriptions = new Map<string, ServiceDescription>()
   const named = (name: string): string => `${prefix}-${name}`
   scope.defer(async () => {
-    await using transport = fixture.connect()
+    const removed = new Set<string>()
     for (const description of [...descriptions.values()].reverse()) {
+      await using transport = fixture.connect()
       const topology = topologyOf(transport, description)
-      // An object without the prefix may belong to other services too.
-      for (const resource of topology.resources.toReversed())
-        if (resource.name.includes(prefix)) await topology.remove?.(resource)
+      for (const resource of topology.resources.toReversed()) {
+        const key = `${resource.kind} ${resource.name}`
+        // An object without the prefix may belong to other services too.
+        if (resource.name.includes(prefix) && !removed.has(key)) await topology.remove?.(resource)
+        removed.add(key)
+      }
     }
   })
   const open: TestServices['open'] = (service, needs) => {
