@@ -3,6 +3,7 @@ import { definedOptions } from '@litebus/core/adapter'
 import { combinePartitions } from '@litebus/operations'
 import { checkServiceName, locateService } from './catalog.ts'
 import { loadStorage, type ExportedStorage } from './exported-storage.ts'
+import type { PartitionStore } from './partitions/storage.ts'
 import type { Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
@@ -75,7 +76,7 @@ export class Locator implements AsyncDisposable {
     return { ...combinePartitions({ partitions }, { only, onUnavailable }), partitions }
   }
 
-  async #ofService<Store extends Omit<ExportedStorage, 'partitions'>>(
+  async #ofService<Store extends ExportedStorage | PartitionStore>(
     store: Store,
     service: string | undefined,
   ): Promise<Store> {

@@ -5,7 +5,14 @@ import { concern, type TransportCase } from '../support/define.ts'
 import { eventually } from '../support/eventually.ts'
 import { expectEqual, expectThat, publishAll } from '../support/expect.ts'
 import { accepting, receive } from '../support/receiver.ts'
-import { contractName, routed, subscriberOf, testServices, type TestService } from '../support/services.ts'
+import {
+  contractName,
+  remove,
+  routed,
+  subscriberOf,
+  testServices,
+  type TestService,
+} from '../support/services.ts'
 
 const common: Pick<TransportCase, 'needs' | 'timeoutMs'> = {
   needs: { capability: 'topology', met: ({ topology }) => topology === true },
@@ -149,7 +156,7 @@ async function deleteQueue(
 ): Promise<void> {
   const own = topology.resources.filter(({ name }) => name.includes(service))
   if (topology.remove === undefined || own.length === 0) return fixture.deleteSource(required(source))
-  for (const resource of own.toReversed()) await topology.remove(resource)
+  for (const resource of own.toReversed()) await remove(topology, resource)
 }
 
 /** Accepts the deliveries of a source up to the one with the last id, and returns their ids. */

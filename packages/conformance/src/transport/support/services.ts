@@ -1,13 +1,15 @@
 import { randomBytes } from 'node:crypto'
-import { wireHeaders, type Transport } from '@litebus/core'
+import { isLiteBusError, wireHeaders, type Transport } from '@litebus/core'
 import type {
   OutboundMessage,
   ServiceDescription,
   ServiceRoute,
   ServiceTopology,
+  TopologyResource,
 } from '@litebus/core/adapter'
 import type { Scope } from '../../frame/scope.ts'
 import type { TransportFixture } from '../fixture.ts'
+import { eventually } from './eventually.ts'
 import { bytes } from './messages.ts'
 
 /** The contract of every event and command of the topology cases. */
@@ -42,7 +44,7 @@ export function testServices(fixture: TransportFixture, scope: Scope): TestServi
       for (const resource of topology.resources.toReversed()) {
         const key = `${resource.kind} ${resource.name}`
         // An object without the prefix may belong to other services too.
-        if (resource.name.includes(prefix) && !removed.has(key)) await topology.remove?.(resource)
+        if (resource.name.includes(prefix) && !removed.has(key)) await remove(topology, resource)
         removed.add(key)
       }
     }
@@ -64,6 +66,20 @@ export function testServices(fixture: TransportFixture, scope: Scope): TestServi
       return opened
     },
   }
+}
+
+/** Removes an object if the transport can. Waits while the broker is not ready, as when Kafka loads the coordinator of a group. */
+export async function remove(topology: ServiceTopology, resource: TopologyResource): Promise<void> {
+  const attempt = async (): Promise<Error | undefined> => {
+    try {
+      await topology.remove?.(resource)
+      return undefined
+    } catch (error) {
+      if (isLiteBusError(error, 'TRANSPORT_UNAVAILABLE')) return error
+      throw error
+    }
+  }
+  await eventually(`the removal of ${resource.name}`, attempt, { until: (error) => error === undefined })
 }
 
 function topologyOf(transport: Transport, description: ServiceDescription): ServiceTopology {
