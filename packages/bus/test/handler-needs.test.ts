@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
+import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { createBus, defineResumableHandler, defineWorkflow, type BusOptions } from '../src/index.ts'
 
 const contract = defineContract<string>({ name: 'signed-up', version: 1 })
@@ -12,7 +12,7 @@ const transactional = defineHandler({ contract, transactional: true, handle })
 function storageWithout(path: string) {
   const storage = memoryStorage()
   const names = path.split('.')
-  const last = names.pop()!
+  const last = names.pop() ?? ''
   Reflect.deleteProperty(
     names.reduce<object>((owner, name) => Reflect.get(owner, name) as object, storage),
     last,
@@ -20,7 +20,7 @@ function storageWithout(path: string) {
   return storage
 }
 
-async function warningsAtStart(options: BusOptions<any>): Promise<unknown[]> {
+async function warningsAtStart(options: BusOptions<MemoryTransaction>): Promise<unknown[]> {
   const warnings: unknown[] = []
   const logger = { ...silentLogger, warn: (...line: unknown[]) => void warnings.push(line) }
   await using bus = createBus({ ...options, logger })
@@ -51,6 +51,7 @@ describe('a storage that leaves a feature out', () => {
 
   it.each([
     ['inbox.steps', transactional],
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- it needs less than a workflow
     ['inbox.steps.workflows', defineResumableHandler({ contract, handle })],
     ['inbox.steps.workflows.lifetime', workflow],
   ])('starts silently if no handler needs %s', async (path, handler) => {

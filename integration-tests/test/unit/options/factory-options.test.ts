@@ -171,6 +171,8 @@ const others = [
   'createDeadline',
   'createHandlerRegistry',
   'createLinkedList',
+  'createLogThrottle',
+  'createPublishCall',
   'createSettlementAuthority',
   'createSettlementBudget',
   'createSubscription',

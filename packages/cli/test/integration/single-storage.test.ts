@@ -70,7 +70,7 @@ await describeWithServices('a single PostgreSQL storage in a module', ['postgres
       sends: [],
       hasHandlers: true,
     })
-    await shop.claim?.locate()
+    await shop.claim.locate()
     const message = aMessage()
     await shop.inbox.append([message])
     expect((await run(open(), 'messages', '--service', 'shop')).out).toContain(message.id)

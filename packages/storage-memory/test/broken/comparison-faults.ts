@@ -61,7 +61,7 @@ export const comparisonFaults: readonly BrokenStore[] = [
           const isMissed = status === 'existing' && !visible.has(receipt.id)
           visible.add(receipt.id)
           return isMissed
-            ? { status: 'inserted', receipt: { ...receipt, id: messages[index]!.id } }
+            ? { status: 'inserted', receipt: { ...receipt, id: messages[index]?.id ?? receipt.id } }
             : { status, receipt }
         })
       },

@@ -25,10 +25,12 @@ await describeWithServices('the Kafka transport', ['kafka'], ({ kafka }) => {
         sendsTo: [],
         receivesCommands: false,
       }
-      const topology = transport.topologyOf!(description)
-      await topology.apply()
-      await Promise.all([1, 2].map(() => topology.remove!(topology.resources[0]!)))
-      await expect(topology.verify()).rejects.toThrow('found none')
+      const topology = transport.topologyOf?.(description)
+      await topology?.apply()
+      await Promise.all(
+        [1, 2].map(async () => topology?.remove?.({ kind: 'topic', name: `${name}.events`, settings: {} })),
+      )
+      await expect(topology?.verify()).rejects.toThrow('found none')
     }))
 
   const long = process.env['LITEBUS_LONG'] === '1'

@@ -8,7 +8,7 @@ function withTopology(
   return (base) =>
     wrapTransport(base, {
       topologyOf(description) {
-        const sound = base.topologyOf!(description) as Required<ServiceTopology>
+        const sound = base.topologyOf?.(description) as Required<ServiceTopology>
         return { ...sound, ...change(sound, description) }
       },
     })
@@ -28,7 +28,7 @@ export const brokenTopologies: readonly BrokenTransport[] = [
   {
     fault: 'reports a missing queue like any other mismatch',
     breakIt: withTopology((sound) => ({
-      verify: () => sound.verify().catch(({ message }) => Promise.reject(new TopologyMismatchError(message))),
+      verify: () => sound.verify().catch(() => Promise.reject(new TopologyMismatchError('no queue'))),
     })),
     noticedBy: [missing, ...deleted],
   },

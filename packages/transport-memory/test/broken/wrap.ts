@@ -6,7 +6,7 @@ export function wrapTransport(base: Transport, parts: Partial<Transport>): Trans
   return {
     system: base.system,
     capabilitiesOf: (destination) => base.capabilitiesOf(destination),
-    topologyOf: (description) => base.topologyOf!(description),
+    ...(base.topologyOf && { topologyOf: base.topologyOf.bind(base) }),
     publisher: base.publisher,
     consumer: base.consumer,
     probe: (destination) => base.probe(destination),
