@@ -1,4 +1,4 @@
-/* Checks of the arguments of steps. A wrong one makes a dead letter. */
+/* Checks the arguments of a workflow's calls. An invalid argument makes the message a dead letter. */
 import {
   boundedDelayMs,
   isStorableText,
@@ -30,7 +30,10 @@ export function checkOptions<T extends object>(
   return given as T
 }
 
-/** Returns whole milliseconds that a store accepts. A negative time has passed. */
+/**
+ * Validates a timeout, and returns it as whole milliseconds in the range that a store accepts. A negative
+ * timeout counts as already expired.
+ */
 export function checkTimeout(step: string, timeoutMs: unknown): number {
   if (typeof timeoutMs === 'number' && !Number.isNaN(timeoutMs)) return Math.ceil(boundedDelayMs(timeoutMs))
   const found = typeof timeoutMs === 'number' ? 'NaN' : typeof timeoutMs
@@ -40,7 +43,7 @@ export function checkTimeout(step: string, timeoutMs: unknown): number {
 /** The options that all calls of a workflow have. */
 export const callShape: OptionShape<CallOptions> = { mustFinish: 'boolean?', signal: 'any?' }
 
-/** The option `signal`, if it is valid. */
+/** Returns the option `signal` if it is an `AbortSignal`, and otherwise undefined. */
 export function asSignal(signal: unknown): AbortSignal | undefined {
   return signal instanceof AbortSignal ? signal : undefined
 }

@@ -35,7 +35,7 @@ const shape: OptionShape<StepOptions> = {
 
 type NoValue = Pick<FailedAttempt, 'result' | 'error'>
 
-/** A step has no attempt left. */
+/** The failure of a step that has no attempt left. */
 export interface FinalFailure {
   readonly step: NewStep
   readonly failure: StoredFailure
@@ -66,7 +66,8 @@ export async function runAttempts<TTransaction>(
       await parts.checkCancellation()
     }
     if (isAborted(call)) await rejectionOf(call)
-    // An attempt that was stored first has no end if its run was cut short.
+    // With `storeAttemptFirst`, a logged attempt without an end was cut short by a crash, a stop or a lost
+    // lease.
     const last = step.attemptLog?.at(-1)
     const lost = last?.endedAt === undefined ? last : undefined
     const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)
@@ -133,7 +134,10 @@ async function judge<TTransaction>(
   }
 }
 
-/** Stores an attempt before its work starts. If the work cannot start, as without a connection, it takes the attempt back. */
+/**
+ * Stores an attempt before its work starts. If the work cannot start, for example without a connection, the
+ * step is restored to `before`, so that the attempt does not count.
+ */
 async function storingFirst<TTransaction, T>(
   { log }: WorkflowParts<TTransaction>,
   before: NewStep,
@@ -155,7 +159,10 @@ function interruption(step: string): Error {
   return Object.assign(new Error(text), { code: 'ATTEMPT_INTERRUPTED' })
 }
 
-/** The timeout starts with the work, and not with the wait for a connection. After it, the value of the work is ignored. */
+/**
+ * Runs one attempt of a step. Its timeout starts when the work starts, so the wait for a connection does not
+ * count. A value that the work returns after the timeout is ignored.
+ */
 async function tryAttempt<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   step: NewStep & { readonly attempts: number },
@@ -176,7 +183,8 @@ async function tryAttempt<TTransaction>(
   const signal = AbortSignal.any([context.signal, timeout.signal])
   const entered: HandlerContext<TTransaction>[] = []
   const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
-    // An abort only asks the work to end. It neither stops the timeout nor rolls back a value.
+    // An abort of the call only asks the work to end. The timeout keeps running, and a value that the work
+    // still returns is stored.
     const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
     const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
     onStart?.()
@@ -196,7 +204,8 @@ async function tryAttempt<TTransaction>(
     return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
   } catch (error) {
     if (error instanceof StepResult) {
-      // The next attempt continues the work instead of repeating it, so its calls for timers count as new.
+      // After `postpone`, the next attempt continues the work and does not repeat it. So its calls of
+      // `schedule` and `cancel` must not be taken for repeats of the calls in this attempt.
       const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
       if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
       return { result: error.result }

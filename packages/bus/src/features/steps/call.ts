@@ -1,76 +1,112 @@
 /* One call of `step`, `sleep`, `receive`, `run` or `runAll`. */
 import type { StepRecord } from '@litebus/core/adapter'
 
-/** A call has finished or failed, with its place among the others. */
+/**
+ * The value or error of a call. `position` is its rank in the order in which the outcomes of the job are
+ * delivered.
+ */
 export type StepOutcome<T> = { readonly position: number } & (
   { readonly value: T } | { readonly error: Error }
 )
 
 /** What a call waits for. */
 export interface Wait {
-  /** When it continues. */
+  /** The time at which the wait ends. */
   readonly dueAt: number
-  /** When its signal or the end of its children came. Such events are due in this order, and before any time. */
+  /**
+   * When the awaited signal was sent, or the last child ended. Such waits end in the order of these
+   * times, and before all waits that only have a `dueAt`.
+   */
   readonly happenedAt?: number
-  /** Whether it also continues at intervals while other steps keep the run going. */
+  /**
+   * Whether the call is resumed at intervals to look for its signal or children, while other steps keep the
+   * run alive.
+   */
   readonly polls?: boolean
-  /** Whether it leaves the slot even if it is due, so that limits apply to each attempt. */
+  /**
+   * Whether the run ends even if this wait is already due, unless something else keeps the run alive. The
+   * next attempt of the step then needs a new lease, so the limits of the group apply to each attempt.
+   */
   readonly yields?: boolean
-  /** Whether it is the backoff of a step. Unlike other waits, that goes on after the function has ended. */
+  /**
+   * Whether the wait is the backoff of a failed step. Unlike other waits, a backoff continues after the
+   * function has ended.
+   */
   readonly isRetry?: boolean
-  /** What an abort of the call does to it. With `poll`, it resolves with false. @defaultValue 'reject' */
+  /**
+   * What an abort of the call does to the wait: `reject` throws `Aborted`, `poll` resolves with false, and
+   * `ignore` keeps waiting.
+   *
+   * @defaultValue 'reject'
+   */
   readonly onAbort?: 'reject' | 'poll' | 'ignore'
 }
 
-/** A call, as the function has made it. */
+/** The description of a call at the time when the function makes it. */
 export interface CallTerms {
-  /** The name under which it is stored. */
+  /** The name under which the call is stored. */
   readonly name: string
   readonly kind: StepRecord['kind']
-  /** Whether an earlier run has stored its outcome. */
+  /** Whether an earlier run has stored the outcome of the call. */
   readonly isReplay: boolean
-  /** Whether an earlier run has stored nothing about it. */
+  /** Whether no earlier run has stored anything about the call. */
   readonly isNew: boolean
-  /** The user's choice of whether it goes on after a cancellation, and after the function has ended. */
+  /**
+   * The option `mustFinish`: whether the call continues after a cancellation, and after the function has
+   * ended.
+   */
   readonly mustFinish: boolean | undefined
-  /** The user's option. */
+  /** The option `signal`, with which the application can abort the call. */
   readonly signal: AbortSignal | undefined
 }
 
-/** A call within its run. */
+/** A call, with the state that its run keeps for it. */
 export interface Call extends Omit<CallTerms, 'isReplay'> {
-  /** Becomes false if it has to wait after all, as for a child that was redriven. */
+  /**
+   * Starts as in `CallTerms`, and becomes false if the call has to wait after all, for example for a child
+   * that was redriven.
+   */
   isReplay: boolean
-  /** Whether it was made after the function had ended, and must not start. */
+  /** Whether the call was made after the function had ended, and therefore must not start. */
   readonly isDropped: boolean
-  /** Its `signal` and, without `mustFinish`, the cancellation of its job. */
+  /**
+   * The signals that abort the call: its option `signal` and, unless `mustFinish` is true, the cancellation
+   * of the job.
+   */
   readonly abortedBy: readonly AbortSignal[]
   readonly promise: CallPromise<unknown>
   /**
-   * Resolves with true when the wait is due, and with false for a poll. It never settles if the run ends first.
+   * Resolves with true when the wait is due, and with false when the call should poll the store. The promise
+   * never settles if the run ends first.
    *
-   * @throws Aborted
+   * @throws Aborted if the call is aborted, and `onAbort` is `reject`.
    */
   readonly waitFor: (wait: Wait) => Promise<boolean>
 }
 
-/** Whether its signal or a cancellation has aborted a call. */
+/** Whether a call was aborted by its option `signal` or by a cancellation of the job. */
 export function isAborted({ abortedBy }: Call): boolean {
   return abortedBy.some(({ aborted }) => aborted)
 }
 
-/** Rejects with `Aborted` once the call is aborted and its turn has come. */
+/**
+ * Waits without a deadline, and rejects with `Aborted` in the turn in which the run handles the abort of this
+ * call.
+ */
 export async function rejectionOf({ waitFor }: Call): Promise<never> {
   for (;;) await waitFor({ dueAt: Infinity })
 }
 
-/** The promise of a call. It notes whether the function has asked for its outcome: `await` calls the `then` of a subclass. */
+/**
+ * The promise that the function gets for a call. It records whether the function has awaited it, which works
+ * because `await` calls the method `then` of a subclass of `Promise`.
+ */
 export class CallPromise<T> extends Promise<T> {
   isAwaited = false
   onAwait: (() => void) | undefined
   readonly #derived: CallPromise<unknown>[] = []
 
-  /** Whether several places of the function have asked for its outcome. */
+  /** Whether the function has awaited this promise, or called `then` on it, more than once. */
   get isShared(): boolean {
     return this.#derived.length > 1
   }
@@ -86,7 +122,10 @@ export class CallPromise<T> extends Promise<T> {
     return derived
   }
 
-  /** Keeps its rejection from ending the process, also through a chain that nobody awaits, as in `sleep().then(abort)`. */
+  /**
+   * Keeps a rejection of this promise from ending the process as an unhandled one. This also covers derived
+   * promises that nobody awaits, as in `sleep().then(abort)`.
+   */
   markHandled(): void {
     void super.then(undefined, () => undefined)
     for (const derived of this.#derived) derived.markHandled()

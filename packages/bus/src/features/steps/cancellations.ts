@@ -1,22 +1,31 @@
-/* A cancellation is stored by any process, and does not end the lease. So the runs that clean up have to ask for it. */
+/*
+ * Lets running workflows with `onCancel: 'throw'` notice that their job was cancelled. Any process can store
+ * a cancellation, and doing so does not end the lease of such a job, so its run has to poll the store.
+ */
 import type { Clock } from '@litebus/core'
 import type { Timer, WorkflowLifetime } from '@litebus/core/adapter'
 import { coalesce, inFreshContext } from '@litebus/core/internal'
 
-/** How often they ask while a step is running. */
+/** How often the cancellations of running workflows are read. */
 const pollMs = 1000
 
 /** Tells the runs of one bus of their cancellations. */
 export interface Cancellations {
-  /** Calls `onCancel` with the time of a row's cancellation, until the returned function is called. */
+  /**
+   * Calls `onCancel` with the time of the cancellation if the job with this row id is cancelled. Returns a
+   * function that stops watching.
+   */
   watch(id: string, onCancel: (at: number) => void): () => void
-  /** Resolves when the run of a row has learnt of a cancellation that is stored by now. */
+  /**
+   * Reads now whether the job with this row id is cancelled, and resolves after its `onCancel` has been
+   * called if so.
+   */
   check(id: string): Promise<void>
-  /** Asks for all runs at once, because this process has cancelled a job. Never rejects. */
+  /** Like `check`, for all watched jobs. Used after this process has cancelled a job. Never rejects. */
   checkAll(): Promise<void>
 }
 
-/** The reads of all runs share their statements. */
+/** Creates the {@link Cancellations} of a bus. Checks that happen at the same time share one statement. */
 export function createCancellations(
   store: Pick<WorkflowLifetime, 'readCancellations'>,
   clock: Clock,
@@ -31,7 +40,8 @@ export function createCancellations(
     }
   })
   const checkAll = async (): Promise<void> => {
-    // The processor reports an outage, and the next call of the run asks again.
+    // A failure is ignored here: the processor reports the outage, and the next call of the workflow checks
+    // again.
     if (watchers.size > 0) await read([...watchers].map(({ id }) => id)).catch(() => undefined)
   }
   const poll = (): void => {

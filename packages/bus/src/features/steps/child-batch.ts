@@ -1,6 +1,10 @@
 /*
- * The ids of children derive from that of their parent, so a message that was purged and comes again finds its former children.
- * It keeps those that have run, and sends new ones for those that its purge has cancelled.
+ * Handles child jobs that exist before their step has sent them.
+ *
+ * The ids of children are derived from the id of their parent. If a parent is purged and then sent again, its
+ * children get the same ids as before, and are reported as duplicates. The parent adopts such children,
+ * unless they are cancelled, as the purge does with unfinished ones. For each cancelled child, it sends a new
+ * child with another id.
  */
 import { InvalidOperationError, type SendReceipt } from '@litebus/core'
 import type { JobRecord } from '@litebus/core/adapter'
@@ -12,12 +16,18 @@ interface Entry {
 
 /** The messages that one step sends as children. */
 export class ChildBatch {
-  /** A replaced entry stays, since the ids of later ones with an equal payload depend on it. */
+  /**
+   * The entries to send. The entry of a replaced child stays in the list, since the ids of later entries with
+   * an equal payload depend on it.
+   */
   readonly entries: Entry[]
-  /** The index of the latest entry of each child. */
+  /** For each child, the index of its current entry in `entries`. */
   readonly #latest: number[]
   readonly #examined = new Set<string>()
-  /** The position of each child that was stored before, and has not been examined, by its id. */
+  /**
+   * The children that existed already and whose state has not been read yet. Each id maps to the index of the
+   * child.
+   */
   #repeated = new Map<string, number>()
 
   constructor(entries: readonly Entry[]) {
@@ -25,15 +35,16 @@ export class ChildBatch {
     this.#latest = [...entries.keys()]
   }
 
-  /** The ids for which `childrenOf` has thrown. */
+  /** Ids of the existing children that made `childrenOf` throw. */
   get repeated(): readonly string[] {
     return [...this.#repeated.keys()]
   }
 
   /**
-   * The ids of the children, given the receipts of all entries.
+   * Returns the ids of the children, given the receipts of all entries.
    *
-   * @throws InvalidOperationError if some were stored before, and have to be examined first.
+   * @throws InvalidOperationError if some children existed already. Pass their records to `replaceCancelled`,
+   * and send again.
    */
   childrenOf(receipts: readonly SendReceipt[]): string[] {
     const children = this.#latest.flatMap((index) => receipts[index] ?? [])
@@ -47,13 +58,14 @@ export class ChildBatch {
     return children.map(({ id }) => id)
   }
 
-  /** Adds a new entry for each repeated child that is cancelled. */
+  /** Adds a new entry for each child in `repeated` that is cancelled or is being cancelled. */
   replaceCancelled(records: ReadonlyMap<string, JobRecord | undefined>): void {
     for (const [id, position] of this.#repeated) {
       const record = records.get(id)
       const isCancelled =
         record?.state === 'cancelled' || (record?.isCleaningUp ?? record?.isStopping) === true
-      // Send middleware may fix the id, so that the new entry leads to the same child.
+      // Each id is examined only once. If send middleware sets the id, the new entry leads to the same child,
+      // and replacing it again would never end.
       this.#examined.add(id)
       if (!isCancelled) continue
       const message = this.entries[position]?.message

@@ -1,4 +1,10 @@
-/* The result of a child that its parent has accepted stays accepted, as a signal does. */
+/*
+ * Keeps the result of a child the same in each run of its parent.
+ *
+ * A schema can generate defaults, or refuse a value later that it has accepted before, such as a date that
+ * must be in the future. So the parent records what the schema returned at first, in the field `accepted`.
+ * Signals work in the same way.
+ */
 import type { MessageContract } from '@litebus/core'
 import { acceptedOf, decodeResult, firstResult, withGenerated, type ChildEnd } from '@litebus/core/internal'
 
@@ -9,7 +15,10 @@ export function hasResult(end: ChildEnd | null | undefined): end is Result {
   return end != null && 'text' in end
 }
 
-/** Adds what the schema makes of a result, unless that is recorded, or the result cannot be decoded here. */
+/**
+ * Adds `accepted` to the result of a child. Returns `end` unchanged if it has that field already, has no
+ * schema, or cannot be decoded by this instance.
+ */
 export async function withAccepted(
   contract: MessageContract<unknown>,
   end: ChildEnd | null,
@@ -28,7 +37,10 @@ export async function withAccepted(
   }
 }
 
-/** Decodes a result for one run. */
+/**
+ * Decodes the result of a child, with the defaults that its schema generated at first. If the schema now
+ * refuses the result, restores the value that it accepted then.
+ */
 export async function resultOf(contract: MessageContract<unknown>, end: Result): Promise<unknown> {
   const { text, version, accepted } = end
   try {
@@ -43,7 +55,10 @@ export async function resultOf(contract: MessageContract<unknown>, end: Result):
   }
 }
 
-/** The value of a step with children, as it counts towards the limit. Otherwise a schema would halve the room for results. */
+/**
+ * Removes the `accepted` fields from the stored value of a step with children, to measure its size. If they
+ * counted towards the limit, a schema would halve the room for results.
+ */
 export function withoutAccepted(value: string): string {
   if (!value.includes('"accepted":')) return value
   return JSON.stringify(JSON.parse(value), (key, member: unknown) =>

@@ -13,7 +13,14 @@ import type { ChildOutcome } from './types.ts'
 
 const maxChildren = 10_000
 const childrenPerRead = 250
-/** When a parent looks for its children unless they wake it. Rows that are deleted with triggers off wake nobody. */
+/**
+ * After how long a waiting parent checks its children itself.
+ *
+ * - `watched`: the children will wake the parent. The check only finds rows that were deleted with triggers
+ *   off.
+ * - `missed`: some child could not be set up to wake the parent, for example because it has just ended.
+ * - `withoutWakeUps`: the storage is too old to wake parents.
+ */
 const checkMs = { watched: 86_400_000, missed: 500, withoutWakeUps: 2000 }
 const childShape = {
   priority: 'any?',
@@ -28,7 +35,7 @@ interface Parts<TTransaction> extends RunParts<TTransaction> {
   readonly call: Call
 }
 
-/** Sends children, unless an earlier run has done that, and waits for their ends. */
+/** Sends the child jobs of a step, unless an earlier run has sent them, and waits until all have ended. */
 export async function runChildren<TTransaction>(
   parts: Parts<TTransaction>,
   step: NewStep,
@@ -52,14 +59,15 @@ export async function runChildren<TTransaction>(
     const { unfinished, happenedAt } = await reach(readEnds(parts, job, record, ends))
     if (unfinished.length > 0) {
       const value = JSON.stringify(family)
-      // The former deadline would cancel redriven children at once.
+      // Redriven children get a new deadline, because the former deadline would cancel them at once.
       const { timeoutMs } = record.hasFailures === true ? rules.planChildren(step.name, given, undefined) : {}
       const dueAt = timeoutMs === undefined ? record.dueAt : clock.now() + timeoutMs
       if (value !== record.value) record = await log.save({ ...record, value, dueAt, hasFailures: false })
       if (areCancelled) await awaitCleanup(parts, unfinished)
       else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
-      // Children that a redrive reads again already have their place.
+      // If a redrive only reads the children again, the step already has its position among the outcomes, and
+      // need not wait for its turn.
       if (record.hasFailures !== true) {
         await checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
@@ -77,7 +85,10 @@ export async function runChildren<TTransaction>(
   return { position: record.position, value: await outcomesOf(parts, job, ids, ends) }
 }
 
-/** The children commit with the step that lists them, so a cancellation of the parent finds them all. */
+/**
+ * Sends the children in the same transaction as the step that lists them, so that a cancellation of the
+ * parent finds them all.
+ */
 async function sendChildren<TTransaction>(
   parts: Parts<TTransaction>,
   step: NewStep,
@@ -134,18 +145,22 @@ async function sendChildren<TTransaction>(
       return await log.saveAfter(send)
     } catch (error) {
       if (batch.repeated.length === 0) throw error
-      // This is read after the rollback, since the pool may have no second connection.
+      // Some children exist already. Their states are read only after the rollback, since the pool may have
+      // no second connection.
       batch.replaceCancelled(await parts.reach(jobs.read(batch.repeated)))
     }
   }
 }
 
-/** Whether a writer has refused a payload as too large or too deep. A retry would not change that. */
+/** Whether a payload was refused as too large or too deeply nested, which a retry would not change. */
 function isOversized(error: unknown): error is Error {
   return isLiteBusError(error) && causesOf(error).some((one) => (one as Partial<Error>).name === 'RangeError')
 }
 
-/** Waits until these rows may have ended. At the deadline, or if the call is aborted, it cancels them and returns true. */
+/**
+ * Waits until the unfinished children may have ended, and returns false. If the step reaches its deadline or
+ * the call is aborted, cancels the children instead, and returns true.
+ */
 async function awaitChange<TTransaction>(
   parts: Parts<TTransaction>,
   { name, dueAt: deadline = Infinity }: StepRecord,
@@ -171,7 +186,10 @@ async function awaitChange<TTransaction>(
   return true
 }
 
-/** Children that clean up or are stopping outlast their cancellation, and so their deadline. */
+/**
+ * Waits for children that were cancelled, but are still cleaning up or finishing their attempt. The deadline
+ * of the step no longer applies.
+ */
 async function awaitCleanup<TTransaction>(
   parts: Parts<TTransaction>,
   unfinished: readonly string[],
@@ -181,7 +199,10 @@ async function awaitCleanup<TTransaction>(
     if (await mayHaveEnded(parts, unfinished)) return
 }
 
-/** Makes the ends of children wake their parent. Returns when it has to look for them itself. */
+/**
+ * Asks the store to wake the parent when one of these children ends. Returns the time at which the parent has
+ * to check them itself.
+ */
 async function watch<TTransaction>(
   { id, workflows, clock, reach }: Parts<TTransaction>,
   children: readonly string[],
@@ -193,7 +214,10 @@ async function watch<TTransaction>(
   )
 }
 
-/** Children start in their order, so the last one tends to end last. */
+/**
+ * Estimates whether all children have ended by reading only the last. Children start in their order, so the
+ * last child tends to end last.
+ */
 async function mayHaveEnded<TTransaction>(
   { rules, jobs, reach }: Parts<TTransaction>,
   children: readonly string[],
@@ -202,7 +226,10 @@ async function mayHaveEnded<TTransaction>(
   return last === undefined || !rules.waitsFor(last)
 }
 
-/** For the same reason, the first one is the most likely to have begun. */
+/**
+ * Warns if cancelling the children skips the `catch` and `finally` of a child workflow. Only the first child
+ * is read, since it is the most likely to have begun.
+ */
 async function warnOfSkippedCleanup<TTransaction>(
   { jobs, reach, warnOnce }: Parts<TTransaction>,
   step: string,
@@ -216,14 +243,19 @@ async function warnOfSkippedCleanup<TTransaction>(
     )
 }
 
-/** Updates the ends of the children without a result, since a failed one may have been redriven. Returns the unfinished rows. */
+/**
+ * Reads the children that have no result yet, and updates `ends`. Failed children are read again, since they
+ * may have been redriven. Returns the ids of the unfinished children, and the time at which the latest child
+ * ended.
+ */
 async function readEnds<TTransaction>(
   { rules, jobs, cipher, log, workflows }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   { name, hasFailures, children = [] }: StepRecord,
   ends: ChildEnds['ends'],
 ): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
-  // A rerun from this step also takes the results of children that were rerun themselves.
+  // If an operator reruns the workflow from this step, all children are read, since a child may have a new
+  // result from a rerun of its own.
   const readsAll = hasFailures === true && log.repeated.has(name)
   const open = [...children.entries()].filter(([index]) => readsAll || !hasResult(ends[index]))
   const unfinished: string[] = []
@@ -233,7 +265,8 @@ async function readEnds<TTransaction>(
     const ids = some.map(([, id]) => id)
     const { bytes = 0, endedAt = 0 } = (await workflows?.measureChildren(ids)) ?? {}
     happenedAt = Math.max(happenedAt, endedAt)
-    // Results that cannot fit are not loaded. Encryption at most doubles a large one.
+    // Checks the size limit before the results are loaded. Encryption at most doubles a large result, so half
+    // of the stored size is a lower bound.
     log.reserve(name, length + Math.floor(bytes / 2))
     const records = await jobs.read(ids)
     for (const [index, id] of some) {
@@ -247,7 +280,7 @@ async function readEnds<TTransaction>(
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         const [former, version] = [ends[index], record.resultVersion]
-        // An unchanged result stays accepted.
+        // An unchanged result keeps its entry, which includes the recorded output of its schema.
         if (!hasResult(former) || former.text !== text || former.version !== version)
           ends[index] = { text, version }
         length += text.length
@@ -255,11 +288,12 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // Without a time, the child has ended between the two reads.
+  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. Its end then
+  // counts as the latest event.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 
-/** Decodes the ends of children that have all ended. */
+/** Decodes the outcomes of a step's children, all of which have ended. */
 async function outcomesOf<TTransaction>(
   { rules, needsVersion }: Parts<TTransaction>,
   contract: MessageContract<unknown>,

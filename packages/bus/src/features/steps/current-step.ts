@@ -1,4 +1,4 @@
-/* Tells operators where a message with steps stands. */
+/* Records for operators at which step a workflow is running, waiting or has failed. */
 import {
   errorFields,
   isStorableText,
@@ -9,11 +9,14 @@ import {
 import { isRetryOrReject } from '@litebus/core/internal'
 import type { RunParts, StepRules } from './run-parts.ts'
 
-/** Shorter steps cost no write. */
+/** How often the running step is recorded. A run that ends sooner needs no such write. */
 const checkMs = 1000
 const maxNameLength = 1000
 
-/** Records the running step at intervals, and the wait or failure with which the run ends. It passes the outcome on. */
+/**
+ * Records the running step at intervals, and then the wait or failure with which the run ends. Returns
+ * `outcome` unchanged.
+ */
 export async function recordingCurrentStep<TTransaction>(
   { run, log, clock, warn, setCurrent }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
@@ -45,14 +48,20 @@ export async function recordingCurrentStep<TTransaction>(
   return outcome
 }
 
-/** The name itself may be why the step has failed. */
+/**
+ * Describes the step at which a run has failed. The name is checked, because an invalid name may be the very
+ * cause of the failure.
+ */
 function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>): CurrentStep | undefined {
   return typeof name === 'string' && name.length <= maxNameLength && isStorableText(name)
     ? { name, activity: rules.staysFailed?.(name) === true ? 'failedFinally' : 'failed' }
     : undefined
 }
 
-/** An earlier wait may be the loser of a race, which stays open. */
+/**
+ * Describes the wait that began last. An earlier wait may have lost a race, and stays open although the
+ * function no longer needs it.
+ */
 function lastWait(waits: readonly StepRecord[]): CurrentStep | undefined {
   const [step] = waits.toSorted((a, b) => b.startedAt - a.startedAt || b.position - a.position)
   if (step === undefined) return undefined

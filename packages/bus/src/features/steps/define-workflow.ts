@@ -5,14 +5,17 @@ import type { OpenTransaction } from './types.ts'
 import { withSteps, type RunSteps } from './with-steps.ts'
 import type { RevisedWorkflowContext, WorkflowContext } from './workflow-types.ts'
 
-/** Options of {@link defineWorkflow}. `maxAttempts`, `backoff` and `timeoutMs` are the defaults of each step, and apply to the code between steps. */
+/**
+ * Options of {@link defineWorkflow}. `maxAttempts`, `backoff` and `timeoutMs` are the defaults of each step,
+ * and also apply to the code between steps.
+ */
 export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> extends Omit<
   MessageHandler<T, TTransaction>,
   'handle' | 'transactional' | 'maxPerCommit' | 'batch' | 'acceptsSteps'
 > {
   /** The contract of a job, command or event. */
   readonly contract: ContractReturning<T, TReturned>
-  /** Types the `transaction` of steps. Only its type is used. */
+  /** Gives the `transaction` of steps its type. The value is not used at run time. */
   readonly storage?: { readonly inbox: MessageStore<TTransaction> }
   /**
    * Opens the transactions of steps and child jobs, as in `(work) => prisma.$transaction(work)`.
@@ -20,35 +23,48 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly transaction?: OpenTransaction<TTransaction>
   /**
-   * The classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. They are stored by name, which a minifier
-   * changes. So `defineWorkflow` also takes an object, as in `{ CardDeclined }`, and stores its keys.
-   * @defaultValue none besides built-in ones such as `TypeError`, with a warning if a step fails with another
+   * The error classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. A
+   * failure is stored with the name of its class, which a minifier can change. So `defineWorkflow` also takes
+   * an object, as in `{ CardDeclined }`, and then stores the key as the name.
+   *
+   * @defaultValue only built-in classes such as `TypeError`, with a warning if a step fails with another
+   * class
    */
   readonly errors?: readonly { readonly name: string; readonly prototype: Error }[]
   /**
-   * The revision of the function. A job keeps that of the workflow that first ran it, as `context.revision`. Raise it with a change,
-   * and keep the former path for earlier jobs. An instance with a lower revision lets a job wait.
+   * The revision of the workflow's code. Each job keeps the revision with which it first ran, as
+   * `context.revision`. When you change the steps, raise this number, and keep the former path for jobs with
+   * an earlier revision. A job waits if the instance has a lower revision than the job.
+   *
    * @defaultValue 1
    */
   readonly revision?: number
   /**
-   * With `throw`, a cancellation aborts each call without `mustFinish: true`, so that `catch` and `finally` run. With `stop`, it ends
-   * the job without running the function again.
+   * What a cancellation of the job does. With `throw`, each call without `mustFinish: true` rejects, so that
+   * the function's `catch` and `finally` run. With `stop`, the job ends without running the function again.
+   *
    * @defaultValue 'stop', with a warning at the first such cancellation
    */
   readonly onCancel?: 'throw' | 'stop'
   /**
-   * What a job does if the function no longer calls one of its stored steps. With `wait`, it waits for a release that does.
-   * Do not choose that if an `await` outside a step decides the order of calls, as at a limiter.
+   * What a job does if the function no longer calls one of the job's stored steps. With `warn`, the job logs
+   * a warning and continues. With `wait`, it waits for a release that calls the step. Do not choose `wait` if
+   * an `await` outside a step, such as that of a concurrency limiter, decides the order of calls.
+   *
    * @defaultValue 'warn'
    */
   readonly onChange?: 'wait' | 'warn'
   /**
-   * With `releaseKey`, the later messages of a job's ordering key run once it waits for a sleep, a signal or a child.
-   * @defaultValue 'holdKey', with a warning if a message waits behind it
+   * With `releaseKey`, the later messages of a job's ordering key can run as soon as the job waits for a
+   * sleep, a signal or a child. With `holdKey`, they wait until the job has ended.
+   *
+   * @defaultValue 'holdKey', with a warning if a message waits behind the job
    */
   readonly onWait?: 'releaseKey' | 'holdKey'
-  /** Runs from its start after each wait or failure, so its effects belong in steps. */
+  /**
+   * The workflow's function. It is called again from its start after each wait or failure, so put its side
+   * effects into steps.
+   */
   readonly handle: (
     message: T,
     context: WorkflowContext<TTransaction>,
@@ -60,11 +76,17 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
   WorkflowOptions<T, TTransaction, TReturned>,
   'errors' | 'handle'
 > {
-  /** The classes for which `instanceof` works on the failure of a step, as in `{ CardDeclined }`, or a list of them. */
+  /**
+   * The error classes for which `instanceof` works on the failure of a step, as an object such as
+   * `{ CardDeclined }`, or as a list.
+   */
   readonly errors?:
     | Readonly<Record<string, { readonly name: string; readonly prototype: Error }>>
     | readonly { readonly name: string; readonly prototype: Error }[]
-  /** Runs from its start after each wait or failure, so its effects belong in steps. */
+  /**
+   * The workflow's function. It is called again from its start after each wait or failure, so put its side
+   * effects into steps.
+   */
   readonly handle: (
     message: T,
     context: RevisedWorkflowContext<TTransaction>,
@@ -72,8 +94,8 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
 }
 
 /**
- * Declares a handler with named steps, sleeps, signals and child jobs. It ends as its function would in one process that never
- * fails, where each step is a retry loop.
+ * Declares a handler with named steps, sleeps, signals and child jobs. The workflow ends as its function
+ * would end in one process that never crashes, if each step were a retry loop.
  *
  * @throws ArgumentError when contract or function are missing, or an option does not exist.
  *

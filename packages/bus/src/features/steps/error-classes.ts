@@ -1,10 +1,14 @@
-/* A stored error has the names of its classes. The workflow lists the classes, since another process may read it. */
+/*
+ * Restores the class of a step's error, so that `instanceof` works. A failure is stored with the names of its
+ * class and base classes. The workflow lists the classes in its option `errors`, because the process that
+ * reads the failure may never have seen the original error.
+ */
 
 /** A class of errors. Its constructor is never called, and may be private. */
 export interface ErrorClass {
-  /** Identifies it in stored failures. */
+  /** The name that identifies the class in stored failures. */
   readonly name: string
-  /** Becomes that of the copy. */
+  /** The prototype that the restored error gets. */
   readonly prototype: Error
 }
 
@@ -22,7 +26,10 @@ const builtIn: readonly ErrorClass[] = [
   DOMException,
 ]
 
-/** The classes of the option `errors`. In an object, each has its key as its name, which a minifier does not change. */
+/**
+ * Normalizes the option `errors` to a list. If the option is an object, each class is named by its key, which
+ * a minifier does not change.
+ */
 export function listedClasses(errors: ErrorClasses): readonly ErrorClass[] {
   return Array.isArray(errors)
     ? (errors as readonly ErrorClass[])
@@ -32,7 +39,10 @@ export function listedClasses(errors: ErrorClasses): readonly ErrorClass[] {
       }))
 }
 
-/** The class of a value and its base classes, without `Object` and those that only share the name of a listed class. */
+/**
+ * Returns the names of a value's class and base classes. Leaves out `Object`, and any unlisted class that has
+ * the same name as a listed class.
+ */
 export function classNamesOf(thrown: unknown, listed: readonly ErrorClass[] = []): string[] {
   const names: string[] = []
   let prototype = typeof thrown === 'object' && thrown !== null ? Reflect.getPrototypeOf(thrown) : null
@@ -46,7 +56,7 @@ export function classNamesOf(thrown: unknown, listed: readonly ErrorClass[] = []
   return names
 }
 
-/** The first of the named classes that is listed or built in. */
+/** Returns the class for the first of `names` that is listed or built in. */
 export function findClass(
   names: readonly string[],
   listed: readonly ErrorClass[] = [],

@@ -1,4 +1,4 @@
-/* The methods of a context with steps. */
+/* The methods `step`, `transactionalStep`, `sleep`, `run` and `runAll` of a workflow's context. */
 import { boundedDelayMs, type StepRecord } from '@litebus/core/adapter'
 import { parseJobValue } from '@litebus/core/internal'
 import { isInStep } from '../../send/step-sends.ts'
@@ -11,23 +11,30 @@ import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 import type { CallOptions } from './workflow-types.ts'
 
-/** Runs a call under its name. `work` gets the step as it is stored, or a new one. */
+/** Runs a call under its step name. `work` gets the stored step, or a new step if none is stored. */
 export type Named = <T>(
   name: string,
   kind: StepRecord['kind'],
   work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
-  /** Precedes the storing of an abort, even if `work` was never called. An outcome that it returns replaces the abort. */
+  /**
+   * Called before an abort of the call is stored, even if `work` was never called. If it returns an outcome,
+   * the call gets that outcome instead of the abort.
+   */
   beforeAbort?: (step: NewStep, call: Call) => Promise<StepOutcome<T> | undefined>,
 ) => Promise<T>
 
-/** Creates the start of each method for one run. */
+/**
+ * Creates the function through which each method of one run makes its call. That function checks the name,
+ * waits for the replay, and handles aborts.
+ */
 export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
 ): Named {
   return (given, kind, work, options, beforeAbort) => {
-    // Thrown through the outer step, which could never finish if this one waited.
+    // Steps cannot be nested, because the outer step could never finish if the inner one had to wait. The
+    // error is thrown into the outer step's work, and ends the run from there.
     if (isInStep(context))
       throw invalidStep(
         `expected the step "${given}" in the handler, found it inside another step; move it out`,
@@ -55,7 +62,8 @@ export function namedCalls<TTransaction>(
           () => run.holdForReplay(call),
           checkCancellation,
         ]) {
-          // Most calls start without a promise.
+          // Most of these checks return undefined, and skipping `await` then lets the call start
+          // synchronously.
           const waiting = precede()
           if (waiting !== undefined) await waiting
         }
@@ -76,7 +84,10 @@ export function namedCalls<TTransaction>(
   }
 }
 
-/** Calls the function of a handler with the methods of steps and `more`. Returns or throws the outcome of its message. */
+/**
+ * Calls the application's function with a context that has the step methods and the members of `more`.
+ * Returns or throws the result for the message.
+ */
 export function runFunction<TTransaction>(
   parts: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,

@@ -1,4 +1,7 @@
-/* What keeps a run from continuing, although no step has failed. */
+/*
+ * Handles the conditions that keep a run from continuing although no step has failed, such as an outage of
+ * the store or changed code.
+ */
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, missingKeyOf, withWiring } from '@litebus/core/internal'
@@ -11,29 +14,33 @@ import type { Grace } from './run.ts'
 const unavailableMs = 1000
 const maxLateMessages = 10_000
 
-/** The ways in which a run can end or warn without a failed step. */
+/** The functions with which a run postpones its message or logs a warning when no step has failed. */
 export interface Obstacles extends Pick<
   RunParts<unknown>,
   'reach' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
 > {
-  /** Logs an error that is not the fault of the message, and postpones that. */
+  /** Logs an error that is not the fault of the message, and returns the end that postpones the message. */
   readonly unavailable: (error: unknown) => RunEnd
   /**
-   * A run cannot see what its handler awaits outside a step, and ends if a sleep is waiting too. If the handler then continues,
-   * this wakes the message, and gives its next run in this process the time that was missing.
+   * Called if the function continues after its run was suspended, because it was awaiting something outside a
+   * step. Wakes the message, and remembers a grace for its next run in this process. `run.ts` explains
+   * graces.
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined
-  /** Postpones a job that an open transaction has locked. */
+  /** Postpones a job that is locked by the open transaction of a signal's sender. */
   readonly locked: () => RunEnd
-  /** Postpones a job for an instance with a later revision of its workflow. */
+  /** Postpones a job until an instance has this later revision of the workflow. */
   readonly needsRevision: (revision: number) => RunEnd
-  /** Postpones a job for a function that calls its stored steps. */
+  /** Postpones a job until an instance has a version of the function that calls the job's stored steps. */
   readonly holdChanged: (change: Change) => RunEnd
   readonly warnOfChange: (change: Change) => void
 }
 
-/** Returns the function that creates them for the run of a row. */
+/**
+ * Returns a function that creates the {@link Obstacles} for one run, given the id of its inbox row and its
+ * context.
+ */
 export function createObstacles<TTransaction>({
   options: { clock, logger },
   storage,

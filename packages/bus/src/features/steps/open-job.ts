@@ -1,4 +1,7 @@
-/* Loads the steps of a message. For a workflow, the same statement records its rules and its accepted payload. */
+/*
+ * Loads the steps of a message at the start of a run. For a workflow, the same statement records options such
+ * as `revision` and `onCancel`, and what the schema has returned for the payload.
+ */
 import type { HandlerContext } from '@litebus/core'
 import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/adapter'
 import {
@@ -13,11 +16,14 @@ import {
 import type { CompleteSteps } from '../../plan/storage.ts'
 import { RunEnd } from './run-end.ts'
 
-/** A job with its values in clear text. */
+/** A loaded job, with its stored values decrypted. */
 export interface Job extends Omit<OpenedJob, 'accepted'> {
-  /** Encrypts what its run stores. */
+  /** The key that encrypts the values that this run stores. */
   readonly key: DataKey | undefined
-  /** What the schema has made of its payload at first. */
+  /**
+   * What the schema returned for the payload in the first run. Later runs reuse the defaults that it
+   * generated.
+   */
   readonly accepted: Accepted
 }
 
@@ -26,11 +32,11 @@ interface Opening<TTransaction> {
   readonly cipher: Cipher
   readonly lease: Lease
   readonly context: HandlerContext
-  /** Undefined for a resumable handler, which records nothing. */
+  /** Undefined for a resumable handler, which only reads the steps. */
   readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost } | undefined
 }
 
-/** Opens a job for one run. */
+/** Loads a job for one run. Returns `busy` if another transaction has locked the job. */
 export async function openJob<TTransaction>({
   store,
   cipher,
@@ -38,12 +44,16 @@ export async function openJob<TTransaction>({
   context,
   workflow,
 }: Opening<TTransaction>): Promise<Job | 'busy' | 'leaseLost'> {
-  // The key is taken first: a missing one must not fail a step that has had its effects.
+  // The encryption key is fetched before any step runs. Otherwise a missing key could fail a step after its
+  // work has had effects.
   const key = executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief'))
   const payload = workflow?.host.payload.contract.schema && store.lifetime ? workflow.host.payload : undefined
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
-  /** With `former`, it records the payload, and keeps those defaults. */
+  /**
+   * Loads the job. With `former`, also records what the schema returns for the payload, and keeps the
+   * defaults that `former` has recorded.
+   */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)
       return store.open(lease, workflow && { terms: workflow.terms })
@@ -51,14 +61,16 @@ export async function openJob<TTransaction>({
     const text = await recordAccepted(contract, encoded, message, former)
       .then((recorded) => JSON.stringify(recorded))
       .catch((error: unknown) => {
-        // The caller takes any other error for an outage of the store, and would postpone the job without end.
+        // The caller takes any error but a `RunEnd` for an outage of the store, and would postpone the job
+        // forever.
         throw missingKeyOf(error) === undefined ? RunEnd.failed(error) : error
       })
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }
   let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
-  // An earlier release has begun the job, an operator has corrected it, or its contract has a new version.
+  // The payload is not recorded for this version of the contract if an earlier release has begun the job, an
+  // operator has corrected it, or the contract has a new version.
   if (typeof job === 'object' && payload !== undefined && job.accepted?.version !== payload.contract.version)
     job = await open(await acceptedOf(job))
   if (typeof job === 'string') return job
@@ -66,7 +78,7 @@ export async function openJob<TTransaction>({
   return { ...job, key, accepted, steps: await decryptSteps(job.steps, cipher) }
 }
 
-/** The steps with their values in clear text. */
+/** Decrypts the values of steps. */
 export function decryptSteps(steps: readonly StepRecord[], cipher: Cipher): Promise<StepRecord[]> {
   return Promise.all(
     steps.map(async (step) => ({

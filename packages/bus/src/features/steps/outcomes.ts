@@ -1,21 +1,27 @@
-/* Calls settle one by one in the order of their positions, so that each run has the same winner of a race. */
+/*
+ * Delivers the outcomes of calls one at a time, in the order of their positions, so that a race has the same
+ * winner in each run.
+ */
 import type { Call, CallPromise, StepOutcome } from './call.ts'
 import { causesOf, isAbortError } from './step-error.ts'
 
 /** The outcomes of the calls of one run. */
 export class Outcomes {
-  /** The positions of the outcomes that are being stored, by name. */
+  /** The positions of the outcomes that are being written to the store, by the name of their call. */
   readonly #storing = new Map<string, number>()
   readonly #undelivered: { readonly position: number; readonly deliver: () => void }[] = []
   readonly #delivered = new Set<string>()
   readonly #errors = new Map<CallPromise<unknown>, unknown>()
   readonly #rejected = new Map<unknown, Call>()
-  /** The calls that have returned a value after the function had ended. Undefined until then. */
+  /**
+   * Names of the calls that have returned a value after the function had ended. Undefined until the function
+   * ends.
+   */
   #lateValues: string[] | undefined
-  /** The call whose outcome the function has got last. */
+  /** Name of the call whose outcome was delivered last. */
   lastDelivered: string | undefined
 
-  /** Whether an outcome is known that the function has not got yet. */
+  /** Whether any outcome is waiting to be delivered. */
   get hasUndelivered(): boolean {
     return this.#undelivered.length > 0
   }
@@ -30,12 +36,15 @@ export class Outcomes {
     this.#lateValues = []
   }
 
-  /** Holds back later outcomes until this one is stored. */
+  /**
+   * Records that the outcome of a call is being stored. Outcomes with later positions are not delivered in
+   * the meantime.
+   */
   expect(name: string, position: number): void {
     this.#storing.set(name, position)
   }
 
-  /** Ends that, because the call has ended or waits. */
+  /** Undoes `expect`, because the call has ended or has begun to wait. */
   forget(name: string): void {
     this.#storing.delete(name)
   }
@@ -68,7 +77,10 @@ export class Outcomes {
     this.#errors.set(promise, error)
   }
 
-  /** Settles the next call, unless an earlier outcome is still being stored. Returns whether it did. */
+  /**
+   * Delivers the outcome with the lowest position, unless an earlier outcome is still being stored. Returns
+   * whether it has delivered an outcome.
+   */
   deliverNext(): boolean {
     const next = this.#undelivered.sort((a, b) => b.position - a.position).at(-1)
     if (next === undefined || next.position >= Math.min(...this.#storing.values())) return false
@@ -82,17 +94,17 @@ export class Outcomes {
     return this.#delivered.has(name)
   }
 
-  /** Whether the error of a call has reached the function. */
+  /** Whether this error of a call was delivered, and the function has awaited that call. */
   hasReceived(error: Error): boolean {
     return this.#rejected.get(error)?.promise.isAwaited === true
   }
 
-  /** Whether the error of a call has reached several places of the function. */
+  /** Whether this call has failed, and the function has awaited it more than once. */
   isShared(name: string): boolean {
     return [...this.#rejected.values()].some((call) => call.name === name && call.promise.isShared)
   }
 
-  /** The call whose error this is, or wraps. */
+  /** Returns the name of the call that has rejected with `error`, or with an error that `error` wraps. */
   callOf(error: unknown): string | undefined {
     return causesOf(error).flatMap((one) => this.#rejected.get(one)?.name ?? [])[0]
   }

@@ -10,12 +10,18 @@ import type { StoredSignal } from './send-signal.ts'
 import type { NewStep } from './step-log.ts'
 import type { Received, ReceiveOptions } from './workflow-types.ts'
 
-/** A timeout is put off by this time while a sender has not committed, or may be in the backlog of an outage. */
+/**
+ * A timeout is put off by this time while the sender of a signal has not committed, or may still be in the
+ * backlog of an outage.
+ */
 const senderWaitMs = 1000
 
 const shape: OptionShape<ReceiveOptions> = { ...callShape, timeoutMs: 'any?', last: 'boolean?' }
 
-/** The contracts of a wait, each with the key under which it was given. */
+/**
+ * The signal contracts that one `receive` accepts. Each has its key in the object of contracts, or undefined
+ * if a single contract was passed.
+ */
 type Choices = readonly (readonly [key: string | undefined, contract: MessageContract<unknown>])[]
 
 /** Creates the method `receive` for one run. */
@@ -23,9 +29,12 @@ export function receiveMethod<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   named: Named,
 ): (name: string, signals: unknown, options: unknown) => Promise<Received<unknown>> {
-  /** The latest wait for each signal. */
+  /** The latest `receive` call for each signal name. */
   const waits = new Map<string, Call>()
-  /** Set while an aborted call takes a signal, which no later wait may read too. */
+  /**
+   * Set while an aborted call is receiving a signal. Later calls wait for this promise, so that they do not
+   * receive the same signal.
+   */
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {
     const other = waits.get(signal)
@@ -44,7 +53,8 @@ export function receiveMethod<TTransaction>(
         const dueAt = step.startedAt + checkTimeout(name, timeoutMs)
         for (const signal of new Set(signals)) {
           const other = otherWait(signal, call)
-          // The earlier wait would take the signal, even if it has lost a race and nothing reads it.
+          // Two open waits for one signal are refused. The earlier wait would take the signal, even if that
+          // wait has lost a race and nothing reads its result.
           if (other !== undefined && !isAborted(other))
             throw invalidStep(
               `expected one wait for ${signal} at a time, found "${name}" while "${other.name}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
@@ -58,12 +68,14 @@ export function receiveMethod<TTransaction>(
         if (taking !== undefined) await taking
         const signal = await awaitSignal(parts, wait, call, last)
         const outcome = await endWait(parts, choices, wait, signal)
-        // A timeout of 0 only looks for a signal.
+        // With `timeoutMs: 0`, the call only checks for a signal, so finding none is not counted as a
+        // timeout.
         if (signal === undefined && wait.dueAt > step.startedAt) parts.telemetry.timedOut(step.name)
         return outcome
       },
       options,
-      // The sender of a stored signal was told `sent`, so the last wait takes it in spite of its abort.
+      // Runs before an abort is stored. A call with `last: true` still receives a signal that is already
+      // stored, because its sender was told `sent`, and no later call is expected to receive it.
       async (step, call) => {
         if ((Object(options) as ReceiveOptions).last !== true) return undefined
         const choices = choicesOf(name, given)
@@ -80,7 +92,7 @@ export function receiveMethod<TTransaction>(
     )
 }
 
-/** Stores the end of a wait: its signal, or else its timeout. */
+/** Stores the outcome of a `receive`: the signal, or the timeout if `signal` is undefined. */
 async function endWait<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   choices: Choices,
@@ -98,7 +110,7 @@ async function endWait<TTransaction>(
   return { position, value: await decode(parts, choices, value) }
 }
 
-/** The oldest of these signals that no call has received, with its value in clear text. */
+/** Reads and decrypts the oldest signal with one of these names that no call has received. */
 async function readSignal<TTransaction>(
   { id, cipher, workflows, reach }: WorkflowParts<TTransaction>,
   names: readonly string[],
@@ -127,7 +139,10 @@ async function awaitSignal<TTransaction>(
   const { id, log, clock, workflows, holdsTimeout, reach, checkCancellation, closeSignals, recordSender } =
     parts
   const read = (): Promise<SignalRecord | undefined> => readSignal(parts, step.signals)
-  /** The last wait also keeps further senders out, so that it cannot miss one. */
+  /**
+   * Whether an open transaction is sending a signal to this job. With `last: true`, this also makes the job
+   * refuse further signals, so that none can arrive unnoticed after the call.
+   */
   const awaitsSender = async (): Promise<boolean> => {
     const isOpen = isLast
       ? !(await closeSignals(step.name, step.signals))
@@ -136,7 +151,8 @@ async function awaitSignal<TTransaction>(
     return isOpen
   }
   let signal = await read()
-  // A release may have changed the signals, by which the store decides on wake-ups.
+  // The store wakes the job only for the signal names that are saved with the step. They are missing for a
+  // new wait, and outdated if a deployment has changed them.
   if (signal === undefined && log.find(step.name)?.signals?.join() !== step.signals.join())
     await log.save(step)
   for (let { dueAt } = step; signal === undefined;) {
@@ -153,12 +169,18 @@ async function awaitSignal<TTransaction>(
   return signal
 }
 
-/** A received signal, with what its schema has made of it in that version of its contract. */
+/**
+ * A received signal. `accepted` records what the schema returned for it at first, and with which version of
+ * the contract.
+ */
 interface ReceivedSignal extends StoredSignal {
   readonly accepted?: Accepted & { readonly version: number }
 }
 
-/** The signal is received even if it cannot be decoded, so that an operator can replace it. */
+/**
+ * Adds `accepted` to a stored signal. A signal that cannot be decoded is returned unchanged and still counts
+ * as received, so that an operator can replace it.
+ */
 async function withAccepted(choices: Choices, text: string): Promise<string> {
   const signal = JSON.parse(text) as StoredSignal
   const [, contract] = choices.find(([, one]) => one.name === signal.name) ?? []

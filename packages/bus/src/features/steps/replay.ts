@@ -1,6 +1,9 @@
 /*
- * A run starts nothing until the function has got the stored outcomes: these may abort a call, or show that the function has changed.
- * An unchanged function calls each stored step again, right after the outcome that the step `follows`.
+ * Holds back new work until the function has received all stored outcomes, because those outcomes may make it
+ * abort a call, or show that its code has changed.
+ *
+ * A stored step records in `follows` which outcome was delivered last before the step was called. An
+ * unchanged function calls the step again right after that outcome. If it does not, the function has changed.
  */
 import type { StepRecord } from '@litebus/core/adapter'
 import type { Call } from './call.ts'
@@ -10,23 +13,29 @@ import { RunEnd } from './run-end.ts'
 /** A stored step that the function has not called. */
 export interface Change {
   readonly step: string
-  /** The call that it has made instead. Undefined if it has made none. */
+  /** Name of the new call that the function has made instead, if any. */
   readonly instead: string | undefined
 }
 
 /** The replay of one run. */
 export class Replay {
   readonly #outcomes: Outcomes
-  /** The stored steps that the function has yet to call, each with the outcome that it follows. */
+  /**
+   * The stored steps that the function has yet to call. Each name maps to the name of the call whose outcome
+   * the step follows.
+   */
   readonly #uncalled: Map<string, string | undefined>
   readonly #held: { readonly call: Call; readonly start: () => void }[] = []
-  /** Whether calls without a stored outcome are held. */
+  /** Whether calls without a stored outcome are still held back. */
   isActive: boolean
 
-  /** The steps that began after a failure which a redrive has reopened, each with that failure. */
+  /**
+   * Pairs of a stored step and an earlier failed step, where the former began after the failure, and a
+   * redrive now retries the latter.
+   */
   readonly #afterFailure: readonly (readonly [step: StepRecord, failed: StepRecord])[]
 
-  /** `checked` has those of the stored steps that the function has to call again. */
+  /** `checked` lists the stored steps that the function has to call again. */
   constructor(outcomes: Outcomes, hasSteps: boolean, checked: readonly StepRecord[]) {
     this.#outcomes = outcomes
     this.#uncalled = new Map(checked.map(({ name, follows }) => [name, follows]))
@@ -34,7 +43,7 @@ export class Replay {
     this.#afterFailure = stepsAfterReopenedFailure(checked)
   }
 
-  /** The calls that are held. */
+  /** The calls that are being held back. */
   get held(): readonly Call[] {
     return this.#held.map(({ call }) => call)
   }
@@ -47,7 +56,7 @@ export class Replay {
     this.#held.push({ call, start })
   }
 
-  /** The first stored step that the function should have called by now. */
+  /** Returns the first stored step that the function should have called by now, but has not. */
   findChange(): Change | undefined {
     for (const step of this.#uncalled.keys())
       if (this.#lacks(step)) return { step, instead: this.held.findLast(({ isNew }) => isNew)?.name }
@@ -55,8 +64,9 @@ export class Replay {
   }
 
   /**
-   * Ends a redriven run that no longer calls a step which began after the failure. That step was a reaction to the failure, so a new
-   * attempt would go on with an effect that may have been undone.
+   * Returns the end for a redriven job whose function no longer calls a step that began after the failure.
+   * Such a step was a reaction to the failure, for example a refund. Retrying the failed step would continue
+   * the workflow although an earlier effect may have been undone.
    */
   refusal(): RunEnd | undefined {
     const [step, failed] = this.#afterFailure.find(([{ name }]) => this.#lacks(name)) ?? []
@@ -67,18 +77,21 @@ export class Replay {
     )
   }
 
-  /** Whether the function should have called this stored step by now. */
+  /** Whether the function should have called this stored step by now, but has not. */
   #lacks(step: string): boolean {
     const follows = this.#uncalled.get(step)
     return this.#uncalled.has(step) && (follows === undefined || this.#outcomes.hasDelivered(follows))
   }
 
-  /** Ends the check, after a change has been reported. */
+  /** Stops checking for changes in this run. Called after a change has been reported. */
   acceptChange(): void {
     this.#uncalled.clear()
   }
 
-  /** Starts the calls that are held, once all known outcomes are delivered. Returns whether there were any. */
+  /**
+   * Starts the calls that were held back, and returns whether there were any. Called once all known outcomes
+   * are delivered.
+   */
   release(): boolean {
     this.isActive &&= this.#uncalled.size > 0
     const held = this.#held.splice(0)
@@ -87,7 +100,10 @@ export class Replay {
   }
 }
 
-/** A redrive leaves a failed step with its position, but without an attempt or an outcome. */
+/**
+ * Finds the steps that began after the first failure that a redrive has cleared. Such a failed step can be
+ * recognized because it keeps its position, but has no attempt, due time or end.
+ */
 function stepsAfterReopenedFailure(steps: readonly StepRecord[]): (readonly [StepRecord, StepRecord])[] {
   const reopened = steps.filter(
     ({ kind, endedAt, attempts, dueAt }) => kind === 'step' && (endedAt ?? attempts ?? dueAt) === undefined,

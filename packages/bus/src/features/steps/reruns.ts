@@ -1,17 +1,27 @@
-/* What the rerun of a workflow withholds. */
+/*
+ * Applies an operator's `sends` list to the steps and child jobs of a workflow. `features/reruns/reruns.ts`
+ * explains reruns.
+ */
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
-/** The choice of sends that the steps of a copy inherit. After a rerun from a step, each has its own. */
+/**
+ * Returns the scope that applies to every step if the message is the copy of a rerun with a `sends` list.
+ * Returns undefined if a later rerun from a step has replaced that list, since each repeated step then has
+ * its own.
+ */
 function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
   return repeated?.overridesCopy === true ? undefined : executionOf(context).rerun
 }
 
-/** Applies an operator's choice of sends to the context of a step that had finished. Other steps are new work. */
+/**
+ * Sets which contracts a step may send. A step that is repeated by a rerun with a `sends` list gets that
+ * list. Any other step is limited only if the whole message is the copy of such a rerun.
+ */
 export function limitSends<TTransaction>(
   parts: RunParts<TTransaction>,
   name: string,
@@ -21,12 +31,15 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // The scope of a copy also counts what is withheld.
+  // The copy's own scope is reused, because the counts of withheld sends are stored from that scope.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
 
-/** Ends that limit after the work of the step, and logs what it has withheld. */
+/**
+ * Ends the scope that `limitSends` has created for a step, after the step's work, and logs the sends that
+ * were withheld.
+ */
 export function closeSends(
   { id, context, warn }: Pick<RunParts<unknown>, 'id' | 'warn'> & { readonly context: HandlerContext },
   step: HandlerContext,
@@ -44,8 +57,11 @@ export function closeSends(
 }
 
 /**
- * If a rerun withholds a child job, the workflow gets the outcome of its last successful run: an invented one could cause a
- * compensation. Undefined for any other job. The function takes the ids that the first run would have given the children.
+ * Handles child jobs whose contract a rerun withholds. The workflow gets the outcomes that these children had
+ * when it last succeeded, because an invented outcome could make it run a compensation.
+ *
+ * Returns undefined if the contract is not withheld. Otherwise resolves with a function that builds the
+ * finished step from the ids that the children would have had without the rerun.
  */
 export function formerChildren<TTransaction>(
   parts: RunParts<TTransaction>,
@@ -62,7 +78,8 @@ export function formerChildren<TTransaction>(
     const endsById = new Map(
       former.contract === contract ? known.map((id, index) => [id, former.ends[index]]) : [],
     )
-    // The name of the step identifies an only child, even if the fix has changed its payload.
+    // If the step has a single child, the step name identifies that child, even if corrected code has changed
+    // its payload and so its id.
     const children = ids.length === 1 && known.length === 1 ? known : ids
     const ends = children.map((id) => endsById.get(id))
     if (ends.some((end) => end == null))

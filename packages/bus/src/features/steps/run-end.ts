@@ -1,26 +1,29 @@
 import { postpone, reject } from '@litebus/core'
 import type { RejectResult, RetryResult } from '@litebus/core/adapter'
 
-/** Thrown inside a step, it ends the run without reaching the handler, whose `catch` could take it for a failed effect. */
+/**
+ * Ends the whole run when it is thrown inside a call. The application's function never sees this error,
+ * because its `catch` could mistake it for a failure of the step's work.
+ */
 export class RunEnd extends Error {
-  /** Returns or throws in place of the handler. */
+  /** Returns or throws the result that the inbox processor gets for the message. */
   readonly outcome: () => unknown
   constructor(outcome: () => unknown) {
     super('the run of a workflow has ended')
     this.outcome = outcome
   }
 
-  /** The message runs again without using an attempt. */
+  /** Postpones the message, which then runs again without using an attempt. */
   static postponed(afterMs: number): RunEnd {
     return new RunEnd(() => postpone({ afterMs }))
   }
 
-  /** The message becomes a dead letter, since a retry would only repeat effects. */
+  /** Makes the message a dead letter, for faults where a retry would only repeat effects. */
   static rejected(code: string, reason: string): RunEnd {
     return new RunEnd(() => reject({ code, reason }))
   }
 
-  /** The attempt fails. */
+  /** Fails the current attempt of the message with `error`. */
   static failed(error: unknown): RunEnd {
     if (error instanceof RunEnd) return error
     return new RunEnd(() => {
@@ -29,7 +32,10 @@ export class RunEnd extends Error {
   }
 }
 
-/** A step has returned `retry`, `postpone` or `reject`. It is thrown, so that its transaction rolls back. */
+/**
+ * Carries the `retry`, `postpone` or `reject` that a step has returned. The result is thrown, so that the
+ * step's transaction rolls back.
+ */
 export class StepResult extends RunEnd {
   readonly result: RetryResult | RejectResult
   constructor(result: RetryResult | RejectResult) {
@@ -38,12 +44,15 @@ export class StepResult extends RunEnd {
   }
 }
 
-/** Ends the run for a wrong call. */
+/** Rejects the message because the function has made an invalid call. */
 export function invalidStep(reason: string): RunEnd {
   return RunEnd.rejected('STEP_INVALID', reason)
 }
 
-/** Ends the wait of a call that its signal or a cancellation has aborted. The function gets a `StepError` instead. */
+/**
+ * Ends the wait of a call that was aborted by its option `signal` or by a cancellation of the job. This error
+ * is internal: the function gets a `StepError` instead.
+ */
 export class Aborted extends Error {
   readonly code: string
   constructor(code: string) {

@@ -9,24 +9,28 @@ import type { NewStep, StepLog } from './step-log.ts'
 import type { StepTelemetry } from './step-telemetry.ts'
 import type { OpenTransaction, StepContext } from './types.ts'
 
-/** A handler with steps, as it passes itself to the bus for one message. */
+/** What a workflow or resumable handler passes to the bus to run for one message. */
 export interface WorkflowCall<TTransaction> {
-  /** The payload. */
+  /** The payload of the message. */
   readonly message: unknown
-  /** Its function. */
+  /** The application's function. */
   readonly handle: (message: unknown, context: object) => unknown
   readonly open: OpenTransaction<TTransaction> | undefined
-  /** Whether a send on the bus itself counts as one of the running step. */
+  /**
+   * Whether a call of `bus.send` inside a step counts as a send of that step, like a call on the step's
+   * context.
+   */
   readonly hasBusSends: boolean | undefined
   readonly errors: readonly ErrorClass[] | undefined
   readonly terms: WorkflowTerms
 }
 
-/** The handlers with steps of one bus. */
+/** Runs the workflows and resumable handlers of one bus. */
 export interface Steps<TTransaction> {
   /**
-   * Runs a function on the stored steps of its message. `context` may be a copy that a wrapper of the handler has made.
-   * `earlierRules` apply instead of those of workflows, unless a workflow has begun the job.
+   * Runs a handler's function once, on the stored steps of its message. `context` may be a copy that a
+   * wrapper of the handler has made. A resumable handler passes `earlierRules`, which replace the rules of
+   * workflows unless a workflow has begun the job.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -35,7 +39,7 @@ export interface Steps<TTransaction> {
   ) => Promise<unknown>
 }
 
-/** What steps need of the jobs of their bus. */
+/** The access to jobs that a workflow needs for its child jobs. */
 export interface ChildJobs {
   /** @throws ArgumentError unless the contract is a job of this service. */
   expectJob(contract: MessageContract<unknown>): void
@@ -46,12 +50,12 @@ export interface ChildJobs {
   ): Promise<{ readonly state: string }>
 }
 
-/** The function of a step. */
+/** The application's function for a step. */
 export type Work<TTransaction, T = unknown> = (step: StepContext<TTransaction>) => T
 
-/** What the steps of one run share. */
+/** The state and services that all calls of one run share. */
 export interface RunParts<TTransaction> {
-  /** The row of the message. */
+  /** Id of the message's inbox row. */
   readonly id: string
   readonly context: MessageBusContext<TTransaction>
   readonly run: Run
@@ -61,39 +65,60 @@ export interface RunParts<TTransaction> {
   readonly jobs: ChildJobs
   readonly cipher: Cipher
   readonly maxValueBytes: number
-  /** These two are absent with older packages, on which only resumable handlers run. */
+  /**
+   * `workflows` and `host` are undefined with older storage or inbox packages, which can run only resumable
+   * handlers.
+   */
   readonly workflows: WorkflowStore<TTransaction> | undefined
   readonly host: StepHost | undefined
-  /** Awaits a call of the store. If that fails, the message waits without using an attempt. */
+  /**
+   * Awaits an operation of the store. If the operation fails, the run ends, and the message is postponed
+   * without using an attempt.
+   */
   readonly reach: <T>(call: T) => Promise<Awaited<T>>
-  /** Tells the run of a cancellation that is stored by now. It asks the store only for a job that cleans up. */
+  /**
+   * Reads whether the job has been cancelled, and if so tells the run. Only a workflow with
+   * `onCancel: 'throw'` needs this; for any other, the store is not asked.
+   */
   readonly checkCancellation: () => Promise<void> | undefined
-  /** Cancels the unfinished children of one step, or else of all. With `waits`, each ends only after its running attempt. */
+  /**
+   * Cancels the unfinished children of one step or, without `step`, of all steps. With `waits`, a child that
+   * is running ends only after its current attempt.
+   */
   readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
   /** Runs `work`, and calls `onLost` if a `bus.transaction` within it loses its connection. */
   readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
   /** Whether the storage fails to answer now. */
   readonly isStorageDown: () => Promise<boolean>
-  /** Whether a timeout that is due has to wait for the work that an outage has delayed. */
+  /**
+   * Whether a timeout that is due must be put off, because the awaited signal or child may be in the backlog
+   * of an outage.
+   */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
-  /** Records for operators whether an open transaction that sends a signal keeps a wait from ending. */
+  /** Records for operators whether a wait cannot end because the sender of a signal has not committed yet. */
   readonly recordSender: (id: string, isOpen: boolean) => void
-  /** Records for operators where the message stands. */
+  /** Records for operators at which step the job is running, waiting or has failed. */
   readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
-  /** Makes the calls for timers with these ids count as new. */
+  /**
+   * Deletes the records of these calls of `schedule` and `cancel`, so that repeating a call takes effect
+   * again.
+   */
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
-  /** The decrypted steps of another row. */
+  /** Reads and decrypts the steps of another inbox row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
-  /** Postpones the message for an instance that knows a later version of a contract. */
+  /** Returns the end that postpones the message until an instance knows this later version of a contract. */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
-  /** Logs each text once per contract. */
+  /** Like `warn`, but logs each text only once per contract. */
   readonly warnOnce: (text: string, fields?: LogFields) => void
-  /** Unlike `warn`, it is not throttled, so that the log names each message that may need a repair. */
+  /**
+   * Warns of a lost effect or signal. Unlike `warn`, this is not throttled, so that the log names each
+   * message that may need a repair.
+   */
   readonly warnOfLoss: (text: string, fields: LogFields) => void
-  /** A new context for a step, without its methods. */
+  /** Creates the context for a step. It has no send methods until `enter` adds them. */
   readonly contextOf: (name: string, transaction?: TTransaction) => StepContext<TTransaction>
-  /** Adds the methods to such a context, and calls work with it. */
+  /** Adds the send methods to a context from `contextOf`, and calls `work` with that context. */
   readonly enter: <T>(
     kind: StepRecord['kind'],
     step: StepContext<TTransaction>,
@@ -101,14 +126,17 @@ export interface RunParts<TTransaction> {
   ) => Promise<Awaited<T>>
 }
 
-/** What the run of a workflow has besides. */
+/** The additional parts that a workflow has, and a resumable handler does not. */
 export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
   readonly workflows: WorkflowStore<TTransaction>
   readonly attempts: StepAttempts
   readonly errors: readonly ErrorClass[] | undefined
-  /** Makes the job refuse further signals with these names. Returns false while a sender has not committed. */
+  /**
+   * Makes the job refuse further signals with these names. Returns false, and has to be repeated, while the
+   * sender of a signal has not committed.
+   */
   readonly closeSignals: (step: string, names: readonly string[]) => Promise<boolean>
-  /** Lets the later messages of its ordering key run, if the workflow has chosen that. */
+  /** With `onWait: 'releaseKey'`, lets the later messages of the job's ordering key run. */
   readonly releaseKey: () => Promise<void>
   /** Ends the job as cancelled, and returns the result for the processor. */
   readonly endAsCancelled: () => Promise<unknown>
@@ -128,34 +156,54 @@ export interface ChildrenCall {
   readonly options: object
 }
 
-/** How children are sent. */
+/** How the child jobs of one step are sent. */
 export interface ChildrenPlan {
-  /** The step name from which their ids are derived. */
+  /** The step name from which the ids of the children are derived. */
   readonly sender: string
   readonly sendKeys: readonly (string | undefined)[]
   readonly timeoutMs?: number | undefined
-  /** The options that are left for the send. */
+  /** The options for `sendBatch`: those of the call, without the options that only workflows know. */
   readonly options: object
 }
 
 /** What workflows and resumable handlers do differently. */
 export interface StepRules<TTransaction> {
-  /** The name under which a call is stored, and the failure that an earlier run has stored for it. */
+  /**
+   * Returns the name under which a call is stored, and the failure that an earlier run has stored for that
+   * call, if any.
+   */
   resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
-  /** Precedes each step that has no stored outcome, since it may be a compensation. */
+  /**
+   * Called before each call that has no stored outcome. The call may undo earlier work in reaction to a
+   * failure, so a workflow marks the failures that its function has seen, which keeps a redrive from retrying
+   * them.
+   */
   beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
-  /** Stores that a call was aborted. Without it, calls have no option `signal`. */
+  /**
+   * Stores that a call was aborted. If the rules lack this method, calls ignore the options `signal` and
+   * `mustFinish`.
+   */
   abort?(step: NewStep, call: Call, code: string): Promise<StepOutcome<never>>
-  /** With `rerunId`, the children differ from those of the first run. */
+  /**
+   * Decides how children are sent. With `rerunId`, they get other ids than the children from before the
+   * rerun.
+   */
   planChildren(name: string, call: ChildrenCall, rerunId: string | undefined): ChildrenPlan
-  /** Whether a child has no outcome yet. */
+  /** Whether the parent still has to wait for this child. */
   waitsFor(child: JobRecord): boolean
-  /** Whether a parent reads the result of a version that it does not know. */
+  /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
-  /** Whether a step has a stored failure, and a redrive would repeat neither that step nor another. @defaultValue false */
+  /**
+   * Whether this step has failed for good, and a redrive would retry neither this step nor any other.
+   *
+   * @defaultValue false
+   */
   staysFailed?(name: string): boolean
-  /** Turns the outcome of the run into that of the message. */
+  /**
+   * Turns the result of the run into the result of the message, such as a rejection that names the failed
+   * step.
+   */
   conclude(running: Promise<unknown>): Promise<unknown>
 }

@@ -14,10 +14,13 @@ export interface RunOutcome {
 }
 
 /**
- * - `running`: the function has not ended. Its calls start.
- * - `lingering`: it has ended, but other branches go on with their steps, such as a refund.
- * - `ending`: the outcome is fixed. No call starts or settles, and the run waits for the steps that are running.
- * - `suspended`: the run is over, while the function awaits a call that only a later run continues.
+ * The phase of a run.
+ *
+ * - `running`: the function has not ended, and its calls start.
+ * - `lingering`: the function has ended, but other branches continue with their steps, such as a refund.
+ * - `ending`: the outcome is fixed. No call starts or settles, and the run waits for the steps that are
+ *   running.
+ * - `suspended`: the run is over, but the function still awaits a call, which only a later run will continue.
  * - `ended`: the run is over.
  */
 export type Phase =
@@ -31,7 +34,7 @@ export type RunEvent =
   /** The function has made a call. */
   | { readonly type: 'called' }
   | { readonly type: 'interrupted'; readonly end: RunEnd }
-  /** The other branches must not go on, because the function has changed. */
+  /** The other branches must not continue, because the code of the workflow has changed. */
   | { readonly type: 'branchesStopped' }
   /** No step is running, and a call has to wait. */
   | { readonly type: 'waiting'; readonly end: RunEnd }
@@ -48,7 +51,10 @@ export function isOver({ name }: Phase): boolean {
   return name === 'suspended' || name === 'ended'
 }
 
-/** The phase after an event. While branches linger, the outcome of the function yields to a run in which they get to their end. */
+/**
+ * Returns the phase after an event. If a lingering branch is interrupted or has to wait, the function's
+ * outcome is discarded, so that a later run can finish that branch before the message ends.
+ */
 export function nextPhase(phase: Phase, event: RunEvent): Phase {
   const { name, outcome } = phase
   switch (event.type) {

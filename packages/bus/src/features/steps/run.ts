@@ -1,4 +1,54 @@
-/* The event loop of one call of a handler with steps. `run-phase.ts` has its phases. */
+/*
+ * The workflow engine: runs the function of a workflow once, from its start until it ends or has to wait.
+ *
+ * Problem. A workflow can wait for days, and its process can die at any time, but a JavaScript function
+ * cannot be saved. So the engine stores the result of each call that the function makes, and later calls the
+ * function again from its start. The function must then take the same path as before, even if it has parallel
+ * branches that race.
+ *
+ * Terms.
+ * - A run is one execution of the function, under one lease of its message. `run-phase.ts` has its phases.
+ * - A call is one use of `step`, `sleep`, `receive`, `run` or `runAll`. A call is running while it does work
+ *   or uses the store, and waiting while it needs a time, a signal or a child job.
+ * - The outcome of a call is its value or error. It is stored with a position, which is its rank among the
+ *   outcomes of the job. To deliver an outcome is to settle the promise that the function holds.
+ * - The replay is the first part of a run, in which the stored outcomes are delivered again. Calls without a
+ *   stored outcome are held back until the replay is over.
+ * - A turn is one decision of the engine. Between two turns, the function reacts and makes its next calls.
+ *
+ * Each turn does only the first of these things that applies:
+ * 1. Deliver the undelivered outcome with the lowest position.
+ * 2. Start the calls that the replay has held back.
+ * 3. End one wait whose call was aborted, or else the earliest wait that is due.
+ * 4. Keep the run alive, if a step is running or a grace lasts.
+ * 5. End the run. If a call still has to wait, the message is postponed until the earliest wait is due, and
+ *    the promises of this run never settle.
+ *
+ * Two rules adjust the times in 3 and 4:
+ * - Head start. After an outage, several waits can be overdue. If all ended at once, a deadline would beat
+ *   work that would have finished in time. So the later waits keep their original distance from the first
+ *   one, up to a minute, for as long as a step is running.
+ * - Grace. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
+ *   sleep, so it may end the run too early. If the function then continues, say 300 ms after its last call,
+ *   the message is woken. Its next run in this process stays alive at that point for a second plus twice that
+ *   delay: 1600 ms.
+ *
+ * Invariant. An outcome is stored before it is delivered, and every run delivers the outcomes in the order of
+ * their positions. An unchanged function therefore takes the same path in each run, and each race has the
+ * same winner.
+ *
+ * Example.
+ *
+ *     await step('print', print)
+ *     await Promise.race([sleep('pickup', 10_000).then(() => step('ship', ship)), sleep('deadline', 30_000)])
+ *
+ * - At 0 s, the first run executes `print`, and stores and delivers its value. Both sleeps are stored, and
+ *   wait. No step is running, so the run ends, and the message is postponed by 10 s.
+ * - The service is down until 100 s. The second run delivers the value of `print` without executing it.
+ * - Both sleeps are overdue. `pickup` ends first, and `ship` starts. `pickup` had a head start of 20 s, so
+ *   `deadline` cannot end before 120 s while `ship` is running.
+ * - `ship` ends at 105 s and wins the race. The function returns, and the message is completed.
+ */
 import type { Clock, HandlerContext } from '@litebus/core'
 import type { StepRecord, Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
@@ -9,32 +59,44 @@ import { RunEnd, type Aborted } from './run-end.ts'
 import { isOpen, isOver, nextPhase, type Phase, type RunEvent, type RunOutcome } from './run-phase.ts'
 import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } from './waits.ts'
 
-/** With `onChange: 'wait'`, how long a replay waits for the call of a stored step. */
+/**
+ * With `onChange: 'wait'`, how long a run waits for the function to call a stored step before it reports a
+ * change.
+ */
 const changeGraceMs = 1000
 
-/** Keeps a run from being suspended while its function awaits something outside a step. */
+/**
+ * Extra time for which a run stays alive, because in an earlier run its function was awaiting something
+ * outside a step.
+ */
 export interface Grace {
-  /** The number of calls that the function makes before that. */
+  /** The grace applies until the function has made more than this number of calls. */
   readonly calls: number
   readonly forMs: number
 }
 
-/** What a run does about a function that has changed. */
+/** How a run notices that the code of the workflow has changed since the job began, and how it reacts. */
 interface ChangeCheck {
   /** The stored steps that the function has to call again. */
   readonly steps: readonly StepRecord[]
-  /** Logs a change, after which the run goes on. */
+  /** Logs a change. The run then continues. */
   readonly warn: (change: Change) => void
-  /** With `onChange: 'wait'`: ends the run instead. */
+  /** Set with `onChange: 'wait'`. Returns the end that postpones the job until matching code is deployed. */
   readonly hold: ((change: Change) => RunEnd) | undefined
 }
 
 interface RunOptions {
   readonly clock: Clock
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
-  /** Aborts if the job is a stopping child. No call starts any more, and the running steps are asked to end. */
+  /**
+   * Aborts if the job is a child that its parent has cancelled. No further call starts then, and the running
+   * steps are asked to end.
+   */
   readonly halted: AbortSignal
-  /** Whether waits end while other steps run, and other branches go on with their steps after the function has ended. */
+  /**
+   * False for a deprecated resumable handler. Only in a workflow can a wait end while a step is running, and
+   * can other branches continue with their steps after the function has ended.
+   */
   readonly isConcurrent: boolean
   /** Whether earlier runs have stored steps. */
   readonly hasSteps: boolean
@@ -42,36 +104,49 @@ interface RunOptions {
   readonly grace: Grace | undefined
   /** Called once if the function continues although its run was suspended. */
   readonly onLate: (grace: Grace) => void
-  /** Called when the first step starts, and when the last one has ended. */
+  /**
+   * Called with true when a call starts while no other is running, and with false when no call is running any
+   * more.
+   */
   readonly onBusy: (isBusy: boolean) => void
 }
 
-/** A run ends when no step is running, and the function has ended or awaits a call that waits. */
+/**
+ * One run of a workflow or resumable handler. It ends when no step is running, and the function has either
+ * ended or awaits a call that has to wait.
+ */
 export class Run {
   readonly outcomes: Outcomes = new Outcomes()
-  /** The signal of the function and of its steps. */
+  /** The abort signal that the function and its steps get in their contexts. */
   readonly signal: AbortSignal
   readonly #options: RunOptions
   readonly #replay: Replay
   readonly #over: PromiseWithResolvers<RunOutcome> = Promise.withResolvers()
   readonly #running = new Set<Call>()
   readonly #waiting = new Set<Waiting>()
-  /** The user's signals, to which it listens. */
+  /** The abort signals that the function has passed to its calls. The run listens to them until it ends. */
   readonly #signals = new Set<AbortSignal>()
   readonly #cancellation = { controller: new AbortController(), at: Infinity }
-  /** The number of the function's calls, the time of the last, and the time of the last outcome that it has got. */
+  /**
+   * How many calls the function has made, when it made the last call, and when it was last given an outcome.
+   */
   readonly #activity: { calls: number; calledAt: number; deliveredAt: number }
   #phase: Phase = { name: 'running' }
   #isPlanned = false
   #timer: Timer | undefined
   #afterReplay: (() => void) | undefined
-  /** The calls for which it has ended to wait. */
+  /** Names of the calls that were still waiting when the run ended. */
   waitingSteps: readonly string[] = []
-  /** A call of another branch that stays unfinished because the function has ended, unless the user has allowed that. */
+  /**
+   * Name of a call in another branch that stays unfinished because the function has ended. Calls that set
+   * `mustFinish` are not reported here.
+   */
   droppedStep: string | undefined
-  /** A step with `mustFinish: false` that was waiting for its next attempt when the function ended. */
+  /**
+   * Name of a step with `mustFinish: false` that was waiting for its next attempt when the function ended.
+   */
   droppedRetry: string | undefined
-  /** The call whose error has ended it. */
+  /** Name of the call whose error has ended the run. */
   failedStep: string | undefined
 
   constructor(options: RunOptions) {
@@ -82,22 +157,25 @@ export class Run {
     this.#activity = { calls: 0, calledAt: now, deliveredAt: now }
   }
 
-  /** Why it ends. Undefined while the function is running. */
+  /** Why the run ends. Undefined while the function is running. */
   get cause(): RunOutcome['cause'] | undefined {
     return this.#phase.outcome?.cause
   }
 
-  /** Whether the bus is stopping, or the dispatch was aborted or halted. An error then says nothing about its step. */
+  /**
+   * Whether the bus is stopping or the signal of the run has aborted. An error of a step may then result from
+   * that interruption, so it does not count as a failure of the step.
+   */
   get isInterrupted(): boolean {
     return this.signal.aborted || this.#options.context.stopping.aborted
   }
 
-  /** The step whose work has started last, among those that are running. */
+  /** Name of the running step that started last. */
   get runningStep(): string | undefined {
     return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
   }
 
-  /** Calls the function, and returns or throws what the processor gets. */
+  /** Calls the workflow's function, and returns or throws the result of the run for the inbox processor. */
   async handle(handle: () => unknown): Promise<unknown> {
     this.#options.onBusy(false)
     this.#plan()
@@ -107,13 +185,19 @@ export class Run {
     return end.outcome()
   }
 
-  /** Runs an action once the function has got all outcomes that are known. A later call replaces it. */
+  /**
+   * Runs `action` once all known outcomes have been delivered. An action that has not run yet is replaced.
+   */
   afterReplay(action: () => void): void {
     this.#afterReplay = action
     this.#plan()
   }
 
-  /** Aborts the calls without `mustFinish`, now and later. Each wait first looks for an event that came before that time. */
+  /**
+   * Applies a cancellation of the job that was stored at the time `at`: aborts all current and future calls,
+   * except those with `mustFinish: true`. A call that waits for a signal or for children first reads the
+   * store again, because an event from before the cancellation still counts.
+   */
   cancel(at: number): void {
     if (this.#cancellation.controller.signal.aborted || isOver(this.#phase)) return
     this.#cancellation.at = at
@@ -123,7 +207,10 @@ export class Run {
     this.#plan()
   }
 
-  /** Runs the work of a call, unless the run is ending. */
+  /**
+   * Starts the work of a call, and returns the promise for the function. If the run is ending, the work does
+   * not start, and the promise never settles.
+   */
   start<T>(terms: CallTerms, work: (call: Call) => Promise<StepOutcome<T>>): Promise<T> {
     const { signal, stopping } = this.#options.context
     this.#noteCall({ type: 'called' })
@@ -137,7 +224,8 @@ export class Run {
       this.#leave(call)
     }
     const interrupt = (error: unknown): void => {
-      // A stop has kept the error from the function, so it must not use an attempt either.
+      // During a stop of the bus, the function gets no chance to catch this error. Reporting the stop instead
+      // keeps the error from using up an attempt of the message.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
@@ -153,7 +241,10 @@ export class Run {
     return call.promise as Promise<T>
   }
 
-  /** Holds a call without a stored outcome until the replay is over. Returns a promise only then. */
+  /**
+   * Holds back a call without a stored outcome until the replay is over. Returns undefined if the replay is
+   * over already.
+   */
   holdForReplay(call: Call): Promise<void> | undefined {
     if (!this.#replay.isActive) return undefined
     this.#leave(call)
@@ -171,7 +262,8 @@ export class Run {
     try {
       const returned = await handle()
       const end = new RunEnd(() => {
-        // A missing `await` must not drop the effect of a step.
+        // If the function has not awaited a call that failed, the attempt fails. Otherwise a missing `await`
+        // would lose the effect of that step unnoticed.
         for (const error of this.outcomes.unawaitedErrors()) return RunEnd.failed(error).outcome()
         return returned
       })
@@ -191,7 +283,8 @@ export class Run {
     const promise = new CallPromise((resolve) => {
       resolve(result)
     })
-    // The function may await it after another call, or not in this run.
+    // The function may await this promise only later, or not in this run. Its rejection must not count as
+    // unhandled.
     promise.markHandled()
     const waitFor = (wait: Wait): Promise<boolean> =>
       new Promise((resolve, reject) => {
@@ -222,7 +315,10 @@ export class Run {
     this.#dispatch({ type: 'interrupted', end })
   }
 
-  /** The function has made a call, or has ended. */
+  /**
+   * Records that the function has made a call or has ended. If the run was already suspended, the function
+   * was awaiting something outside a step, and the next run needs a grace.
+   */
   #noteCall(event: RunEvent): void {
     const { calls, calledAt } = this.#activity
     const now = this.#options.clock.now()
@@ -242,7 +338,7 @@ export class Run {
     this.#plan()
   }
 
-  /** Takes a turn soon. In the meantime, the function reaches its next calls. */
+  /** Schedules the next turn. Until that turn, the function can react to outcomes and make its next calls. */
   readonly #plan = (): void => {
     if (this.#isPlanned) return
     this.#isPlanned = true
@@ -253,7 +349,7 @@ export class Run {
     })
   }
 
-  /** Does the first thing that applies: deliver an outcome, start the calls that the replay has held, or serve a wait. */
+  /** Takes one turn, as described at the top of this file. */
   #takeTurn(): void {
     const running = [...this.#running]
     if (running.some(({ isReplay }) => isReplay) || this.#awaitsStoredCall()) return
@@ -267,16 +363,22 @@ export class Run {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#plan()
-    // The other calls only use the store, and may find an earlier event there.
+    // Waits end only while all running calls are steps. Any other running call is just reading or writing the
+    // store, and may find an event there that has to come first.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
-  /** With `onChange: 'wait'`, nothing goes on while a stored step is not called. The function may only be awaiting something else. */
+  /**
+   * With `onChange: 'wait'`, returns true while the function has not called a stored step that it should have
+   * called by now. The turn then does nothing else. The function may only be awaiting something outside a
+   * step, so it gets some time before the job is postponed as changed.
+   */
   #awaitsStoredCall(): boolean {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // A fault of the function's own is retried. The error of a call would end the job for good, without the steps of other branches.
+    // The function has failed in its own code, so the message is retried as usual. The error of a call is not
+    // let through in this way, because it would end the job for good without the steps of the other branches.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
@@ -290,7 +392,7 @@ export class Run {
     return true
   }
 
-  /** Starts the calls that the replay has held. Returns whether there were any. */
+  /** Starts the calls that the replay has held back. Returns whether there were any. */
   #endReplay(): boolean {
     const { held } = this.#replay
     if (held.length > 0 && this.#options.context.stopping.aborted) this.#interrupt(RunEnd.postponed(0))
@@ -306,7 +408,9 @@ export class Run {
     return this.#replay.release()
   }
 
-  /** Ends one wait of an aborted call, also after the function has ended. Returns whether there was one. */
+  /**
+   * Ends the wait of one aborted call, even if the function has ended. Returns whether it found such a wait.
+   */
   #serveAbort(): boolean {
     if (this.isInterrupted || !isOpen(this.#phase)) return false
     const next = nextAborted(this.#waiting, this.#running, this.#cancellation.at)
@@ -314,7 +418,10 @@ export class Run {
     return next !== undefined
   }
 
-  /** Continues the first wait that is due, or else ends the run if nothing is left to do. */
+  /**
+   * Ends the earliest wait that is due. If no wait is due, keeps the run alive while a step is running or a
+   * grace lasts, and otherwise ends the run.
+   */
   #serveWaits(): void {
     const { clock, isConcurrent, grace } = this.#options
     const { name: phase } = this.#phase
@@ -341,7 +448,7 @@ export class Run {
     const calls = [...this.#waiting].map(({ call }) => call)
     const [first] = waits
     this.waitingSteps = waits.map(({ call }) => call.name)
-    // A stop stores no rejection, so it leaves that to the next run.
+    // An abort is not stored while the run is interrupted, so the message runs again at once to store it.
     if (this.isInterrupted && calls.some(isAborted))
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
     else if (first !== undefined)
@@ -357,7 +464,10 @@ export class Run {
     this.#dispatch({ type: 'idle' })
   }
 
-  /** Polls, or sets a timer for the next thing to do. */
+  /**
+   * While the run stays alive, lets waiting calls look for signals and children, or sets a timer for the next
+   * turn.
+   */
   #watch(waits: readonly Waiting[], graceMs: number): void {
     const { clock } = this.#options
     const now = clock.now()
@@ -369,7 +479,7 @@ export class Run {
       graceMs > 0 ? graceMs : Infinity,
     )
     if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
-    // It is short, so that a step which hangs through a stop leaves no timer behind.
+    // The timer lasts at most a second, so that no long timer remains if a step hangs while the bus stops.
     else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan)
   }
 
@@ -377,7 +487,10 @@ export class Run {
     return this.#running.size > 0 ? laterDueAt : dueAt
   }
 
-  /** Continues a call with whether its wait is due, or with its abort. */
+  /**
+   * Continues a waiting call. `answer` is true if its wait is due, false if the call should only poll, or
+   * else the error that aborts the call.
+   */
   #resume(wait: Waiting, answer: boolean | Aborted): void {
     this.#waiting.delete(wait)
     this.#enter(wait.call)

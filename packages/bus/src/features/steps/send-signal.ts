@@ -47,23 +47,35 @@ const shape = {
 export interface SignalOptions<TTransaction = unknown> {
   /** The contract of the job. */
   readonly job: JobContract<unknown, unknown, unknown, never>
-  /** The id from the receipt of its `send`, which is also its `messageId`. */
+  /** The id of the job, from the receipt of its `send`. This is also the job's `messageId`. */
   readonly id: string
-  /** A job accepts each key once per signal. @defaultValue from a handler or step, the same in each attempt; otherwise a new one */
+  /**
+   * Deduplicates the signal: a job accepts each key only once per signal contract.
+   *
+   * @defaultValue in a handler or step, a key that is the same in each attempt; otherwise a new key
+   */
   readonly key?: string
-  /** The tenant of the job. @defaultValue that of the handler or step, or else none */
+  /** The tenant of the job. @defaultValue the tenant of the calling handler or step, or else none */
   readonly tenantId?: string | undefined
-  /** The transaction with which it commits. @defaultValue as for `send` */
+  /** The transaction in which the signal is stored. @defaultValue as for `send` */
   readonly transaction?: TTransaction
-  /** Lets a dead letter keep it for its redrive, and answer `sent` instead of `alreadyEnded`. @defaultValue false */
+  /**
+   * If the job is a dead letter, stores the signal for its redrive, and returns `sent` instead of
+   * `alreadyEnded`.
+   *
+   * @defaultValue false
+   */
   readonly keepIfFailed?: boolean | undefined
 }
 
 /** Options of {@link sendSignal} for a job that is named by its idempotency key. */
 export interface SignalByKeyOptions<TTransaction = unknown> extends Omit<SignalOptions<TTransaction>, 'id'> {
-  /** The `idempotency.key` of its `send`. If no job has it, none is started, and the answer is `notFound`. */
+  /**
+   * The `idempotency.key` with which the job was sent. If no job has this key, the result is `notFound`, and
+   * no job is started.
+   */
   readonly idempotencyKey: string
-  /** Excluded by `idempotencyKey`. */
+  /** Must not be set together with `idempotencyKey`. */
   readonly id?: undefined
 }
 
@@ -74,7 +86,7 @@ export interface StoredSignal {
   readonly name: string
   readonly version: number
   readonly body: string
-  /** The span of its sender. */
+  /** The trace context of the signal's sender. */
   readonly trace?: TraceContext | undefined
 }
 
@@ -85,10 +97,12 @@ type SendSignal<TTransaction> = (
 ) => Promise<SignalOutcome>
 
 /**
- * Stores a signal for a job of this service, until its workflow receives it. `sender` is a bus, a `LiteBusService`, or the context
- * of a handler or step. The signal passes through send middleware, and joins the transaction that a `send` would join.
+ * Stores a signal for a job of this service, where it stays until the job's workflow receives it. `sender` is
+ * a bus, a `LiteBusService`, or the context of a handler or step. The signal passes through send middleware,
+ * and joins the transaction that a `send` would join.
  *
- * @throws ArgumentError if the job has another tenant, and InvalidOperationError if it has too many signals or is still a timer.
+ * @throws ArgumentError if the job has another tenant.
+ * @throws InvalidOperationError if the job has too many signals, or is a timer that has not fired yet.
  */
 export function sendSignal<TTransaction, T, TInput = T>(
   sender: Pick<BusContext<TTransaction>, 'send'>,
@@ -111,7 +125,7 @@ function signalSenderOf<TTransaction>(sender: object): SendSignal<TTransaction> 
   return send
 }
 
-/** The store of a partition, or the only one. */
+/** One store of the bus, with its jobs. A partitioned storage has one such store per partition. */
 interface Site<TTransaction> {
   readonly plan: BusPlan<TTransaction>
   readonly jobs: ChildJobs & {
@@ -159,11 +173,12 @@ export function createSignalSender<TTransaction>(
             jobs.keys.storedKeys(address.job.name, address.idempotencyKey, transaction),
           ]).then(([one, jobKeys]) => ({ ...one, jobKeys }))
         : encoded
-    // The store does not await it if it refuses the transaction.
+    // If the store refuses the transaction, it never awaits `signal`, whose rejection would then be
+    // unhandled.
     signal.catch(() => undefined)
     let outcome = await store.signal(signal, transaction)
     if (outcome === 'notFound' && address.id !== undefined) {
-      // The id of a timer or a unique send leads to a row with another id.
+      // If the job was sent as a timer or with a `uniqueKey`, its inbox row has another id than its receipt.
       const job = await findJob(sites(), address)
       if (job === undefined) return outcome
       outcome = await store.signal(
@@ -214,7 +229,10 @@ async function findJob<TTransaction>(
   return found.find((record) => record?.contractName === job.name)
 }
 
-/** Why a job that exists takes no signal. */
+/**
+ * Returns the error for a job that exists but cannot get a signal: it has another tenant, or is a timer that
+ * has not fired yet.
+ */
 async function unreachable<TTransaction>(
   sites: readonly Site<TTransaction>[],
   id: string,
@@ -230,7 +248,10 @@ async function unreachable<TTransaction>(
       )
 }
 
-/** A writer checks the payload as that of a message. */
+/**
+ * Returns the function that encodes a signal for the store. It uses a message writer, so that the payload is
+ * validated like the payload of a message.
+ */
 function signalEncoder<TTransaction>({ options, storage }: BusPlan<TTransaction>) {
   const cipher = cipherOf(options.encryption)
   const limits = { count: maxSignals, bytes: valueLimits(options).total }

@@ -8,8 +8,9 @@ const maxCauses = 5
 const marker = Symbol.for('litebus.stepError')
 
 /**
- * The final failure of a workflow's step. Each run gets the same copy of the original error, with its text, number and boolean
- * fields. It has the class of the original if the workflow lists that in `errors`.
+ * The final failure of a workflow's step. It is a copy of the original error with its text, number and
+ * boolean fields, and is the same in each run. The copy has the class of the original if the workflow lists
+ * that class in `errors`.
  */
 export interface StepError extends Error {
   /** The name of the original error, or of its class if that name is only `Error`. */
@@ -18,9 +19,9 @@ export interface StepError extends Error {
   readonly step: string
   /** The `code` of the original error, or that of `reject` or `retry`. An aborted call has `STEP_ABORTED` or `JOB_CANCELLED`. */
   readonly code?: string | number
-  /** Its `status`, or else its `statusCode` or the status of its `response`. */
+  /** The `status` of the original error, or else its `statusCode`, or else the status of its `response`. */
   readonly status?: string | number
-  /** A copy of its cause. */
+  /** A copy of the original error's cause. */
   readonly cause?: Partial<Pick<StepError, 'name' | 'message' | 'code' | 'status' | 'cause'>>
 }
 
@@ -30,20 +31,24 @@ export function isStepError(error: unknown, code?: string | number): error is St
   return code === undefined || causesOf(error).some((one) => (one as StepError).code === code)
 }
 
-/** Whether an error is that of an aborted call. */
+/** Whether an error is the rejection of an aborted call. */
 export function isAbortError(error: unknown): boolean {
   return (
     isStepError(error) && (error.code === abortCodes.bySignal || error.code === abortCodes.byCancellation)
   )
 }
 
-/** A failed call of a step. */
+/** The final failure of one call of a step, as it is stored. */
 export interface StoredFailure {
   readonly position: number
   readonly fields: object
 }
 
-/** The value of a step without an end lists its failed calls. While it waits for a retry, that is `{ lastError }` instead. */
+/**
+ * Returns the final failures of a step. They are stored as a JSON array in the `value` of a step without an
+ * end. While the step waits for a retry, that value is an object `{ lastError }` instead, and the result is
+ * empty.
+ */
 export function failuresOf(
   step: Pick<StepRecord, 'kind' | 'endedAt' | 'value'> | undefined,
 ): StoredFailure[] {
@@ -52,7 +57,7 @@ export function failuresOf(
     : []
 }
 
-/** The error that a workflow gets. */
+/** Builds the error that a workflow gets from the stored fields of a failure. */
 export function stepError(
   step: string,
   fields: object,
@@ -61,7 +66,10 @@ export function stepError(
   return Object.defineProperty(copyOf({ ...fields, step }, classes), marker, { value: true }) as StepError
 }
 
-/** The fields are set first, since a class may have them as getters. */
+/**
+ * Rebuilds an error from its stored fields. The fields are set before the prototype, because the class may
+ * define them as getters, which cannot be assigned.
+ */
 function copyOf(stored: object, classes: readonly ErrorClass[] | undefined): Error {
   const { classNames = [], ...fields } = stored as { classNames?: readonly string[]; cause?: unknown }
   if (typeof fields.cause === 'object' && fields.cause !== null) fields.cause = copyOf(fields.cause, classes)
@@ -69,7 +77,7 @@ function copyOf(stored: object, classes: readonly ErrorClass[] | undefined): Err
   return Object.setPrototypeOf(Object.assign(new Error(), fields), prototype) as Error
 }
 
-/** An error and those that it wraps. */
+/** Returns an error and all errors that it wraps through `cause` or `errors`, up to 100. */
 export function causesOf(thrown: unknown): unknown[] {
   const all = new Set([thrown])
   for (const one of all) {
@@ -80,7 +88,10 @@ export function causesOf(thrown: unknown): unknown[] {
   return [...all]
 }
 
-/** Nested objects are left out: those of HTTP clients hold credentials. */
+/**
+ * Returns the text, number and boolean fields of an error. Nested objects are left out, because in the errors
+ * of HTTP clients they contain credentials.
+ */
 export function plainFieldsOf(thrown: unknown): Record<string, unknown> {
   const error = (typeof thrown === 'string' ? { message: thrown } : Object(thrown)) as Record<string, unknown>
   const names = ['name', 'message', 'stack', 'code', ...Object.keys(error)].slice(0, maxFields)
@@ -98,7 +109,9 @@ interface WithStatus {
   readonly statusCode?: unknown
 }
 
-/** The fields of a {@link StepError}. Sequelize has its cause in `original`. */
+/**
+ * Returns the fields to store for a {@link StepError}. Sequelize keeps the cause of its errors in `original`.
+ */
 export function identifyingFieldsOf(
   thrown: unknown,
   classes?: readonly ErrorClass[],

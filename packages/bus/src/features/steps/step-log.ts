@@ -28,9 +28,17 @@ export type NewStep = Omit<StepRecord, 'position'>
 
 /** How the transaction of a step ends. */
 export interface TransactionTerms {
-  /** Rolls it back. @defaultValue the handler's */
+  /**
+   * Rolls the transaction back when it aborts.
+   *
+   * @defaultValue the signal of the handler
+   */
   readonly signal?: AbortSignal
-  /** Whether a refused commit, or a transaction that was idle for too long, is an error of the work. If it did commit, the store refuses to save that error. */
+  /**
+   * Whether a refused commit, or a transaction that was idle for too long, counts as a failure of the step's
+   * work. This is safe even if the commit did succeed, because the store then refuses to save a failure for
+   * the step.
+   */
   readonly failsWithCommit?: boolean
 }
 
@@ -44,24 +52,27 @@ interface LogParts<TTransaction> {
   readonly open: OpenTransaction<TTransaction> | undefined
   readonly lendsTransactions: boolean
   readonly writer: StepRecord['writer']
-  /** The limit for all values, which each run holds in memory. */
+  /** The limit on the total size of the values of all steps, since each run holds them all in memory. */
   readonly maxBytes: number
   /** Called before an outcome is written. */
   readonly onOutcome: (name: string, position: number) => void
   /** Called after the end of a step was written. */
   readonly onFinished: () => void
-  /** Logs an error that is not the fault of the message, and postpones that. */
+  /** Logs an error that is not the fault of the message, and returns the end that postpones the message. */
   readonly unavailable: (error: unknown) => RunEnd
 }
 
-/** The steps of one message during one run. Its methods throw a {@link RunEnd} for all but the errors of the application. */
+/**
+ * The stored steps of one message, as one run reads and writes them. Its methods pass on the errors of the
+ * application's work, and throw a {@link RunEnd} for any other error.
+ */
 export class StepLog<TTransaction> {
   readonly #parts: LogParts<TTransaction>
   readonly #steps: Map<string, StepRecord>
   readonly #claimed = new Set<string>()
-  /** The steps with the writes of this run. */
+  /** The current state of each step, including what this run has written. */
   readonly #latest: Map<string, StepRecord>
-  /** Bytes by name, also of the steps that are running. */
+  /** The size in bytes of each step's value, by name. Steps that are still running have an entry too. */
   readonly #sizes: Map<string, number>
   #position: number
   /** How often an operator has corrected the message. */
@@ -69,7 +80,7 @@ export class StepLog<TTransaction> {
   /** The steps that an operator has made run again, by name. */
   readonly repeated: ReadonlyMap<string, RepeatedStep>
 
-  /** `records` are decrypted. */
+  /** The values in `records` must already be decrypted. */
   constructor(parts: LogParts<TTransaction>, records: readonly StepRecord[]) {
     const steps = records.filter(({ kind }) => kind !== 'correction')
     this.#parts = parts
@@ -82,12 +93,15 @@ export class StepLog<TTransaction> {
     this.repeated = new Map(rewind.map((step) => [step.name, step]))
   }
 
-  /** The step as earlier runs have left it. */
+  /** Returns a step as earlier runs have left it, without the writes of this run. */
   find(name: string): StepRecord | undefined {
     return this.#steps.get(name)
   }
 
-  /** Reserves a name for this run. */
+  /**
+   * Reserves a step name for one call of this run. Rejects the message if the name is in use, is stored with
+   * another kind, or exceeds the limit on steps.
+   */
   claim(name: string, kind: StepRecord['kind']): void {
     if (this.#claimed.has(name))
       throw RunEnd.rejected(
@@ -108,41 +122,45 @@ export class StepLog<TTransaction> {
     this.#sizes.set(name, this.#sizes.get(name) ?? 0)
   }
 
-  /** The step with the writes of this run. */
+  /** Returns a step in its current state, including what this run has written. */
   latest(name: string): StepRecord | undefined {
     return this.#latest.get(name)
   }
 
-  /** Whether the end of a step is written. */
+  /** Whether a step has ended, in this run or an earlier one. */
   hasEnded(name: string): boolean {
     return this.#latest.get(name)?.endedAt !== undefined
   }
 
-  /** Selects among the steps as they are now. */
+  /** Returns the names of the steps whose current state matches a condition. */
   namesOf(isWanted: (step: StepRecord) => boolean): string[] {
     return [...this.#latest.values()].filter(isWanted).map(({ name }) => name)
   }
 
-  /** Returns the position of an outcome that is about to be written. */
+  /**
+   * Assigns the position of an outcome that is about to be written, and tells the run to hold back later
+   * outcomes.
+   */
   expectOutcome(name: string): number {
-    // Children that a redrive reads again keep their place in a race.
+    // After a redrive, a step with failed children reads their results again. It keeps its position, so that
+    // a race has the same winner as before.
     const stored = this.find(name)
     const position = stored?.hasFailures === true ? stored.position : this.nextPosition()
     this.#parts.onOutcome(name, position)
     return position
   }
 
-  /** The place of the next outcome among the others. */
+  /** Assigns the next position in the order in which outcomes are delivered. */
   nextPosition(): number {
     return ++this.#position
   }
 
-  /** Lets the handler try a failed step again. */
+  /** Frees the name of a failed step, so that the function can use the name again. */
   release(name: string): void {
     this.#claimed.delete(name)
   }
 
-  /** Refuses a size of a step that would make all steps too large. */
+  /** Records the size of a step's value, and rejects the message if all steps together exceed `maxBytes`. */
   reserve(name: string, bytes: number): void {
     const { maxBytes } = this.#parts
     const total = [...this.#sizes.set(name, bytes).values()].reduce((sum, size) => sum + size)
@@ -153,19 +171,20 @@ export class StepLog<TTransaction> {
       )
   }
 
-  /** Writes a step on its own. */
+  /** Writes a step outside any transaction of the application. */
   async save(step: NewStep): Promise<StepRecord> {
     const { unavailable } = this.#parts
     const record = this.#recordOf(step)
     const result = await this.#write(this.#encrypted(record)).catch((error: unknown) => {
-      // The next run repeats the effects of a step, so attempts have to limit that.
+      // If the result of a step is lost, the next run repeats its effects. So this failure uses an attempt of
+      // the message, which limits the repeats.
       throw step.kind === 'step' ? RunEnd.failed(error) : unavailable(error)
     })
     requireLease(result)
     return this.#saved(record)
   }
 
-  /** Writes the step that `work` returns in the transaction of that work. */
+  /** Runs `work` in a transaction, and writes the step that it returns in the same transaction. */
   async saveAfter(
     work: (transaction: TTransaction) => Promise<NewStep>,
     terms: TransactionTerms = {},
@@ -181,9 +200,9 @@ export class StepLog<TTransaction> {
     const committed = Promise.withResolvers<boolean>()
     const reached: { isOpen?: true; hasFailed?: boolean; record?: StepRecord | undefined } = {}
     const prepare = async (transaction: TTransaction): Promise<StepRecord> => {
-      // The wait for a connection can outlast the run.
+      // The run may have been interrupted while this step was waiting for a connection.
       if (signal.aborted || context.stopping.aborted) throw RunEnd.postponed(0)
-      // An ORM may repeat its transaction.
+      // An ORM may retry its transaction and so call this function again, which resets the state.
       Object.assign(reached, { isOpen: true, hasFailed: false, record: undefined })
       announceCommit(transaction, committed.promise)
       const step = await work(transaction).catch(async (error: unknown) => {
@@ -207,7 +226,8 @@ export class StepLog<TTransaction> {
       return this.#saved(reached.record)
     } catch (error) {
       committed.resolve(false)
-      // The handler only learns of work that has failed in a live transaction. The error cannot tell: an ORM may replace it.
+      // The workflow gets the error only if the work has failed while its connection was intact. `reached`
+      // records that, since an ORM may replace the error.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
       if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()
@@ -217,7 +237,10 @@ export class StepLog<TTransaction> {
     }
   }
 
-  /** Only this run has the outcome of a step's work, so it waits through a short outage. */
+  /**
+   * Writes a step. The result of a step's work exists only in this process, so that write is retried through
+   * a short outage of the store.
+   */
   async #write(record: StepRecord): Promise<SettleResult> {
     const { store, lease, clock, context } = this.#parts
     for (let left = record.kind === 'step' ? outage.retries : 0; ; left--) {
@@ -250,7 +273,10 @@ export class StepLog<TTransaction> {
   }
 }
 
-/** The processor's release of a lost lease changes nothing. */
+/**
+ * Ends the run if its lease is lost. The postponement has no effect then, since the row no longer belongs to
+ * this processor.
+ */
 function requireLease(result: SettleResult): void {
   if (result === 'leaseLost') throw RunEnd.postponed(0)
 }

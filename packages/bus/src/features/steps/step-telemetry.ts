@@ -11,17 +11,20 @@ import { stepInstruments } from '@litebus/core/internal'
 
 /** Records the calls of one job. */
 export interface StepTelemetry {
-  /** Starts the span of an attempt, which its caller ends. */
+  /** Starts the span of an attempt. The caller has to end the span. */
   startAttempt(step: string, attempt: number): Span
-  /** Marks that span, and counts the failure. */
+  /** Marks the span of an attempt as failed, and counts the failure. */
   failAttempt(span: Span, step: string, failure: Failure): void
-  /** Records that a wait has taken a signal, with a link to its sender. */
+  /** Records that a `receive` has got a signal, in a span that links to the span of the sender. */
   received(step: string, sender: TraceContext | undefined): void
   /** Counts a wait for a signal or for children that has reached its timeout. */
   timedOut(step: string): void
 }
 
-/** Per contract. The name of a step can contain an item or an id, so this bounds the series and the names of spans. */
+/**
+ * The number of different step names per contract that appear in metric labels and span names. A step name
+ * can contain an id, so without a limit there could be any number of time series.
+ */
 const maxNames = 50
 
 /** Returns the telemetry for the job of a context. */
@@ -29,7 +32,8 @@ export function createStepTelemetry(
   given: Telemetry = noTelemetry,
 ): (context: Pick<HandlerContext, 'contract' | 'messageId'>) => StepTelemetry {
   const telemetry = isolateTelemetry(given)
-  // Apart, so that the names of successful steps do not use up the labels of those that fail.
+  // Span names and metric labels have separate limits, so that successful steps, which only have spans, do
+  // not use up the labels of failing steps.
   const [isSpanName, isLabel] = [createNameLimit(), createNameLimit()]
   return ({ contract: { name: contract }, messageId }) => {
     const labelsOf = (step: string): TelemetryAttributes => ({
@@ -68,7 +72,10 @@ export function createStepTelemetry(
   }
 }
 
-/** Returns whether a name is among the first of its contract. */
+/**
+ * Returns a function that tells whether a step name is among the first `maxNames` names seen for its
+ * contract.
+ */
 function createNameLimit(): (contract: string, name: string) => boolean {
   const byContract = new Map<string, Set<string>>()
   return (contract, name) => {

@@ -26,7 +26,8 @@ export async function tryWork<TTransaction>(
     const { position, value = '' } = await (terms ? log.saveAfter(finish, terms) : log.save(await finish()))
     return { position, value: parseJobValue(value) }
   } catch (error) {
-    // An ORM may replace what is thrown in its transaction.
+    // An ORM may replace an error that is thrown in its transaction, so the step's result is taken from
+    // `reached`.
     if (reached.result !== undefined) throw reached.result
     const wait = terms && (await host?.waitAfter(error))
     throw wait === undefined ? error : new RunEnd(() => wait)

@@ -1,4 +1,7 @@
-/* Assembles the run of a workflow: it opens the job, chooses the rules, and calls the function. */
+/*
+ * Assembles one run of a workflow: loads the job, chooses the rules, and calls the function. `run.ts`
+ * explains the engine.
+ */
 import {
   InvalidOperationError,
   postpone,
@@ -44,11 +47,14 @@ interface Leased<TTransaction> {
   readonly host: StepHost | undefined
   readonly context: MessageBusContext<TTransaction>
   readonly obstacles: Obstacles
-  /** Aborts if the job is a stopping child. */
+  /** Aborts if the job is a child that its parent has cancelled. */
   readonly halted: AbortSignal
 }
 
-/** `methodsOf` creates the send methods of a context. `checkCancellations` is to be called after this process has cancelled a job. */
+/**
+ * Creates the runner of workflows for one bus. `methodsOf` creates the send methods of a context. Call
+ * `checkCancellations` after this process has cancelled a job, so that a run of that job notices at once.
+ */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
   {
@@ -107,7 +113,8 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // Through the signal of the context, a run would abandon the work of its steps, and their timeouts.
+    // A cancellation by the parent gets its own signal. If it aborted the signal of the context, the run
+    // would stop waiting for its running steps, and would drop their timeouts.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -133,7 +140,7 @@ export function createSteps<TTransaction>(
       isConcurrent: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
-        // An operator's repair may change the path.
+        // After an operator's repair, the function may rightly take another path, so no step is checked.
         steps: job.steps.filter(
           (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
         ),
@@ -146,7 +153,9 @@ export function createSteps<TTransaction>(
       {
         ...{ store, lease, clock, group, context, key: job.key, open, unavailable },
         lendsTransactions: storage.supports.lentTransactions,
-        // A wrapper that drops the option would be kept from its own messages.
+        // The recorded writer reserves the message for handlers with `acceptsSteps`. If a wrapper of the
+        // handler has dropped that option, recording a writer would keep the handler from leasing its own
+        // messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),
@@ -239,7 +248,8 @@ function withWorkflowParts<TTransaction>(
     },
     async endAsCancelled() {
       await parts.reach(lifetime().endAsCancelled(lease))
-      // The processor's release of an ended row changes nothing.
+      // The row has ended already, so this result has no effect. It only keeps the processor from storing
+      // another outcome.
       return postpone({ afterMs: 0 })
     },
   }
@@ -270,7 +280,10 @@ function requireWorkflows<TTransaction>(
   return { workflows, host, attempts: host.attempts }
 }
 
-/** Each run repeats the calls of `reportProgress`. Only the last is written, so that progress does not move backwards. */
+/**
+ * Creates `reportProgress` for a run. Each run repeats the function's earlier reports, so only the last
+ * report of a replay is written. Otherwise the progress would move backwards.
+ */
 function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
   const { writeProgress: write } = executionOf(context)
   if (write === undefined) return {}
@@ -283,7 +296,10 @@ function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>):
   return { reportProgress, [progressKey]: report }
 }
 
-/** A context that numbers its sends apart from those of the handler and of other steps. */
+/**
+ * Creates the context of a step. The context counts its own sends, so that their ids do not depend on what
+ * the handler or other steps have sent.
+ */
 function stepContextOf<TTransaction>(
   context: MessageBusContext<TTransaction>,
   { handler, stepId }: ReturnType<typeof identityOfStep>,

@@ -1,6 +1,8 @@
 import type { FinalFailure, JobContract, MessageBusContext, MessageSender, SendOptions } from '@litebus/core'
 
-/** A value as JSON returns it: a `Date` becomes text. */
+/**
+ * The type of a value after it has been stored as JSON and read back. For example, a `Date` becomes a string.
+ */
 export type StepValue<T> = T extends { toJSON(): infer TJson }
   ? TJson
   : T extends string | number | boolean
@@ -9,19 +11,28 @@ export type StepValue<T> = T extends { toJSON(): infer TJson }
       ? { [Key in keyof T]: StepValue<T[Key]> }
       : T
 
-/** The context of one step. The ids of its messages and timers depend on its name. Minor releases add members. */
+/**
+ * The context of one step. The ids of the messages and timers that the step sends are derived from the step's
+ * name. Minor releases add members.
+ */
 export interface StepContext<TTransaction = unknown> extends MessageBusContext<TTransaction> {
-  /** A UUID that is the same in each run of this step, for example for an idempotency key. */
+  /**
+   * A UUID that is the same in each attempt of this step. Use it, for example, as the idempotency key for an
+   * external API.
+   */
   readonly stepId: string
 }
 
-/** The options of a child job. It has the tenant of its parent, and no ordering key. */
+/** The options of a child job. A child always has the tenant of its parent, and no ordering key. */
 export type ChildOptions = Pick<
   SendOptions<never>,
   'priority' | 'afterMs' | 'at' | 'headers' | 'correlationId'
 >
 
-/** How a child job has ended. `noResult`: its result expired before the parent read it. `unknown`: it was purged. */
+/**
+ * How a child job has ended. `noResult` means that its result expired before the parent read it, and
+ * `unknown` that the child was purged.
+ */
 export type ChildOutcome<TResult> = { readonly id: string } & (
   | { readonly state: 'succeeded'; readonly result: TResult }
   | { readonly state: 'failed'; readonly failure: FinalFailure }
@@ -29,14 +40,18 @@ export type ChildOutcome<TResult> = { readonly id: string } & (
 )
 
 /**
- * The context of a resumable handler. Each name can be used once per message. When a run ends to wait, its pending calls
- * never settle, and a later run calls the handler again. Minor releases add members.
+ * The context of a resumable handler. Each step name can be used once per message. When the handler has to
+ * wait, its pending promises never settle, and it is later called again from its start. Minor releases add
+ * members.
  */
 export interface ResumableContext<TTransaction = unknown> extends Omit<
   MessageBusContext<TTransaction>,
   keyof MessageSender<TTransaction> | 'transaction'
 > {
-  /** Runs `work` at least once, and stores its value: JSON of up to `maxMessageBytes`. An error is thrown as a plain copy, and stored if the handler continues. */
+  /**
+   * Runs `work` at least once, and stores its value as JSON of up to `maxMessageBytes`. If `work` throws, the
+   * handler gets a plain copy of the error. That failure is stored if the handler catches it and continues.
+   */
   readonly step: <T>(
     name: string,
     work: (step: StepContext<TTransaction>) => T | PromiseLike<T>,
@@ -46,16 +61,19 @@ export interface ResumableContext<TTransaction = unknown> extends Omit<
     name: string,
     work: (step: StepContext<TTransaction> & { readonly transaction: TTransaction }) => T | PromiseLike<T>,
   ) => Promise<StepValue<T>>
-  /** Continues after some milliseconds, or at a date. The first run that reaches it fixes the time. */
+  /**
+   * Waits for some milliseconds, or until a date. The end time is stored when the handler first reaches this
+   * call, and does not change afterwards.
+   */
   readonly sleep: (name: string, until: number | Date) => Promise<void>
-  /** Sends a job of this service, and continues when it has ended. */
+  /** Sends a job of this service as a child, and returns its outcome when the child has ended. */
   readonly run: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,
     message: NoInfer<TInput>,
     options?: ChildOptions,
   ) => Promise<ChildOutcome<TResult>>
-  /** Like `run` for up to 10 000 messages. The outcomes are in their order. */
+  /** Like `run`, for up to 10 000 messages. The outcomes are in the order of the messages. */
   readonly runAll: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,

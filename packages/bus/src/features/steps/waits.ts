@@ -3,23 +3,35 @@ import { abortCodes } from '@litebus/core/internal'
 import { isAborted, type Call, type Wait } from './call.ts'
 import { Aborted } from './run-end.ts'
 
-/** A wake-up does not reach a message that has a lease, so a run that continues looks for signals and children itself. */
+/**
+ * How often a live run looks for signals and finished children: every 250 ms, plus 25 ms per waiting call.
+ * The run has to poll, because wake-ups are not applied to a leased message.
+ */
 const pollMs = { min: 250, perWait: 25 }
 
-/** The longest head start that a branch keeps over another, if both have become due during an outage. */
+/**
+ * The longest head start, as explained in `run.ts`: the most by which an overdue wait is put off behind an
+ * earlier one.
+ */
 const maxHeadStartMs = 60_000
 
 /** A wait that has begun. */
 export interface Waiting extends Wait {
   readonly call: Call
   readonly since: number
-  /** Replaces `dueAt` while a step runs. */
+  /**
+   * The due time after a head start was granted to an earlier wait. It replaces `dueAt` while a step is
+   * running.
+   */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
   readonly reject: (error: Aborted) => void
 }
 
-/** The waits that a time or an event can end, the next one first. While branches linger, only those that outlast the function. */
+/**
+ * Returns the waits that a time or an event can end, in the order in which they end. After the function has
+ * ended (`isLingering`), only the waits of aborted calls and of calls that still have to finish are included.
+ */
 export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLingering: boolean): Waiting[] {
   return [...all]
     .filter((wait) => wait.dueAt < Infinity && !isStopped(wait, cancelledAt))
@@ -28,8 +40,11 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
 }
 
 /**
- * The next wait that an abort ends, with the error if it rejects. A cancellation rejects a call only when the attempts and children
- * that it has aborted have ended, and earlier signals are received. Otherwise a cleanup could overtake the effect that it undoes.
+ * Returns the next wait that an abort ends, with the error if the wait rejects.
+ *
+ * A cancellation of the job rejects a call only after the aborted attempts and children have ended, and the
+ * signals from before the cancellation have been received. Otherwise the function's cleanup could run before
+ * the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,
@@ -53,12 +68,16 @@ export function nextAborted(
   return undefined
 }
 
-/** When the waits that poll do so next. */
+/** The time at which these waits next look for their signals or children. */
 export function nextPollAt(polling: readonly Waiting[]): number {
   return Math.min(...polling.map(({ since }) => since)) + pollMs.min + polling.length * pollMs.perWait
 }
 
-/** Overdue waits continue at their original intervals. Otherwise a deadline would win its race against any step that the first one starts. */
+/**
+ * Gives the wait that ends now its head start: each other overdue wait is put off by its original distance
+ * from that wait. Without this, an overdue deadline would win its race against any step that follows the
+ * first wait.
+ */
 export function keepHeadStart(
   { dueAt, happenedAt = dueAt }: Wait,
   waits: readonly Waiting[],
@@ -68,7 +87,10 @@ export function keepHeadStart(
     if (wait.dueAt <= now) wait.laterDueAt ??= now + Math.min(wait.dueAt - happenedAt, maxHeadStartMs)
 }
 
-/** Whether a cancellation has stopped a wait, so that it can only reject. An event from before the cancellation still counts. */
+/**
+ * Whether a wait can only reject if the job is cancelled at `cancelledAt`. That is not so if its signal or
+ * the end of its children came before the cancellation.
+ */
 function isStopped(wait: Waiting, cancelledAt: number): boolean {
   const { call, onAbort = 'reject' } = wait
   return !hasEarlierEvent(wait, cancelledAt) && call.mustFinish !== true && onAbort === 'reject'
@@ -78,7 +100,11 @@ function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number
   return happenedAt <= cancelledAt
 }
 
-/** Without a choice, only the work of a step does. Any other wait may have lost a race, and may never end. */
+/**
+ * Whether a wait continues after the function has ended. The option `mustFinish` decides if it is set. By
+ * default, only the wait of a step continues, if it is a backoff or nobody has awaited the step. Any other
+ * wait may have lost a race, and might never end.
+ */
 function outlastsFunction({ call, isRetry }: Waiting): boolean {
   return call.mustFinish ?? (call.kind === 'step' && (isRetry === true || !call.promise.isAwaited))
 }

@@ -39,7 +39,10 @@ export type RunSteps<TTransaction> = (
   call: WorkflowCall<TTransaction>,
 ) => Promise<unknown>
 
-/** Makes an ordinary handler of one with steps. `runnerOf` finds the bus of a context. */
+/**
+ * Turns a workflow or resumable handler into an ordinary handler. `runnerOf` finds, from a context, the
+ * function with which the bus runs steps.
+ */
 export function withSteps<T, TTransaction>(
   label: 'workflow' | 'resumable handler',
   options: Options<T, TTransaction>,

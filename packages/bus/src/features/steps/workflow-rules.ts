@@ -1,4 +1,7 @@
-/* A workflow ends as its function would in one process that never fails, where each step is a retry loop. */
+/*
+ * The rules in which workflows differ from resumable handlers. Their aim: a workflow ends as its function
+ * would end in one process that never crashes, if each step were a retry loop.
+ */
 import { reject } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { abortCodes, isAbortedStep, keepsWorkflowWaiting } from '@litebus/core/internal'
@@ -14,11 +17,18 @@ import type { WorkflowChildOptions } from './workflow-types.ts'
 /** Creates the rules for one run. */
 export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>): StepRules<TTransaction> {
   const { id, run, log, workflows, reach } = parts
-  /** A name can be used again after a final failure. These count such failures, and lead from a stored name to the given one. */
+  /**
+   * The function may use a step name again after that step has failed for good, and the new call is stored as
+   * `name #2`. `failedCalls` counts the failures per name, and `givenNames` maps each stored name back to the
+   * name that the function passed.
+   */
   const [failedCalls, givenNames] = [new Map<string, number>(), new Map<string, string>()]
   const failed = new Map<unknown, NewStep>()
   const kept = new Set<string>()
-  /** The calls that a cancellation has aborted, and those that the function has made before it got such an error. */
+  /**
+   * `cancelledCalls` names the calls that a cancellation has aborted. `earlierCalls` names the calls that the
+   * function made before it received the error of such a call.
+   */
   const [cancelledCalls, earlierCalls] = [new Set<string>(), new Set<string>()]
   const knowsOfCancellation = (): boolean =>
     [...cancelledCalls].some((name) => run.outcomes.hasDelivered(name))
@@ -42,8 +52,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
-   * Whether a call only continues another branch after a failure has ended the function. A cleanup could still learn of that failure
-   * through its promise or an abort, or declare itself with `mustFinish`.
+   * Whether a call merely continues a parallel branch after `failure` has ended the function, and so is no
+   * reaction to that failure. A call may be a reaction if it directly follows the failure, has
+   * `mustFinish: true`, or could have learned of the failure through a shared promise or an abort.
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
     run.cause === 'failed' &&
@@ -55,7 +66,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // A resumable handler has stored all its calls under one name.
+      // If a resumable handler has begun the job, it has stored all failed calls of a name in one step,
+      // without a suffix.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
@@ -88,7 +100,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           'a cancelled workflow has made a call after it got JOB_CANCELLED, and that call is aborted too: if it cleans up, set mustFinish: true on it',
           { step: step.name },
         )
-      // It has an end and no `hasFailures`, so no redrive reopens it.
+      // An aborted step is stored with an end and without `hasFailures`, so that a redrive does not retry it.
       const value = step.kind === 'children' ? step.value : undefined
       const end = {
         endedAt: parts.clock.now(),
@@ -110,7 +122,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const result = await running
         const waits = run.cause === 'waiting' ? run.waitingSteps.map((name) => log.latest(name)?.kind) : []
         if (run.cause === 'succeeded') await afterSuccess(parts)
-        // A step at its backoff keeps the key, also beside the sleep of its deadline.
+        // While any step waits for a retry, the job keeps its ordering key, even if a sleep is waiting too.
         else if (waits.length > 0 && !waits.includes('step')) await parts.releaseKey()
         return result
       } catch (error) {
@@ -146,8 +158,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
 }
 
 /**
- * Names the steps whose effects the cleanup of a cancelled job could not see. `Promise.all` rejects at the cancellation, and does not
- * wait for a parallel step with `mustFinish`. Each run replays such a step, so only the run that ends the job warns.
+ * Warns of steps that succeeded too late for the cleanup of a cancelled job to see their effects. That
+ * happens because `Promise.all` rejects at the cancellation, and does not wait for a parallel step with
+ * `mustFinish`. Each run replays such a step, so only the run that ends the job warns.
  */
 function warnOfLateSteps<TTransaction>(
   { run, log, warnOfLoss }: WorkflowParts<TTransaction>,
@@ -164,7 +177,10 @@ function warnOfLateSteps<TTransaction>(
   }
 }
 
-/** Cancels the children that the function has left. */
+/**
+ * After the function has succeeded, cancels its unfinished children, and warns of a signal that it never
+ * received.
+ */
 async function afterSuccess<TTransaction>(parts: WorkflowParts<TTransaction>): Promise<void> {
   const { log, cancelChildren } = parts
   if (log.namesOf(({ kind, endedAt }) => kind === 'children' && endedAt === undefined).length > 0)
@@ -172,7 +188,7 @@ async function afterSuccess<TTransaction>(parts: WorkflowParts<TTransaction>): P
   if (log.namesOf(({ signals }) => signals !== undefined).length > 0) await warnOfUnreceivedSignal(parts)
 }
 
-/** Its sender was told `sent`. */
+/** Warns of a stored signal that the workflow has not received, since its sender was told `sent`. */
 async function warnOfUnreceivedSignal<TTransaction>({
   id,
   workflows,
@@ -185,7 +201,10 @@ async function warnOfUnreceivedSignal<TTransaction>({
     })
 }
 
-/** `Promise.all` rejects with the first error, so that of a cleanup in another branch would go unnoticed. */
+/**
+ * Ends the job as cancelled, and warns of steps that failed after the cancellation. `Promise.all` rejects
+ * with only the first error, so a failed cleanup in another branch would otherwise go unnoticed.
+ */
 async function endAsCancelled<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   cancelled: NewStep,
@@ -201,14 +220,17 @@ async function endAsCancelled<TTransaction>(
   return parts.endAsCancelled()
 }
 
-/** Without a key, the send derives the id from the payload. A rerun can keep the id of its message, but has its own children. */
+/**
+ * Decides how the children of a step are sent. Without the option `key`, the id of each child is derived from
+ * its payload. A rerun can keep the id of the parent, so `rerunId` is added to give it new children.
+ */
 function planChildren(
   name: string,
   { messages, options: given }: ChildrenCall,
   rerunId: string | undefined,
 ): ChildrenPlan {
   const { key, timeoutMs, ...options } = { ...(given as WorkflowChildOptions) }
-  // These are for the call itself.
+  // These two options apply to the call, and are not options of a send.
   delete options.mustFinish
   delete options.signal
   const sendKeys = messages.map((message) => (typeof key === 'function' ? key(message) : key))

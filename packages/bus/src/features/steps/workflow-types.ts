@@ -5,24 +5,32 @@ import type { ChildOptions, ChildOutcome, ResumableContext, StepContext, StepVal
 /** The options of each call of a workflow. */
 export interface CallOptions {
   /**
-   * Aborts the call, which then rejects with `STEP_ABORTED`. It first waits for a running attempt or for its cancelled children, and
-   * returns their outcome if they have one. @defaultValue none
+   * Aborts the call, which then rejects with `STEP_ABORTED`. The call first waits until a running attempt or
+   * its cancelled children have ended. If they still produce an outcome, the call returns that outcome
+   * instead.
+   *
+   * @defaultValue none
    */
   readonly signal?: AbortSignal | undefined
   /**
-   * With `true`, the call continues after a cancellation, and after the workflow's function has ended, as when `Promise.all` has
-   * rejected. With `false`, it makes no further attempt after that end.
-   * @defaultValue a step still retries after that end; any other call is dropped, with a warning for each job
+   * With `true`, the call continues after the job is cancelled, and after the workflow's function has ended,
+   * for example because `Promise.all` has rejected. With `false`, the call makes no further attempt after the
+   * function has ended.
+   *
+   * @defaultValue after the function has ended, a step still retries; any other call is dropped, with a
+   * warning for each job
    */
   readonly mustFinish?: boolean | undefined
 }
 
 /** Options of `receive`. */
 export interface ReceiveOptions extends CallOptions {
-  /** Milliseconds until it ends without a signal. */
+  /** Milliseconds after which the call returns `timedOut` if no signal has arrived. */
   readonly timeoutMs: number
   /**
-   * Once this call has ended, the senders of its signals get `alreadyEnded`. Later calls still receive those that were `sent` before.
+   * Closes the job to these signals: once this call has ended, `sendSignal` returns `alreadyEnded` for them.
+   * Later calls of `receive` still get the signals that were stored before.
+   *
    * @defaultValue false
    */
   readonly last?: boolean
@@ -30,29 +38,49 @@ export interface ReceiveOptions extends CallOptions {
 
 /** Options of one step of a workflow. */
 export interface StepOptions extends Pick<CallOptions, 'signal'> {
-  /** Attempts before its failure is final, including the first. `timeoutBudget` does not extend them. @defaultValue the workflow's */
+  /**
+   * Number of attempts, including the first, after which the failure of the step is final. `timeoutBudget`
+   * does not add to them.
+   *
+   * @defaultValue the workflow's
+   */
   readonly maxAttempts?: number
-  /** Delay between attempts; each member overrides the workflow's. */
+  /**
+   * Delay between attempts. Each member that is set overrides the same member of the workflow's `backoff`.
+   */
   readonly backoff?: BackoffOptions
-  /** Milliseconds until an attempt fails, and its `signal` aborts. @defaultValue the workflow's */
+  /**
+   * Milliseconds after which an attempt fails, and the `signal` in its context aborts.
+   *
+   * @defaultValue the workflow's
+   */
   readonly timeoutMs?: number
   /**
-   * Stores each attempt before its work starts, which takes one more commit. A crash or stop then uses that attempt, so that
-   * `maxAttempts: 1` means at most once.
+   * Stores each attempt before its work starts, which takes one more commit. An attempt that a crash or stop
+   * interrupts then counts too, so with `maxAttempts: 1` the work runs at most once.
+   *
    * @defaultValue false
    */
   readonly storeAttemptFirst?: boolean
   /**
-   * With `true`, it continues after a cancellation, and after the workflow's function has ended, as when `Promise.all` has rejected.
-   * With `false`, it makes no further attempt after that end.
-   * @defaultValue after that end it still retries, but a `postpone` drops it, with a warning for each job
+   * With `true`, the step continues after the job is cancelled, and after the workflow's function has ended,
+   * for example because `Promise.all` has rejected. With `false`, the step makes no further attempt after the
+   * function has ended.
+   *
+   * @defaultValue after the function has ended, the step still retries, but is dropped if it returns
+   * `postpone`, with a warning for each job
    */
   readonly mustFinish?: boolean
 }
 
 /** Options of the child jobs of a workflow. */
 export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pick<CallOptions, 'signal'> {
-  /** Identifies a child within its step, also if the step runs again after a restore. @defaultValue its payload */
+  /**
+   * Identifies a child within its step, so that the step finds the same child if it runs again, for example
+   * after a database restore.
+   *
+   * @defaultValue the child's payload
+   */
   readonly key?: string | ((message: TInput) => string)
   /** Milliseconds until the unfinished children are cancelled. @defaultValue none */
   readonly timeoutMs?: number
@@ -63,10 +91,13 @@ export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pi
   readonly mustFinish?: boolean
 }
 
-/** The end of a wait for a signal. */
+/** The result of `receive`: the payload of a signal, or a timeout. */
 export type Received<T> = { readonly state: 'received'; readonly payload: T } | { readonly state: 'timedOut' }
 
-/** The end of a wait for one of several signals. `signal` is the key of its contract. */
+/**
+ * The result of `receive` for several signals. `signal` is the key under which the received contract was
+ * passed.
+ */
 export type ReceivedOneOf<TSignals> =
   | {
       [Key in keyof TSignals]: {
@@ -77,7 +108,10 @@ export type ReceivedOneOf<TSignals> =
     }[keyof TSignals]
   | { readonly state: 'timedOut' }
 
-/** Refuses the result of a query, which JSON cannot carry. */
+/**
+ * Makes it a type error for a step to return the result object of a database query, which cannot be stored as
+ * JSON.
+ */
 export type NoQueryResult<T> = 0 extends 1 & T
   ? unknown
   : [Extract<T, { readonly rows: unknown; readonly rowCount: unknown }>] extends [never]
@@ -87,21 +121,28 @@ export type NoQueryResult<T> = 0 extends 1 & T
 declare const madeByLiteBus: unique symbol
 
 /**
- * The context of a workflow. Each name can be used once per message, or again after its step has failed. When a run ends to wait,
- * its pending calls never settle, and a later run calls the workflow again. Only LiteBus creates this type, and minor releases
- * add members: test a workflow on a test bus.
+ * The context of a workflow. Each step name can be used once per message, and again only after that step has
+ * failed.
+ *
+ * When the workflow has to wait, its pending promises never settle, and the function is later called again
+ * from its start. Only LiteBus creates this type, and minor releases add members, so test a workflow on a
+ * test bus.
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
   ResumableContext<TTransaction>,
   'step' | 'transactionalStep' | 'sleep' | 'run' | 'runAll'
 > {
-  /** Exists only in the type. */
+  /** Keeps applications from implementing this interface. The property does not exist at run time. */
   readonly [madeByLiteBus]: true
-  /** Continues after some milliseconds, or at a date. The first run that reaches it fixes the time. */
+  /**
+   * Waits for some milliseconds, or until a date. The end time is stored when the workflow first reaches this
+   * call, and does not change afterwards.
+   */
   readonly sleep: (name: string, until: number | Date, options?: CallOptions) => Promise<void>
   /**
-   * Runs `work` until it succeeds, and stores its value as JSON. It may return `retry`, `postpone` or `reject`, like a handler.
-   * Only its final failure is thrown, as a `StepError`.
+   * Runs `work` until it succeeds or has no attempt left, and stores its value as JSON. Like a handler,
+   * `work` may return `retry`, `postpone` or `reject`. Only the final failure is thrown to the workflow, as a
+   * `StepError`.
    */
   readonly step: <T>(
     name: string,
@@ -115,21 +156,24 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
       NoQueryResult<NoInfer<T>>,
     options?: StepOptions,
   ) => Promise<StepValue<Exclude<T, RetryResult | RejectResult>>>
-  /** Sends a job of this service, and continues when it has ended. */
+  /** Sends a job of this service as a child, and returns its outcome when the child has ended. */
   readonly run: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,
     message: NoInfer<TInput>,
     options?: WorkflowChildOptions<NoInfer<TInput>>,
   ) => Promise<ChildOutcome<TResult>>
-  /** Like `run` for up to 10 000 messages. The outcomes are in their order. */
+  /** Like `run`, for up to 10 000 messages. The outcomes are in the order of the messages. */
   readonly runAll: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,
     messages: readonly NoInfer<TInput>[],
     options?: WorkflowChildOptions<NoInfer<TInput>>,
   ) => Promise<ChildOutcome<TResult>[]>
-  /** Continues with the oldest signal from `sendSignal` that no other call has received, or after `timeoutMs`. */
+  /**
+   * Returns the oldest signal from `sendSignal` that no other call has received. Waits up to `timeoutMs` if
+   * there is none yet.
+   */
   readonly receive: {
     <T>(name: string, signal: MessageContract<T>, options: ReceiveOptions): Promise<Received<T>>
     <TSignals extends Readonly<Record<string, MessageContract<unknown>>>>(
@@ -140,8 +184,11 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
   }
 }
 
-/** The context that a workflow gets. `revision` is not in {@link WorkflowContext}, so that the wrappers of that type keep compiling. */
+/**
+ * The context that a workflow gets. `revision` is not a member of {@link WorkflowContext}, so that code which
+ * builds a value of that type keeps compiling.
+ */
 export interface RevisedWorkflowContext<TTransaction = unknown> extends WorkflowContext<TTransaction> {
-  /** The `revision` of the workflow that first ran this job. */
+  /** The option `revision` that the workflow had when it first ran this job. */
   readonly revision: number
 }
