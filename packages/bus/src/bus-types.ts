@@ -19,25 +19,36 @@ import type { Backlog } from './lifecycle/backlog.ts'
 
 /** The result of stopping a bus. */
 export interface BusStopReport extends ShutdownReport {
-  /** The messages left for the next instance. Counted if this bus has sent any and the database responds in time. */
+  /**
+   * The messages that are left for the next instance. They are counted only if this bus has sent a message,
+   * and the database responds in time.
+   */
   readonly left?: Backlog
 }
 
 /** Options of {@link MessageBus.runOnce}. */
 export interface RunOnceOptions {
-  /** Time for the whole call in milliseconds, at least 2000. Its last quarter, from 1 to 30 seconds, is for the stop. @defaultValue 30 000 */
+  /**
+   * Time for the whole call in milliseconds, at least 2000. The last quarter of this time, but between 1 and
+   * 30 seconds, is reserved for stopping.
+   *
+   * @defaultValue 30 000
+   */
   readonly timeoutMs?: number
 }
 
-/** What {@link MessageBus.runOnce} has left. */
+/** The work that remains after {@link MessageBus.runOnce}. */
 export interface RunOnceReport extends Backlog {
-  /** The messages that were still running when the time ended. They run again. */
+  /** The messages that were still running when the time was up. They will run again. */
   readonly unfinished: readonly { readonly messageId: string; readonly contractName: string }[]
 }
 
 /** The part of a {@link LiteBus} that sends, starts and stops. */
 export interface Bus<TTransaction> extends Host {
-  /** Stores a command or job in your transaction, or in one of its own. Its receiver gets it after the commit. */
+  /**
+   * Stores a command or job in your transaction, or else in a transaction of its own. The receiver gets the
+   * message after the commit.
+   */
   send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
@@ -56,21 +67,26 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
     options?: SendOptions<TTransaction>,
   ): Promise<SendReceipt>
   /**
-   * Runs `work` in a transaction, and commits unless it throws. Messages and timers that it writes join it. Inside another
-   * one, or in a transactional handler, it is a savepoint of that transaction.
+   * Runs `work` in a transaction, and commits unless `work` throws. The messages and timers that `work`
+   * writes join the transaction. Inside another transaction or a transactional handler, the call creates a
+   * savepoint instead.
    */
   transaction<T>(
     work: (transaction: TTransaction) => Promise<T>,
-    // `toFixed` admits the index that `map` passes. A union with `number` would break wrappers that read the options.
+    // `toFixed` lets TypeScript accept the index that `map` passes as the second argument. A union with
+    // `number` would break wrappers that read the options.
     options?: TransactionOptions & { readonly toFixed?: unknown },
   ): Promise<T>
   /**
-   * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
-   * runs retention, and returns what is left. It does not wait for retries, or longer than `timeoutMs` (30 000). The bus keeps
-   * running afterwards.
+   * Works off everything that is due, and returns what is left. The call starts the bus if necessary,
+   * receives until the sources are idle, handles and publishes all due messages, and runs retention. It does
+   * not wait for retries, or for longer than `timeoutMs` (30 000 by default). The bus keeps running
+   * afterwards.
    */
   drain(timeoutMs?: number): Promise<Backlog>
-  /** The objects that `service` needs on the broker, for infrastructure code. Does not connect. */
+  /**
+   * Returns the objects that `service` needs on the broker, for use in infrastructure code. Does not connect.
+   */
   topology(): readonly TopologyResource[]
   /** Runs only the first step of `start`, which prepares the storage, so that messages can be sent before handlers run. */
   prepare(): Promise<void>
@@ -84,32 +100,37 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
 }
 
 /**
- * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, it accepts
- * a bus on any storage. Minor releases add members, so type a fake as {@link LiteBus}, or as a `Pick` of this type.
+ * A bus, which sends and handles messages, and starts and stops all the components needed for that. Without a
+ * type argument, this type accepts a bus on any storage. Minor releases add members, so type a fake as
+ * {@link LiteBus}, or as a `Pick` of this type.
  */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
 export interface MessageBus<TTransaction = any>
   extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
   /**
-   * Like `drain`, but then stops handling and receiving until the next call, and keeps its connections. For serverless
-   * functions. Overlapping calls take turns.
+   * Like `drain`, for serverless functions: afterwards, the bus stops handling and receiving until the next
+   * call, but keeps its connections. Overlapping calls run one after another.
    *
    * @throws InvalidOperationError if the bus was started or stopped.
    */
   readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
   /**
-   * The job with the `id` that `send` or `schedule` returned, or with an idempotency key, on any bus of this service.
+   * Returns a handle for a job, given the `id` that `send` or `schedule` returned, or its idempotency key.
+   * This works on any bus of the service.
    *
-   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
+   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own
+   * service.
    */
-  // The type of a method also accepts an implementation that takes only an id.
+  // Declared through a method, so that TypeScript also accepts an implementation that takes only a string id.
   readonly jobOf: {
     find<TResult>(contract: JobContract<unknown, TResult, unknown, never>, id: string | JobKey): Job<TResult>
   }['find']
   /**
-   * Reads an instance of one of this service's sagas. Returns undefined before its start, and once its state is deleted.
+   * Reads an instance of one of this service's sagas. Returns undefined before the saga instance has started,
+   * and after its state has been deleted.
    *
-   * @throws PayloadError if the contract refuses the state, and MessageContractNotRegisteredError if that is newer.
+   * @throws PayloadError if the contract refuses the stored state.
+   * @throws MessageContractNotRegisteredError if the state has a newer version than the contract.
    */
   readonly readSaga: <TState>(
     saga: { readonly state: MessageContract<TState> },

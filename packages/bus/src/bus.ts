@@ -5,8 +5,9 @@ import { createLifecycle, type Lifecycle } from './lifecycle/lifecycle.ts'
 import { withRunOnce } from './lifecycle/run-once.ts'
 
 /**
- * Puts inbox, outbox, ingress and host together for a service that handles messages, sends them, or both. Without a
- * transport, messages go to its own handlers.
+ * Creates the bus of a service that handles messages, sends them, or both. The bus combines the inbox, the
+ * outbox and the ingress, and starts and stops them together. Without a transport, messages go to the
+ * service's own handlers.
  *
  * @throws OptionsError naming every fault.
  *
@@ -27,7 +28,10 @@ import { withRunOnce } from './lifecycle/run-once.ts'
  * ```
  */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction>
-/** Never chosen for a call. It keeps `ReturnType<typeof createBus>` a type that a fake can implement. */
+/**
+ * No call ever selects this overload. It exists so that `ReturnType<typeof createBus>` stays a type that a
+ * fake can implement.
+ */
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): LiteBus<TTransaction>
 export function createBus<TTransaction>(given: BusOptions<TTransaction>): MessageBus<TTransaction> {
   const blueprint = planBus(given)

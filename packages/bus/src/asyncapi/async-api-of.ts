@@ -6,12 +6,12 @@ import type { BusPlan } from '../plan/plan.ts'
 import { jsonSchemaOf } from './json-schema.ts'
 import { operationsOf, type Operation } from './operations.ts'
 
-/** On a bus: a function that returns its plan. */
+/** The key under which a bus has a function that returns its plan. */
 export const planKey: unique symbol = Symbol('litebus.plan')
 
 /** Options of {@link asyncApiOf}. */
 export interface AsyncApiOptions {
-  /** The name of a bus that has no `service`. */
+  /** The name of the service, for a bus that has no option `service`. */
   readonly service?: string
   /** The `info.version` of the document. @defaultValue '1.0.0' */
   readonly version?: string
@@ -66,7 +66,7 @@ export function asyncApiOf<TTransaction>(
     asyncapi: '3.0.0',
     info: { title, version: options.version ?? '1.0.0' },
     ...describe(operationsOf(plan)),
-    // Last, so that a truncated YAML copy is refused.
+    // This member comes last, so that a truncated YAML copy lacks it and is refused.
     'x-litebus': factsOf(plan),
   }
   // Drops the undefined members.

@@ -11,7 +11,10 @@ import type {
 import { toCaller } from '@litebus/core/adapter'
 import { sendAll } from '../send/batch.ts'
 
-/** Stores up to 10 000 messages through a bus, a handler's context or a `LiteBusService`. Returns receipts in their order. */
+/**
+ * Stores up to 10 000 messages through a bus, a handler's context or a `LiteBusService`. Returns the receipts
+ * in the order of the entries.
+ */
 export type SendBatch<TMethod extends 'send' | 'publish'> = <
   TTransaction,
   T,
@@ -24,10 +27,15 @@ export type SendBatch<TMethod extends 'send' | 'publish'> = <
   options?: Omit<SendOptions<NoInfer<TTransaction>>, 'messageId' | 'idempotency' | 'sendKey'>,
 ) => Promise<SendReceipt[]>
 
-/** `bus.sendBatch` as a function, for any object with `send`. Each entry passes through that method. */
+/**
+ * `bus.sendBatch` as a function, for any object with a method `send`. That method is called for each entry.
+ */
 export const sendBatch: SendBatch<'send'> = (sender, contract, entries, options) =>
   toCaller(sendAll((...given) => sender.send<unknown>(...given), contract, entries, options))
 
-/** `bus.publishBatch` as a function, for any object with `publish`. Each entry passes through that method. */
+/**
+ * `bus.publishBatch` as a function, for any object with a method `publish`. That method is called for each
+ * entry.
+ */
 export const publishBatch: SendBatch<'publish'> = (sender, contract, entries, options) =>
   toCaller(sendAll((...given) => sender.publish<unknown>(...given), contract, entries, options))

@@ -1,6 +1,7 @@
 /*
- * What a bus does around the handler of a message. The inbox processor calls it, in `dispatch.ts` of `@litebus/inbox`: for a
- * transactional handler, inside the transaction that also completes the message.
+ * Wraps each handler in what a bus does around it. The inbox processor calls the wrapped handler in
+ * `dispatch.ts` of `@litebus/inbox`. For a transactional handler, that call is inside the transaction that
+ * also completes the message.
  */
 import {
   withMiddleware,
@@ -22,11 +23,14 @@ import type { BusPlan } from '../plan/plan.ts'
 type Contexts<TTransaction> = readonly HandlerContext<TTransaction>[]
 type Batch<TTransaction> = NonNullable<AnyMessageHandler<TTransaction>['batch']>
 
-/** The partition whose messages the handlers run. */
+/** With a partitioned storage, the partition whose messages these handlers run. */
 export interface HandlerPartition<TTransaction> {
-  /** Tells each context its partition. Returns the result for a message whose tenant belongs to another one. */
+  /**
+   * Records the partition in each context. If a message's tenant belongs to another partition, returns the
+   * result to use instead of running the handler.
+   */
   admit(contexts: Contexts<TTransaction>): HandlerResult
-  /** Runs work whose new transactions open in this partition. */
+  /** Runs `work` so that the transactions that it starts are opened in this partition. */
   run(work: () => HandlerReturn): HandlerReturn
 }
 
@@ -39,7 +43,7 @@ interface HandlerParts<TTransaction> {
   readonly partition: HandlerPartition<TTransaction> | undefined
 }
 
-/** Returns the function that makes a handler of the application one for the inbox processor. */
+/** Returns the function that wraps a handler of the application for the inbox processor. */
 export function createHandlerWrapper<TTransaction>(
   plan: BusPlan<TTransaction>,
   { methodsOf, jobs, steps, reruns, omittedVersions, partition }: HandlerParts<TTransaction>,
@@ -47,7 +51,10 @@ export function createHandlerWrapper<TTransaction>(
   const { options, transactions } = plan
   const shared = { reportProgress: refuseProgress, ...earlierStepEntries(steps) }
 
-  /** Completes the context of a message, or those of a batch, and makes the `call` within the scopes that apply to it. */
+  /**
+   * Adds the methods of the bus to the context of a message, or to each context of a batch. Then makes the
+   * `call` within the scopes of its group, partition, rerun and transaction.
+   */
   function runHandler(
     group: string,
     contexts: Contexts<TTransaction>,
@@ -58,7 +65,7 @@ export function createHandlerWrapper<TTransaction>(
       executionOf(context).runWorkflow = steps.runWorkflow
     }
     const { transaction, rerunId } = contexts[0] ?? {}
-    // A `bus.transaction` in the handler becomes a savepoint of this one.
+    // A `bus.transaction` in the handler becomes a savepoint of the handler's transaction.
     const inTransaction =
       transaction === undefined ? call : () => transactions.runHandler(plan, transaction, call)
     const inRerun =
@@ -69,7 +76,10 @@ export function createHandlerWrapper<TTransaction>(
     return callingGroup.run({ bus: transactions, group }, inPartition)
   }
 
-  /** A call on the bus does not say for which message of a batch it is, so each call of the handler gets those of one rerun, or of none. */
+  /**
+   * Runs a batch handler. The batch is split wherever `rerunId` changes, because each rerun has its own
+   * limits on sends, and `bus.send` cannot tell to which message of a batch it belongs.
+   */
   function runBatch(
     group: string,
     batch: Batch<TTransaction>,
@@ -89,7 +99,8 @@ export function createHandlerWrapper<TTransaction>(
   }
 
   return (given) => {
-    // The handler of a job stores its result inside the application's middleware, which sees an ordinary success.
+    // The result of a job is stored inside the application's middleware, so the middleware sees an ordinary
+    // success instead of the result.
     const handler = withMiddleware(
       jobs.withResult(omittedVersions?.watch(given) ?? given),
       options.middleware,

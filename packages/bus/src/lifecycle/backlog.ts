@@ -8,7 +8,10 @@ export interface Backlog {
   readonly unpublished: number
   /** Messages in the inbox, and up to 1000 timers that are due. */
   readonly unhandled: number
-  /** Only after a `drain` that ended before its sources were idle: the messages on the broker, or 1 if it does not tell. */
+  /**
+   * The number of messages that are still on the broker, or 1 if the broker does not report it. Present only
+   * after a `drain` that ended before its sources were idle.
+   */
   readonly unreceived?: number
 }
 
@@ -29,7 +32,10 @@ export function sumOfBacklogs(backlogs: readonly Backlog[]): Backlog {
   }))
 }
 
-/** Counts in the direction in which work moves, so that none is missed. */
+/**
+ * Counts the timers, then the inbox, then the outbox. Work moves in this direction, so a message that moves
+ * between two counts is not missed.
+ */
 async function countInStore<TTransaction>(storage: BusStorage<TTransaction>): Promise<Backlog> {
   const pending = async (store: MessageStore<TTransaction>): Promise<number> => {
     const { awaiting, leased, retryScheduled } = await store.statusCounts()
@@ -39,7 +45,7 @@ async function countInStore<TTransaction>(storage: BusStorage<TTransaction>): Pr
   return { unpublished: await pending(storage.outbox), unhandled }
 }
 
-/** Counts up to `limit` due timers. A storage that cannot list them has at most one. */
+/** Counts up to `limit` due timers. For a storage that cannot list its timers, the result is 0 or 1. */
 export async function countDueTimers<TTransaction>(
   { timers, operations }: BusStorage<TTransaction>,
   limit: number = maxCountedTimers,

@@ -14,19 +14,28 @@ import { bindLayout } from './layout.ts'
 
 /** Options of {@link partitionedStorage}. */
 export interface PartitionedStorageOptions<TTransaction> {
-  /** The storage of each partition. A name has up to 40 lower-case letters, digits and hyphens, and is permanent. */
+  /**
+   * The storage of each partition, by name. A name has up to 40 lower-case letters, digits and hyphens, and
+   * can never be changed.
+   */
   readonly partitions: Readonly<Record<string, BusStorage<TTransaction>>>
-  /** The name of the partition that has cron schedules and messages without a tenant. */
+  /** The name of the home partition, which stores the cron schedules and the messages without a tenant. */
   readonly home: string
   /** Returns the name of a tenant's partition, or undefined for an unknown tenant. It must be synchronous. */
   readonly partitionOf: (tenantId: string) => string | undefined
   /**
-   * What becomes of the deliveries for a partition that is down. `keepInHome` stores them in home, so that the other tenants
-   * keep receiving; their payloads stay there until retention deletes them. `pause` stops receiving for all tenants.
+   * What happens to deliveries for a partition that is down. `keepInHome` stores them in the home partition,
+   * so that the other tenants keep receiving; their payloads stay there until retention deletes them. `pause`
+   * stops receiving for all tenants.
+   *
    * @defaultValue `pause`, with a warning
    */
   readonly duringOutage?: 'keepInHome' | 'pause' | undefined
-  /** Receiving pauses while `keepInHome` has about this many waiting messages. @defaultValue 100 000 */
+  /**
+   * With `keepInHome`, receiving pauses while about this many messages are waiting in the home partition.
+   *
+   * @defaultValue 100 000
+   */
   readonly maxKeptMessages?: number | undefined
 }
 
@@ -35,7 +44,10 @@ const outageRules = {
   maxKeptMessages: optional.integer(undefined, { min: 1 }),
 }
 
-/** Several storages as one. Reading its `inbox` or `outbox` throws: those belong to the stores in `partitions`. */
+/**
+ * Several storages as one. Reading its `inbox` or `outbox` throws; use those of a store in `partitions`
+ * instead.
+ */
 export interface PartitionedStorage<TTransaction> extends BusStorage<TTransaction> {
   /** The stores, and the mapping of tenants to them. */
   readonly partitions: Partitions<BusStorage<TTransaction>>
@@ -120,7 +132,7 @@ function layoutFaults({ stores, home, partitionOf }: Partitions<unknown>): strin
   return faults
 }
 
-/** The storage of valid partitions. */
+/** Builds the storage for partitions that have been validated. */
 export function storageOf<TTransaction>(
   partitions: Partitions<BusStorage<TTransaction>>,
 ): PartitionedStorage<TTransaction> {
@@ -142,7 +154,8 @@ export function storageOf<TTransaction>(
       await allEnded([...stores.values()].map(async (store) => store[Symbol.asyncDispose]?.()))
     },
   }
-  // Code that knows no partitions must not work on a part of the service. Not enumerable, so that a copy does not throw.
+  // These members throw, so that code that is unaware of partitions cannot work on only a part of the
+  // service. They are not enumerable, so that copying the storage does not throw.
   for (const member of ['inbox', 'outbox', 'operations'])
     Object.defineProperty(storage, member, {
       get() {

@@ -44,32 +44,47 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   readonly inbox: MessageStore<TTransaction>
   /** Messages waiting to be published to the broker. */
   readonly outbox: MessageStore<TTransaction>
-  /** The buses that use the storage; without it, a second service on the same tables is not noticed. */
+  /**
+   * The registry of the buses that use the storage. Without it, a second service on the same tables is not
+   * noticed.
+   */
   readonly instances?: InstanceRegistry
-  /** The pauses of handler groups; without it, operators cannot pause the bus. */
+  /** The log of the pauses of handler groups. Without it, operators cannot pause the bus. */
   readonly control?: ControlLog
   /** The queries of `@litebus/operations`. */
   readonly operations?: OperationsStore
   /** The contracts that each handler group gets; needed for `service` and for handler groups. */
   readonly subscriptions?: SubscriptionStore
-  /** The storage of a named service, separate from that of other services. @defaultValue this storage */
+  /**
+   * Returns the storage of a named service, which is separate from the storage of other services.
+   *
+   * @defaultValue this storage
+   */
   forService?(profile: ServiceProfile): BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
   /** Timers and schedules of the inbox. */
   readonly timers?: TimerStore<TTransaction>
   /** For the test bus: makes stored messages and timers due this much earlier. */
   advanceTime?(ms: number): Promise<void>
-  /** Whether transactional handlers can run. Not with an ORM that has to open transactions itself. @defaultValue true */
+  /**
+   * Whether transactional handlers can run. False with an ORM that has to open its transactions itself.
+   *
+   * @defaultValue true
+   */
   readonly lendsTransactions?: boolean
   /** Runs `work` in a transaction. */
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /**
-   * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
-   * undefined, and runs nothing, for a transaction that it does not know.
+   * Runs `work` in a savepoint of a transaction that `transaction()` or a handler has opened. If `work`
+   * throws, only its own writes are undone. For a transaction that the storage does not know, returns
+   * undefined and runs nothing.
    */
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
-  /** Present if the storage consists of several. A bus then uses only their members, and closes this storage last. */
+  /**
+   * Present if this storage consists of several partitions. A bus then works on the storages of the
+   * partitions, and only closes this storage at the end.
+   */
   readonly partitions?: Partitions<BusStorage<TTransaction>>
 }
 
@@ -81,11 +96,22 @@ export type WorkerOptions<TTransaction> = Omit<
 
 /** Options of one handler group. They override those of `worker`. */
 export interface GroupOptions<TTransaction> extends WorkerOptions<TTransaction> {
-  /** For a renamed group: its first name, under which its messages are stored. @defaultValue its name */
+  /**
+   * For a renamed group: its original name, under which its messages are stored.
+   *
+   * @defaultValue the group's name
+   */
   readonly storedAs?: string
-  /** The group, such as `default`, from which handlers have moved to this one. Their stored messages follow them. */
+  /**
+   * The group, such as `default`, from which handlers have moved to this group. The stored messages of those
+   * handlers move too.
+   */
   readonly movedFrom?: string
-  /** For a group whose handlers were removed: it gets no more messages. @defaultValue false */
+  /**
+   * Set this for a group whose handlers were removed, so that it gets no more messages.
+   *
+   * @defaultValue false
+   */
   readonly removed?: boolean
 }
 
@@ -93,9 +119,9 @@ export interface GroupOptions<TTransaction> extends WorkerOptions<TTransaction> 
 export interface OutgoingMessage<TTransaction = unknown> {
   /** The method that was called. */
   readonly kind: 'send' | 'publish' | 'schedule' | 'cancel'
-  /** Its contract. */
+  /** The contract of the message. */
   readonly contract: MessageContract<unknown>
-  /** Its payload; undefined for `cancel`. */
+  /** The payload of the message; undefined for `cancel`. */
   readonly message: unknown
   /** The options of the call. */
   readonly options: TransactionalWriteOptions<TTransaction>
@@ -118,7 +144,10 @@ export interface BusOptions<TTransaction> {
   readonly service?: string
   /** Version of the application, shown by `litebus workers`. @defaultValue `npm_package_version`, which `npm start` sets */
   readonly version?: string | undefined
-  /** The storage; closed when the bus has stopped. A pool that was given to it stays open. */
+  /**
+   * The storage, which is closed when the bus has stopped. A pool that you have passed to the storage stays
+   * open.
+   */
   readonly storage: BusStorage<TTransaction>
   /** Handlers of this service. @defaultValue none */
   readonly handlers?: readonly AnyMessageHandler<TTransaction>[]
@@ -133,15 +162,23 @@ export interface BusOptions<TTransaction> {
   readonly publishes?: readonly MessageContract<unknown>[]
   /** Contracts that the SQL function `enqueue` may send or publish. @defaultValue none */
   readonly fromSql?: readonly MessageContract<unknown>[]
-  /** Sagas from `defineSaga` of `@litebus/saga`. Each has a handler group of its name. @defaultValue none */
+  /**
+   * Sagas from `defineSaga` of `@litebus/saga`. Each saga runs in a handler group with the saga's name.
+   *
+   * @defaultValue none
+   */
   readonly sagas?: readonly AnySaga<NoInfer<TTransaction>>[]
   /** Recurring messages. @defaultValue none */
   readonly schedules?: readonly Schedule[]
   /** Options by handler group. Handlers without a group are in `default`. @defaultValue those of `worker` */
   readonly groups?: Readonly<Record<string, GroupOptions<TTransaction>>>
-  /** Runs around each handler, the first outermost. @defaultValue none */
+  /** Middleware that runs around each handler. The first in the list is the outermost. @defaultValue none */
   readonly middleware?: readonly HandlerMiddleware<NoInfer<TTransaction>>[]
-  /** Runs around each send and publish, the first outermost. @defaultValue none */
+  /**
+   * Middleware that runs around each send and publish. The first in the list is the outermost.
+   *
+   * @defaultValue none
+   */
   readonly sendMiddleware?: readonly SendMiddleware<NoInfer<TTransaction>>[]
   /** Sends and publishes, but leaves receiving and the handlers to another process. @defaultValue false */
   readonly sendOnly?: boolean
@@ -152,9 +189,11 @@ export interface BusOptions<TTransaction> {
    */
   readonly topology?: 'create' | 'verify' | 'assume'
   /**
-   * Contracts that arrive at `source` but that this service does not handle: they are acked and counted. A message of
-   * any other contract without a handler waits in the inbox, and so do the later messages of its ordering key.
-   * A list also ends the subscriptions of its contracts; a function applies only to contracts that have none.
+   * Contracts that arrive at `source` but that this service does not handle. Their messages are acked and
+   * counted. A message of any other contract without a handler waits in the inbox, and so do the later
+   * messages of its ordering key. Listing a contract also ends its subscription. A function applies only to
+   * contracts without a subscription.
+   *
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
@@ -171,11 +210,17 @@ export interface BusOptions<TTransaction> {
   readonly sends?: readonly MessageContract<unknown>[]
   /** Chooses the destination of sent messages. @defaultValue the message's topic, else its contract name */
   readonly routing?: NonNullable<OutboxProcessorOptions<TTransaction>['routing']>
-  /** Rejects a send outside a transaction, and makes `bus.send` join that of a transactional handler. @defaultValue false */
+  /**
+   * Rejects a send outside a transaction, and makes `bus.send` in a transactional handler join the handler's
+   * transaction.
+   *
+   * @defaultValue false
+   */
   readonly requireTransaction?: boolean
   /**
-   * Rejects payloads that JSON serialization would silently change, such as a `Map` or `NaN`, and those that their own
-   * schema rejects after serialization.
+   * Rejects payloads that JSON serialization would silently change, such as a `Map` or `NaN`, and payloads
+   * that their contract's schema would reject after serialization.
+   *
    * @defaultValue false: they are only logged
    */
   readonly strictPayloads?: boolean
@@ -185,7 +230,11 @@ export interface BusOptions<TTransaction> {
   readonly maxMessageBytes?: number
   /** Whether `start` brings the schema of the storage up to date. @defaultValue true */
   readonly migrate?: boolean
-  /** Deadline of a stop, in milliseconds; a `graceMs` of `worker` or `relay` is added to it. @defaultValue 25 000 */
+  /**
+   * Deadline of a stop, in milliseconds. If `worker` or `relay` has a `graceMs`, that time is added.
+   *
+   * @defaultValue 25 000
+   */
   readonly shutdownBudgetMs?: number
   /**
    * How long the process may stay alive after `run` has stopped the bus and open HTTP requests are answered, in
@@ -255,7 +304,7 @@ const shape: OptionShape<BusOptions<never>> = {
   exitAfterMs: 'any?',
   requireTransaction: optional.kind('boolean?', false),
   strictPayloads: optional.kind('boolean?', false),
-  // The writers and the ingress check it and apply its default.
+  // The writers and the ingress check this option, and apply its default.
   maxMessageBytes: 'any?',
   encryption: encryptionRule,
   migrate: optional.kind('boolean?', true),
@@ -269,8 +318,8 @@ const shape: OptionShape<BusOptions<never>> = {
 }
 
 /**
- * The defaults of `worker` and `relay` that differ from a processor's own. `abortWaitMs` applies to a stop with a
- * `graceMs`. The processors check both.
+ * The defaults that a bus uses for `worker` and `relay` instead of a processor's own defaults. `abortWaitMs`
+ * applies to a stop with a `graceMs`. The processors validate both options.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),
@@ -326,10 +375,16 @@ export function readBusOptions<TTransaction>(
   }
 }
 
-/** For these, `undefined` lifts a filter or keeps all data, and a processor warns of it. */
+/**
+ * For these options, an explicit `undefined` has a meaning: it lifts a filter, or keeps all data. So it is
+ * passed on to the processor, which warns of it.
+ */
 const keptIfUndefined = ['tenants', 'contracts', 'retention']
 
-/** In earlier releases, `undefined` in a group lifted an option of `worker`. */
+/**
+ * Warns of group options that are `undefined` while `worker` sets them. The group now inherits such an
+ * option, whereas in earlier releases `undefined` switched it off.
+ */
 function warnOfInheritedOptions<TTransaction>({
   worker = {},
   groups,
@@ -352,7 +407,7 @@ export function withoutUndefined<T extends object>(options: T): T {
   ) as T
 }
 
-/** The named options that are set, to pass on to a part. */
+/** Returns those of the named options that are set, to pass them on to a component of the bus. */
 export function pick<TTransaction, Name extends keyof BusOptions<TTransaction>>(
   options: BusOptions<TTransaction>,
   ...names: readonly Name[]

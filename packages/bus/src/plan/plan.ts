@@ -7,25 +7,31 @@ import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
 
-/** What follows from the options of a bus, before anything connects. */
+/** Everything that can be derived from the options of a bus without connecting. */
 export interface BusPlan<TTransaction> {
   readonly options: ResolvedBusOptions<TTransaction>
   /** The service's own storage. */
   readonly storage: CompleteStorage<TTransaction>
-  /** Its name, if it is one of several. */
+  /** The name of the partition, if the storage is one of several. */
   readonly partition?: string | undefined
-  /** Whether it is a partition without tenants that does not answer. A drain leaves it out. */
+  /**
+   * Whether the storage is a partition that has no tenants and is unavailable. A drain skips such a
+   * partition.
+   */
   readonly isVacantAndDown?: () => Promise<boolean>
-  /** Whether it is a partition without tenants that does not even answer with an error, as one without its schema does. */
+  /**
+   * Like `isVacantAndDown`, but true only if the server does not answer at all. A server that answers with an
+   * error, for example because the schema is missing, is not silent.
+   */
   readonly isVacantAndSilent?: () => Promise<boolean>
   readonly transactions: BusTransactions<TTransaction>
   /** All handler groups, the default one first. */
   readonly groups: readonly HandlerGroup<TTransaction>[]
-  /** The sources that the options name. */
+  /** The queues, topics or subscriptions that the option `source` names. */
   readonly sources: readonly string[]
   /** Contracts of the handlers. */
   readonly handled: Contracts
-  /** The streams of these contracts, including those that they have moved from. */
+  /** The streams of the handled contracts, including the former streams that `movedFrom` names. */
   readonly subscribed: readonly string[]
   /** Contracts that `send` writes to the service's own inbox. */
   readonly local: Contracts
@@ -39,10 +45,13 @@ export interface BusPlan<TTransaction> {
   readonly sharesSubscriptions: boolean
 }
 
-/** For the plan of a partition: its name, and what it shares with the others. */
+/** For the plan of a partition: the partition's name, and the parts that all partitions share. */
 export type PlanShare<TTransaction> = Pick<BusPlan<TTransaction>, 'partition' | 'transactions' | 'topology'>
 
-/** What a feature requires of the options. */
+/**
+ * A feature's check of the options. It returns the faults that it finds, and whether the feature needs
+ * recorded subscriptions.
+ */
 export type PlanRule = <TTransaction>(
   draft: Pick<BusPlan<TTransaction>, 'options' | 'groups' | 'handled' | 'local'>,
 ) => { readonly faults: readonly string[]; readonly sharesSubscriptions?: boolean }

@@ -8,20 +8,23 @@ import type { CompleteStorage } from './storage.ts'
 /** Options of `bus.transaction`. */
 export interface TransactionOptions {
   /**
-   * Commits on its own, even inside another transaction or a transactional handler. It then takes a second connection.
-   * With `false`, it is a savepoint there.
+   * With `true`, the transaction commits on its own, even inside another transaction or a transactional
+   * handler, and then takes a second connection. With `false`, it becomes a savepoint of the surrounding
+   * transaction.
+   *
    * @defaultValue false, with a warning at the first savepoint
    */
   readonly independent?: boolean
   /**
-   * With a partitioned storage, opens it in the partition of this tenant; `undefined` means home. Its messages still need
-   * their own `tenantId`.
+   * With a partitioned storage, opens the transaction in the partition of this tenant; `undefined` means the
+   * home partition. Messages that are sent in the transaction still need their own `tenantId`.
+   *
    * @defaultValue the partition of the surrounding transaction or handler, or else home
    */
   readonly tenantId?: string | undefined
 }
 
-/** The store of a transaction. */
+/** The store in which a transaction is opened, with its partition name if there are several. */
 export interface Site<TTransaction> {
   readonly storage: CompleteStorage<TTransaction>
   readonly partition?: string | undefined
@@ -34,13 +37,16 @@ export interface BusTransactions<TTransaction> {
     work: (transaction: TTransaction) => Promise<T>,
     options?: TransactionOptions,
   ) => Promise<T>
-  /** The surrounding transaction of `run` or of a handler. */
+  /** Returns the open transaction of the surrounding `run` or transactional handler, if any. */
   readonly current: () => TTransaction | undefined
-  /** The transaction that started the calling code, even if it has ended. */
+  /** Like `current`, but also returns a transaction that has ended since it started the calling code. */
   readonly origin: () => TTransaction | undefined
   /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
-  /** Runs `work`, and calls `onLost` if a transaction that it starts with `run` fails because its connection is broken or cannot be opened. */
+  /**
+   * Runs `work`. Calls `onLost` if a transaction that `work` starts with `run` fails because its connection
+   * breaks or cannot be opened.
+   */
   readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
   /** Runs a handler in the scope of its transaction, if it has one. */
   runHandler(
@@ -48,9 +54,15 @@ export interface BusTransactions<TTransaction> {
     transaction: TTransaction | undefined,
     handle: () => HandlerReturn,
   ): HandlerReturn
-  /** Adds the transaction of the surrounding `run` to a message that names none, so that middleware sees it. */
+  /**
+   * If a message has no transaction, adds the transaction of the surrounding `run`, so that send middleware
+   * sees it.
+   */
   join(outgoing: OutgoingMessage<TTransaction>): OutgoingMessage<TTransaction>
-  /** The innermost send middleware. Decides on the writes for which no other has supplied a transaction. */
+  /**
+   * The innermost send middleware. For a message that still has no transaction, it decides whether the
+   * message joins the surrounding transaction or commits on its own.
+   */
   readonly guard: SendMiddleware<TTransaction>
 }
 
@@ -58,18 +70,24 @@ interface Surrounding<TTransaction> {
   readonly transaction: TTransaction
   readonly site: Site<TTransaction>
   readonly isOfHandler: boolean
-  /** The outcomes of its nested transactions. */
+  /** For each transaction that is nested in this one, a promise of whether it has committed. */
   readonly nested: Promise<boolean>[]
 }
 
-/** The commit waits for nested transactions, so the scope stays open as long: they may be waiting for one of its writes. */
+/**
+ * Awaits `work` and then all nested transactions. The commit waits for them anyway, and the scope has to stay
+ * open until then, because a nested transaction may be waiting for a write in the outer one.
+ */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work
   while (nested.length > 0) await Promise.all(nested.splice(0))
   return result
 }
 
-/** Runs a new transaction. Its connection is asked whether it is broken, since an ORM or the application may have replaced the error. */
+/**
+ * Runs `work` in a new transaction, and calls `onLost` if the connection is lost. The storage is asked
+ * whether the connection is broken, since an ORM or the application may have replaced the original error.
+ */
 function reportingLoss<TTransaction, T>(
   storage: CompleteStorage<TTransaction>,
   onLost: (() => void) | undefined,
@@ -90,7 +108,10 @@ function reportingLoss<TTransaction, T>(
     })
 }
 
-/** Creates the transactions of one bus. `siteOf` chooses the store of each, given that of the surrounding one. */
+/**
+ * Creates the transactions of one bus. `siteOf` chooses the store for a new transaction, given its options
+ * and the store of the surrounding transaction.
+ */
 export function createTransactions<TTransaction>(
   { clock, logger: given, requireTransaction }: ResolvedBusOptions<TTransaction>,
   siteOf: (
@@ -135,7 +156,8 @@ export function createTransactions<TTransaction>(
     return running
   }
   const run: BusTransactions<TTransaction>['run'] = async (work, argument) => {
-    // As the callback of `map`, this function gets an index.
+    // If `bus.transaction` is used as the callback of `map`, its second argument is an index instead of
+    // options.
     const options = typeof argument === 'object' ? argument : undefined
     const faults =
       options === undefined
@@ -169,7 +191,8 @@ export function createTransactions<TTransaction>(
       if (origin === undefined || options.transaction !== undefined) return next()
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
-        // The store admits a write that is chained to a statement of the handler, even after the handler has returned.
+        // The store decides whether the handler's transaction is still open. It accepts a write that follows
+        // one of the handler's statements, even after the handler has returned.
         const isOpen =
           !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())

@@ -1,4 +1,8 @@
-/* A batch is a call of `send` for each entry. After their middleware, these calls meet again, and share one write. */
+/*
+ * Implements `sendBatch` and `publishBatch`. A batch calls `send` once for each entry, so that each message
+ * passes the middleware. The calls then wait for each other, and their messages are stored in one write,
+ * which is called a round.
+ */
 import {
   ArgumentError,
   InvalidOperationError,
@@ -33,7 +37,8 @@ export async function sendAll(
   return writeInRounds(
     entries.map(({ message, options = {} }) => (slot) => {
       const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
-      // An undefined option is passed on, for the check of `send`, unless the batch has a value for it.
+      // An entry's option that is explicitly `undefined` takes the value of the batch. If the batch has none,
+      // the `undefined` is passed on, so that `send` can check it.
       const own: Slotted<WriteOptions> = {
         ...options,
         ...inheritedBy(options, common),
@@ -76,12 +81,16 @@ interface Waiting extends PromiseWithResolvers<Written> {
   readonly outgoing: OutgoingMessage
 }
 
-/** How long messages wait for the next one to pass the middleware, which may itself be waiting for them. */
+/**
+ * How long a batch waits for its next message to pass the middleware. Without a limit, middleware that waits
+ * for the result of an earlier message would block the batch forever.
+ */
 const middlewareWaitMs = 30_000
 
 /**
- * Runs calls concurrently, and writes their messages together as soon as each call has either reached its slot or ended.
- * Middleware that retries thus causes another round. Once a call has failed, nothing more is written.
+ * Runs calls concurrently, and writes their messages together as soon as each call has either joined the
+ * batch or ended. Middleware that retries a message thus causes another round. Once a call has failed,
+ * nothing more is written.
  */
 async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>)[]): Promise<T[]> {
   const unfinished = new Set(calls.keys())
@@ -98,7 +107,8 @@ async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>
     failure ??= { error }
     for (const { reject } of takeRound()) reject(failure.error)
   }
-  // Synchronous: if the caller does not await the batch, the store must still see it before the commit.
+  // Starts the write when the last call has arrived. This is synchronous, because the store must get the
+  // batch before the commit even if the caller does not await the batch.
   const arrive = (index: number): void => {
     awaited.delete(index)
     if (awaited.size > 0) return
@@ -138,7 +148,7 @@ async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>
   return Promise.all(results)
 }
 
-/** Why two messages cannot be written in one statement. */
+/** Returns the reason why two messages cannot be written in one statement, if there is one. */
 function mismatchOf(one: SendOptions<unknown>, other: SendOptions<unknown>): string | undefined {
   if (one.transaction !== other.transaction)
     return 'expected one transaction for all messages of a batch, found several; pass it in the options of the batch'
@@ -151,7 +161,8 @@ async function write(writer: RoundWriter, round: readonly Waiting[]): Promise<vo
   const batch: { transaction?: unknown } = {}
   const items = round.map(({ outgoing: { contract, message, options: all } }) => {
     const { transaction, ...options } = all
-    // The writer refuses an explicit `undefined`.
+    // The property is copied only if it is present, because the writer refuses an explicit
+    // `transaction: undefined`.
     if ('transaction' in all) batch.transaction = transaction
     return { contract, message, options }
   })

@@ -14,10 +14,15 @@ import { sendAll } from './batch.ts'
 import { batchSlot, type Slotted } from './outgoing.ts'
 import type { Send } from './send.ts'
 
-/** The key of the method behind `sendSignal`. It has no name, since the types of senders cannot gain members. */
+/**
+ * The key of the method that `sendSignal` calls on a bus or context. It is a symbol, because a named method
+ * would add a required member to types that applications implement.
+ */
 export const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
 
-/** The calls for timers. A handler is given as `from` in their options. */
+/**
+ * The methods that write timers. A call from a handler has the handler's context as `from` in its options.
+ */
 export type TimerCalls<TTransaction> = Pick<
   MessageSender<TTransaction>,
   'schedule' | 'scheduleRecurring' | 'cancel'
@@ -26,19 +31,25 @@ export type TimerCalls<TTransaction> = Pick<
 interface SenderParts<TTransaction> {
   readonly send: Send<TTransaction>
   readonly timers: TimerCalls<TTransaction>
-  /** Tells the timers of a message that shares its transaction with others. */
+  /**
+   * Called with each handler context, so that the timers learn if its message shares a transaction with other
+   * messages.
+   */
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
   readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>
   readonly clock: Clock
 }
 
-/** The senders of one bus. */
+/** Creates and tracks the send methods of one bus and of its handlers' contexts. */
 export interface Senders<TTransaction> {
   /** Creates the methods of the bus or, with `from`, of a handler's or step's context. */
   readonly methodsOf: (from?: HandlerContext<TTransaction>) => MessageSender<TTransaction>
   /** The number of successful calls of `send` and `publish`, and the monotonic time of the last. */
   readonly writes: { readonly count: number; readonly lastAt: number }
-  /** From now on, errors name the stop of the bus as the reason why the store is unavailable. */
+  /**
+   * Records that the bus has stopped. From then on, a send that finds the store unavailable gets an error
+   * that names the stop as the reason.
+   */
   markClosed(): void
 }
 
@@ -67,7 +78,8 @@ export function createSenders<TTransaction>({
   const method =
     (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
     (contract, message, given) => {
-      // The slot leaves the options, which middleware may reuse for a message of its own.
+      // The function that joins a batch is taken out of the options, because middleware may reuse those
+      // options for a message of its own.
       const { [batchSlot]: slot, ...options }: Slotted<SendOptions<TTransaction>> = {
         ...(from && { from }),
         ...given,

@@ -1,31 +1,42 @@
-/* A message on its way to a store, and the checks of its options that precede the middleware. */
+/*
+ * The type of a message on its way to a store, and the checks of its options that run before the middleware.
+ */
 import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@litebus/core'
 import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/core/adapter'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 
 /** A message between the call and its write. */
 export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {
-  /** With a partitioned storage, set after the middleware. */
+  /**
+   * The partition in which the message is stored. Set after the middleware, and only with a partitioned
+   * storage.
+   */
   readonly partition?: string
-  /** Set if a rerun does not send its contract. */
+  /**
+   * Set if the message must not be stored, because it is sent in a rerun whose `sends` list does not name its
+   * contract.
+   */
   readonly isWithheld?: true
 }
 
 /** Stores an outgoing message. */
 export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<SendReceipt>
 
-/** The option under which a call of `send` carries its {@link BatchSlot}. A symbol passes through wrappers of `send`. */
+/**
+ * The key of the option in which a call of `send` carries the {@link JoinBatch} of its batch. As an option,
+ * it also passes through an application's wrappers of `send`.
+ */
 export const batchSlot: unique symbol = Symbol.for('litebus.batchSlot')
 
-/** The part of an `AppendResult` that makes a receipt. */
+/** The part of an `AppendResult` from which a `SendReceipt` is built. */
 export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
 
-/** Stores the messages of a round, all or none. */
+/** Stores the messages that a batch writes together, all or none. */
 export interface RoundWriter {
   write(...given: Parameters<MessageWriter<unknown>['write']>): Promise<readonly Written[]>
 }
 
-/** Writes one message together with the others of its batch. */
+/** Adds one message to the write of its batch, and resolves with the result for that message. */
 export type BatchSlot = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
 
 /** Options or a message that may belong to a batch. */
@@ -56,7 +67,10 @@ function withVisibility<TTransaction>(options: SendOptions<TTransaction>): SendO
   )
 }
 
-/** The options of a batch that apply to an entry: its own delay replaces that of the batch, whatever their delayForms. */
+/**
+ * Returns the options of a batch that an entry inherits. If the entry has a delay in any form (`afterMs`,
+ * `at` or `visibility`), it inherits none of the three.
+ */
 export function inheritedBy(entry: SendOptions<unknown>, batch: SendOptions<unknown>): SendOptions<unknown> {
   if (delayForms.every((name) => entry[name] === undefined)) return batch
   const rest = { ...batch }
@@ -85,7 +99,10 @@ export function uniqueKeyOf({
   )
 }
 
-/** Refuses the caller's options that contradict `uniqueKey`. Those of middleware are treated as for a timer. */
+/**
+ * Throws if the caller has passed an option that contradicts `uniqueKey`. This runs before the middleware,
+ * whose options are later treated as they are for a timer.
+ */
 export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   if (uniqueKeyOf(outgoing) === undefined) return outgoing
   const other = excludedByUniqueKey.find((name) => outgoing.options[name] !== undefined)
@@ -93,7 +110,7 @@ export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): 
   throw new ArgumentError(`expected either uniqueKey or ${other}, found both; keep one`)
 }
 
-/** The options that remain for the stored message. */
+/** Removes `uniqueKey` from the options, since the stored message does not have it. */
 export function withoutUniqueKey<TTransaction>(
   options: SendOptions<TTransaction>,
 ): SendOptions<TTransaction> {

@@ -1,4 +1,7 @@
-/* A rerun with `sends` sends those contracts as new messages, and withholds all others. */
+/*
+ * Applies the `sends` list of a rerun: the listed contracts are sent as new messages, and all others are
+ * withheld. `features/reruns/reruns.ts` explains reruns.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerIdentity } from '@litebus/core/adapter'
 import { executionOf, processWide, type RerunScope } from '@litebus/core/internal'
@@ -6,13 +9,19 @@ import type { Outgoing } from './outgoing.ts'
 
 const current = processWide('rerunSender', () => new AsyncLocalStorage<HandlerIdentity | undefined>())
 
-/** Runs the code of a handler or step, so that its scope also covers the calls on the bus itself. */
+/**
+ * Runs the code of a handler or step as the current sender, so that its rerun also limits the calls of
+ * `bus.send`, which have no context.
+ */
 export function asSender<T>(sender: HandlerIdentity | undefined, work: () => T): T {
   const scope = sender && executionOf(sender).rerun
   return (scope ?? current.getStore()) === undefined ? work() : current.run(sender, work)
 }
 
-/** Marks a message as withheld, and counts it, if its sender is in a rerun that does not name its contract. */
+/**
+ * Applies the sender's rerun, if any, to a message. A message of a listed contract gets a new id. Any other
+ * message is marked as withheld, and counted.
+ */
 export function selectForRerun<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   const { from } = outgoing.options
   const sender = from && executionOf(from).rerun ? from : currentSender()
@@ -29,13 +38,19 @@ export function selectForRerun<TTransaction>(outgoing: Outgoing<TTransaction>): 
   return { ...outgoing, isWithheld: true }
 }
 
-/** The sender of a call on the bus itself. What outlives a handler, such as an interval that it has started, has none. */
+/**
+ * Returns the handler or step in a rerun from which `bus.send` is being called. Code that outlives its
+ * handler, such as an interval that the handler has started, has no sender.
+ */
 function currentSender(): HandlerIdentity | undefined {
   const sender = current.getStore()
   return sender && executionOf(sender).rerun?.isRunning === true ? sender : undefined
 }
 
-/** Ids derive from the name of the handler, so these repeat in a retry of the copy, but not those of any other run. */
+/**
+ * Adds the id of the rerun to the handler name from which message ids are derived. The message then has the
+ * same id in each attempt of this rerun, and another id than in the original run or any other rerun.
+ */
 function asNewSend<TTransaction>(
   outgoing: Outgoing<TTransaction>,
   { rerunId }: RerunScope,

@@ -33,7 +33,7 @@ import { batchSlot, type Outgoing, type RoundWriter, type Write, type Written } 
 /** Chooses the write of a message by its contract. */
 export type Route<TTransaction> = (outgoing: Outgoing<TTransaction>) => Write<TTransaction>
 
-/** The outbox group of events and commands. Relays that know no streams do not lease it. */
+/** The outbox group of events and commands. Relays of releases without streams do not lease this group. */
 export const serviceGroup = 'service'
 
 /** Creates the routing table of a bus: each contract goes to the inbox or the outbox, as the plan says. */
@@ -47,7 +47,8 @@ export function createRoute<TTransaction>(
   const toInbox = inboxWrites(plan, subscriptions, inbox)
   const sends = new Map<string, Write<TTransaction>>()
   const events = new Map<string, Write<TTransaction>>()
-  // With a broker, an event that is only sent to the own handlers would silently miss its other subscribers.
+  // With a broker, `send` refuses an event. It would reach only this service's own handlers, and silently
+  // miss the other subscribers.
   for (const { name, stream } of local)
     if (transport === undefined || stream === undefined) sends.set(name, toInbox.send)
   if (transport === undefined)
@@ -76,7 +77,8 @@ function inboxWrites<TTransaction>(
   store: WriterOptions<TTransaction>['store'],
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
-  // Even a bus with one group reads them once: its handlers may have moved there.
+  // Even a bus with a single group reads the recorded subscriptions once, because its handlers may have moved
+  // to that group from another.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]
@@ -120,7 +122,10 @@ function topicWrites<TTransaction>(plan: BusPlan<TTransaction>): (topic: string)
   }
 }
 
-/** The route of a stored event or command. Its topic names it, so that any release of the service can publish it. */
+/**
+ * Returns the route of a stored event or command. The route is derived from the stored topic alone, so that
+ * any release of the service can publish the message.
+ */
 export function serviceRouteOf(
   message: Pick<StoredMessage, 'topic' | 'contractName' | 'replayTo'>,
   topology: ServiceTopology,
@@ -131,7 +136,10 @@ export function serviceRouteOf(
     : topology.commandRoute(topic.slice(receiverTopic.length))
 }
 
-/** The largest body for a topic, or 0 for no limit. One that the broker refuses would block its key as a dead letter. */
+/**
+ * Returns the largest body for a topic, or 0 for no limit. The broker's limit is applied at the send, because
+ * a message that the broker refuses would become a dead letter and block its ordering key.
+ */
 export function maxBytesOf<TTransaction>(
   topic: string,
   { options, topology }: BusPlan<TTransaction>,
@@ -143,7 +151,10 @@ export function maxBytesOf<TTransaction>(
   return maxMessageBytes === 0 ? ofBroker : Math.min(maxMessageBytes, ofBroker)
 }
 
-/** For events and commands, whose topic is their route. */
+/**
+ * Throws if the options have a `topic`. Used for events and commands, whose topic is derived from their
+ * contract.
+ */
 export function refuseTopic({ contract, options }: OutgoingMessage): void {
   if ('topic' in options)
     throw new ArgumentError(
@@ -173,7 +184,10 @@ const ingressNames = {
   replayId: true,
 } as const
 
-/** An error lists only the own properties, so the options for an ingress are accepted but not suggested. */
+/**
+ * The valid options of a send. The options that only an ingress uses are on the prototype, so that they are
+ * accepted, but an error about a misspelt option does not suggest them.
+ */
 const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(
   Object.create(ingressNames) as typeof ingressNames,
   {
@@ -217,7 +231,10 @@ export function createAppend<TTransaction>(
     contracts: distinct(target.contracts),
   })
   const write = writeThrough(writer, bus)
-  /** A message that a rerun withholds gets the id that a retry would give it, but is not stored. */
+  /**
+   * Returns the receipt for a message that a rerun withholds, without storing it. The id is the same as in a
+   * retry of the original message.
+   */
   const withhold: Write<TTransaction> = async (outgoing) => {
     const message = await writer.prepare(outgoing)
     const { contractName } = message
@@ -229,7 +246,7 @@ export function createAppend<TTransaction>(
   return (outgoing) => (outgoing.isWithheld ? withhold : write)(outgoing)
 }
 
-/** Stores a message alone, or in a round of its batch. */
+/** Stores a single message, or the messages that a batch writes together. */
 export interface SendWriter<TTransaction> extends RoundWriter {
   writeOne(
     contract: MessageContract<unknown>,
@@ -238,7 +255,10 @@ export interface SendWriter<TTransaction> extends RoundWriter {
   ): Promise<Written>
 }
 
-/** Calls a writer for one message, or joins the write of its batch. */
+/**
+ * Returns a write that stores a single message with `writer`, and lets a message of a batch join the write of
+ * that batch.
+ */
 export function writeThrough<TTransaction>(
   writer: SendWriter<TTransaction>,
   bus: ResolvedBusOptions<TTransaction>,
@@ -247,7 +267,8 @@ export function writeThrough<TTransaction>(
   return async function append(outgoing) {
     const { contract, message, options, [batchSlot]: slot } = outgoing
     refuseMisspelt(outgoing.kind, options, optionNames)
-    // A batch is written outside of the span that middleware has started for this message.
+    // The trace is captured here, because the batch is written later, outside the span that middleware has
+    // started for this message.
     const trace = slot && (options.trace ?? telemetry?.currentTrace?.())
     const { receipt, status } = await (slot === undefined
       ? writer.writeOne(contract, message, options)

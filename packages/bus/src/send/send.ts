@@ -1,7 +1,9 @@
 /*
- * The path of each `send`, `publish`, `schedule`, `cancel` and signal, from its call in `methods.ts` to its write in `route.ts`.
+ * The path of each `send`, `publish`, `schedule`, `cancel` and signal, from its call in `methods.ts` to its
+ * write in `route.ts`.
  *
- * Nothing is awaited before the write. A caller may not await its send, and the commit of its transaction must not overtake it.
+ * Nothing is awaited before the write. A caller might not await its send, and the commit of its transaction
+ * must not overtake the write.
  */
 import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
 import type { SendMiddleware } from '../plan/bus-options.ts'
@@ -18,7 +20,10 @@ export interface Destination<TTransaction> {
   readonly writeUnique: Write<TTransaction>
 }
 
-/** Sets the partition of a message. It returns a promise only while the tenant moves. */
+/**
+ * Sets the partition of a message. It returns a promise only while the message's tenant is moving between
+ * partitions.
+ */
 export type Place<TTransaction> = (
   outgoing: Outgoing<TTransaction>,
 ) => Outgoing<TTransaction> | Promise<Outgoing<TTransaction>>
@@ -31,14 +36,17 @@ export type Intercept<TTransaction> = (
 
 interface SendParts<TTransaction> {
   readonly destination: Destination<TTransaction>
-  /** With a partitioned storage. */
+  /** Set only with a partitioned storage. */
   readonly partitions:
     | {
         readonly place: Place<TTransaction>
         readonly destinationOf: (partition: string | undefined) => Destination<TTransaction>
       }
     | undefined
-  /** In a service with jobs: notes those that are sent in a transaction of the application. */
+  /**
+   * Set in a service with jobs. It records the jobs that are sent in a transaction of the application, to
+   * recognize a wait for a job that is not committed yet.
+   */
   readonly noteJob:
     ((outgoing: Outgoing<TTransaction>, sending: Promise<SendReceipt>) => Promise<SendReceipt>) | undefined
   readonly intercept: Intercept<TTransaction> | undefined
@@ -52,7 +60,9 @@ export interface Send<TTransaction> {
   signal(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt>
 }
 
-/** Creates the sends of one bus. Its functions stand in the order in which a message passes them. */
+/**
+ * Creates the send path of one bus. The numbered functions are in the order in which a message passes them.
+ */
 export function createSend<TTransaction>(
   { options: { sendMiddleware }, storage, transactions }: BusPlan<TTransaction>,
   { destination, partitions, noteJob, intercept }: SendParts<TTransaction>,
@@ -65,7 +75,11 @@ export function createSend<TTransaction>(
     return runMiddleware(sendMiddleware, joined, (outgoing) => guard(outgoing, added, write))
   }
 
-  /** 2. Lets the guard decide on a message without a transaction. If the `added` one has ended meanwhile, the message has none. */
+  /**
+   * 2. Lets `transactions.guard` decide whether a message without a transaction joins the surrounding one.
+   *    `added` is the transaction that step 1 has added. If that transaction has ended during the middleware,
+   *    the message counts as having none.
+   */
   function guard(
     given: Outgoing<TTransaction>,
     added: TTransaction | undefined,
@@ -82,7 +96,10 @@ export function createSend<TTransaction>(
     return runMiddleware([transactions.guard], outgoing, (guarded) => address(guarded, write))
   }
 
-  /** 3. Adds the transaction of a step and the partition, and applies an operator's choice of sends for a rerun. */
+  /**
+   * 3. Adds the transaction of the sending workflow step and the partition, and applies the `sends` list of a
+   *    rerun.
+   */
   async function address(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     const inStep = inStepTransaction(given, transactions)
     const placed = partitions?.place(inStep) ?? inStep
@@ -90,7 +107,10 @@ export function createSend<TTransaction>(
     return write(storage.supports.reruns ? selectForRerun(outgoing) : outgoing)
   }
 
-  /** 4. Drops a timer that a rerun withholds. The route gives any other withheld message its id. */
+  /**
+   * 4. Drops a call for a timer if a rerun withholds it. Any other withheld message continues to its route,
+   *    which computes its id without storing it.
+   */
   function store(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     if (outgoing.isWithheld && isForTimer(outgoing)) return dropped()
     const sending = intercept === undefined ? write(outgoing) : intercept(outgoing, write)
@@ -100,7 +120,8 @@ export function createSend<TTransaction>(
   /** 5. Writes the message in its transaction, or else in a statement of its own. */
   async function writeToRoute(outgoing: Outgoing<TTransaction>): Promise<SendReceipt> {
     const { route, writeUnique } = partitions?.destinationOf(outgoing.partition) ?? destination
-    // This also refuses a contract that the bus does not send.
+    // `route` is called even for a message with a `uniqueKey`, because it throws for a contract that the bus
+    // does not send.
     const write = route(outgoing)
     return uniqueKeyOf(outgoing) === undefined ? write(outgoing) : writeUnique(outgoing)
   }
@@ -111,7 +132,7 @@ export function createSend<TTransaction>(
   }
 }
 
-/** Runs send middleware, the first outermost, and then `last`. */
+/** Runs the send middleware in the order of the list, and then `last`. */
 async function runMiddleware<TTransaction>(
   all: readonly SendMiddleware<TTransaction>[],
   outgoing: Outgoing<TTransaction>,

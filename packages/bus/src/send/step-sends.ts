@@ -1,4 +1,7 @@
-/* Gives the sends of a step its identity and transaction. */
+/*
+ * Attributes the sends inside a workflow's step to that step, so that they get its message ids and its
+ * transaction.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type StartedStep } from '@litebus/core/internal'
@@ -12,7 +15,7 @@ export async function inStep<T>(given: Omit<StartedStep, 'isRunning'>, work: () 
   const step = { ...given, isRunning: true }
   executionOf(step.context).step = step
   try {
-    // The lazy query of an ORM starts when it is awaited.
+    // The result is awaited inside the scope, because an ORM's lazy query starts only when it is awaited.
     return await asSender(step.context, () => current.run(step, async () => await work()))
   } finally {
     step.isRunning = false
@@ -25,7 +28,10 @@ export function isInStep({ sent }: HandlerContext): boolean {
   return step?.isRunning === true && step.handler.sent === sent
 }
 
-/** Makes the running step the sender of a call on its handler's context or, with `hasBusSends`, on the bus itself. */
+/**
+ * Makes the running step the sender of a message that is sent through the handler's context. With
+ * `hasBusSends`, this also applies to a message that is sent through the bus itself.
+ */
 export function attributeToStep<TTransaction>(
   outgoing: Outgoing<TTransaction>,
   bus: object,
@@ -37,7 +43,10 @@ export function attributeToStep<TTransaction>(
   return belongs ? { ...outgoing, options: { ...outgoing.options, from: step.context } } : outgoing
 }
 
-/** Adds the transaction of the step that sends a message. A writer would inherit it only if the storage had opened it. */
+/**
+ * Adds the transaction of the step that sends a message. The writer would take that transaction from the
+ * context only if the storage had opened it, and not if an ORM had.
+ */
 export function inStepTransaction<TTransaction>(
   outgoing: Outgoing<TTransaction>,
   bus: object,
@@ -47,7 +56,8 @@ export function inStepTransaction<TTransaction>(
   if (step?.bus !== bus || step.context.transaction === undefined) return outgoing
   const { transaction = step.context.transaction as TTransaction } = outgoing.options
   const options = { ...outgoing.options, transaction }
-  // A key from send middleware could be that of a waiting ancestor.
+  // A child job must have no ordering key. A key that send middleware has added could be held by the parent,
+  // which is waiting for the child.
   if (step.sendsChildren) delete options.orderingKey
   return { ...outgoing, options }
 }

@@ -12,21 +12,24 @@ import type { BusPlan } from '../plan/plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
 /**
- * Longest time for which an instance decides by the subscriptions that it has read. An instance that adds one waits as
- * long before it subscribes at the broker, so that no other instance skips its first events.
+ * The longest time for which an instance relies on the subscriptions that it has read. An instance that adds
+ * a subscription waits this long before it subscribes at the broker, so that no other instance skips the
+ * first events.
  */
 const maxAgeMs = 2000
 
-/** Registers this instance, and returns the other live ones. */
+/** Registers this instance, and returns the other live instances. */
 type FindPeers = () => Promise<readonly ServiceInstance[]>
 
 /** The subscriptions of this instance, together with those that other releases of the service have recorded. */
 export interface Subscriptions {
-  /** By contract name. */
+  /** The subscriptions of each contract, by the contract's name. */
   readonly views: ReadonlyMap<string, ContractView>
   /** The groups that get a contract, the default one first. */
   readonly groupsOf: GroupsOf
-  /** The name from which the ids of a group's rows derive. */
+  /**
+   * Returns the lineage of a group's subscription: the name from which the ids of its inbox rows are derived.
+   */
   readonly lineageOf: (contractName: string, group: string) => string
   readonly isRemoved: IsRemoved
   /** Whether deliveries of a contract are acked without being stored. */
@@ -36,15 +39,19 @@ export interface Subscriptions {
   /** Recorded groups that this instance does not have. */
   readonly foreignGroups: readonly string[]
   /**
-   * Reads the recorded subscriptions if they are too old. Returns a promise only then. A caller that is in a transaction
-   * passes it, because waiting for a second connection could exhaust the pool.
+   * Reads the recorded subscriptions if the last read is too old, and otherwise returns undefined. A caller
+   * that is in a transaction passes that transaction, because waiting for a second connection could exhaust
+   * the pool.
    */
   readonly refresh: (transaction?: unknown) => Promise<void> | undefined
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
   record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
-  /** Adds those of this instance that are missing, and removes obsolete ones once no live instance has their handler. */
+  /**
+   * Records the missing subscriptions of this instance, and removes obsolete subscriptions once no live
+   * instance has their handler.
+   */
   reconcile(findPeers: FindPeers): Promise<void>
-  /** Keeps them fresh. */
+  /** The periodic task that reads the recorded subscriptions again. */
   readonly task: Task
 }
 
@@ -70,13 +77,17 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
   const matchesIgnore = ignoredNames(ignore, handled)
-  // A function also matches contracts that its author has never seen, so it ends no subscription.
+  // Only a list in `ignore` ends subscriptions. A function could also match contracts that its author has
+  // never seen.
   const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
   const isRemoved: IsRemoved = ({ contract, group }) =>
     groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
 
   let views = viewsOf(handlers, { subscriptions: [] }, { isRemoved, isLater: () => false })
-  /** The subscriptions that every read of this instance has found. */
+  /**
+   * The keys of the subscriptions that every read of this instance has found. Any other subscription was
+   * added after this instance started.
+   */
   let inherited: ReadonlySet<string> | undefined
   const update = (found: SubscriptionSnapshot): void => {
     const keys = new Set(found.subscriptions.map(keyOf).filter((key) => inherited?.has(key) ?? true))
@@ -109,7 +120,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     )
     const obsolete = all('obsolete')
     if (missing.length + obsolete.length === 0) return
-    // An instance registers before it adds a subscription, so the peers include the authors of all that were read.
+    // An instance registers before it adds a subscription. So the peers include every live instance that has
+    // added one of the subscriptions that were just read.
     const peers = (await findPeers?.()) ?? []
     const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
     if (missing.length > 0) await store.add(missing)
@@ -163,20 +175,23 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     refresh(transaction) {
       const oldest = clock.monotonic() - maxAgeMs
       if (!supports.subscriptions || readAt > oldest) return undefined
-      // A read in progress may itself have begun too early.
+      // A read that is already in progress may have begun too long ago, and is then followed by another.
       const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
       if (transaction === undefined) return shared
       shared.catch(() => undefined)
       if (!supports.subscriptionsInTransaction) return Number.isFinite(readAt) ? undefined : shared
       const readOwn = (): Promise<void> => {
-        // The snapshot of the transaction may be old, so this read does not count for later calls.
+        // The snapshot of the transaction may be old, so this read does not update `readAt`, and later calls
+        // read again.
         const own = store.read(transaction).then((found) => {
           if (readAt <= oldest) update(found)
         })
-        // Once the shared read has arrived, later writes no longer wait, and must not overtake this one.
+        // Stops waiting as soon as the shared read has finished too. From then on, later sends do not wait at
+        // all, and would overtake this send.
         return Promise.race([own, shared.catch(() => own)])
       }
-      // A handle may be a proxy for several transactions, so the failure of one read says nothing about the next.
+      // Sends with the same transaction object share a read. That object may be a proxy for several
+      // transactions, so if the read fails, each waiting send tries its own.
       const handle = Object(transaction) as object
       const pending = readsByTransaction.get(handle)
       if (pending !== undefined) return pending.catch(readOwn)
@@ -187,7 +202,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     reconcile,
     async record(signal, findPeers) {
       await reconcile(findPeers)
-      // A replica may have added them a moment ago.
+      // Another instance of this release may have added the subscriptions a moment ago, so the wait depends
+      // on their age, and not on who added them.
       const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
       if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
         await sleep(clock, maxAgeMs - youngestMs, signal)

@@ -37,11 +37,18 @@ import { recordErrors, type TestHandlerError } from './handler-errors.ts'
 import { checkAsInProduction } from './production-checks.ts'
 import { recordSends, withRelativeDelay } from './recorded-sends.ts'
 
-/** The options of your bus. A `transport` is never used, but the checks of a bus with one apply. */
+/**
+ * The options of your bus. A `transport` is never used, but the test bus applies the same checks as a bus
+ * with a transport.
+ */
 export interface TestBusOptions<TTransaction> extends Omit<BusOptions<TTransaction>, 'storage' | 'clock'> {
   /** A PostgreSQL storage on an empty schema, for handlers that run SQL. @defaultValue a storage in memory */
   readonly storage?: BusStorage<TTransaction>
-  /** Throws for options and calls that a bus with this `transport` refuses. @defaultValue false: logs a warning */
+  /**
+   * Throws for options and calls that a real bus with this `transport` would refuse.
+   *
+   * @defaultValue false: logs a warning
+   */
   readonly strict?: boolean
 }
 
@@ -53,15 +60,15 @@ export interface TestMessage<T> extends StoredMessage {
 
 /** A dead letter of a test bus. */
 export interface TestDeadLetter {
-  /** Name of its contract. */
+  /** Name of the message's contract. */
   readonly contract: string
-  /** Its handler group. */
+  /** The handler group in which the message has failed. */
   readonly group: string
-  /** Code of its last failure. */
+  /** Code of the last failure. */
   readonly code: string | undefined
-  /** Error text of its last failure. */
+  /** Error text of the last failure. */
   readonly error: string | undefined
-  /** Attempts that it has used. */
+  /** Number of attempts that the message has used. */
   readonly attempts: number
   /** The stored message. */
   readonly message: StoredMessage
@@ -73,7 +80,10 @@ export interface TestBus<TTransaction> extends LiteBus<TTransaction> {
   readonly deliver: SendMessage<TTransaction>
   /** Runs handlers until no message is due. */
   runUntilIdle(): Promise<void>
-  /** Advances time, and runs each retry, timer and tick on the way. */
+  /**
+   * Advances the time of the bus, and runs each retry, timer and scheduled message that becomes due on the
+   * way.
+   */
   advance(ms: number): Promise<void>
   /** The time of this bus: `Date.now()`, plus all advances. */
   now(): Date
@@ -86,7 +96,10 @@ export interface TestBus<TTransaction> extends LiteBus<TTransaction> {
 /** A {@link TestBus} with all methods of a {@link MessageBus}. Minor releases add members. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- as for MessageBus
 export interface TestMessageBus<TTransaction = any> extends TestBus<TTransaction>, MessageBus<TTransaction> {
-  /** The first 10 000 errors of its handlers, oldest first, including those that a retry has overcome. */
+  /**
+   * The first 10 000 errors that handlers have thrown, oldest first, including errors after which a retry has
+   * succeeded.
+   */
   handlerErrors(): TestHandlerError[]
 }
 
@@ -114,7 +127,10 @@ const maxPasses = 10_000
 export function createTestBus<TTransaction>(
   testOptions: TestBusOptions<TTransaction>,
 ): Promise<TestMessageBus<TTransaction>>
-/** Never chosen for a call. It keeps `ReturnType<typeof createTestBus>` a type that a fake can implement. */
+/**
+ * No call ever selects this overload. It exists so that `ReturnType<typeof createTestBus>` stays a type that
+ * a fake can implement.
+ */
 export function createTestBus<TTransaction>(
   testOptions: TestBusOptions<TTransaction>,
 ): Promise<TestBus<TTransaction>>

@@ -1,7 +1,10 @@
 import { ArgumentError } from '@litebus/core'
 import type { Job, JobOutcome, JobStatus } from './job.ts'
 
-/** The key of the condition in the options of `wait`, whose result type has no unfinished states. */
+/**
+ * The key under which `waitForProgress` passes its condition in the options of `wait`. It is no public
+ * option, because the result type of `wait` has no unfinished states.
+ */
 export const untilKey: unique symbol = Symbol.for('litebus.untilProgress')
 
 /** The options of `wait`. */
@@ -10,8 +13,9 @@ export type WaitOptions = Parameters<Job<unknown>['wait']>[0] & {
 }
 
 /**
- * Like `job.wait`, but also returns the status of an unfinished job once its progress meets a condition. It sees only the latest
- * progress, so the condition should also hold for later values.
+ * Like `job.wait`, but also returns the status of an unfinished job as soon as its progress meets the
+ * condition `until`. Only the latest progress is checked, and values can be skipped, so the condition should
+ * also hold for later values.
  */
 export async function waitForProgress<TResult>(
   job: Job<TResult>,

@@ -1,4 +1,34 @@
-/* Reads which contracts the copy of a rerun may send, and records what it has withheld. */
+/*
+ * Reruns: running a message again that has already succeeded, for example after a faulty release.
+ *
+ * Problem. The corrected handler has to run again, but its sends have already had their effects. Some should
+ * be sent anew, such as a corrected invoice, and others must not, such as an email. Deduplication cannot make
+ * that choice: the id of a send is derived from its payload, so any changed payload would count as a new
+ * message.
+ *
+ * Terms.
+ * - A rerun is one request of an operator, identified by a `rerunId`. It leaves each original inbox row as it
+ *   is, apart from a link, and inserts a copy: a new row with the same payload and the `rerunId`.
+ * - `sends` is the operator's list of the contracts that the copies may send (`--send`). A message of any
+ *   other contract is withheld: it is not stored, and its sender gets the receipt `alreadySent`. A rerun
+ *   without a list withholds nothing, and its sends are deduplicated as in a retry.
+ * - The scope holds the list, and the counts of withheld messages, while the handler of one copy runs.
+ *
+ * This file creates the scope, and stores its counts. `send/rerun-sends.ts` applies the scope to each send. A
+ * workflow can also be rerun from a step; `features/steps/reruns.ts` then gives a scope to each step that
+ * repeats.
+ *
+ * Invariant. While a scope applies, only the listed contracts are sent, whether through the context or
+ * through the bus. The ids that are derived for sends through the context include the `rerunId`, so they
+ * differ from those of the original run, but are the same in each attempt of the copy. (A send with its own
+ * `messageId` or idempotency key is still a duplicate of the original.)
+ *
+ * Example. The handler of row 17 has sent `invoice` with a wrong tax, and `email`. After the fix, an operator
+ * runs `litebus rerun --send invoice`, which inserts the copy as row 90. Its handler sends both contracts
+ * again. `invoice` is stored as a new message. `email` is withheld, and row 90 records one withheld `email`
+ * for the operator. If the handler then fails and is retried, the same `invoice` gets the same id as in the
+ * first attempt, and is not stored twice.
+ */
 import { type HandlerContext, type HandlerResult, type HandlerReturn, type Logger } from '@litebus/core'
 import { errorFields, type RerunCopies } from '@litebus/core/adapter'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
@@ -7,11 +37,13 @@ import { asSender } from '../../send/rerun-sends.ts'
 
 /** The reruns of one store. */
 export interface Reruns<TTransaction> extends Feature<TTransaction> {
-  /** Runs a handler for copies of one rerun, with the operator's choice of sends. */
+  /**
+   * Runs a handler for messages that are copies of one rerun, and limits their sends to the operator's list.
+   */
   run(rerunId: string, contexts: readonly HandlerContext[], work: () => HandlerReturn): HandlerReturn
 }
 
-/** Creates the reruns of a store that has them. */
+/** Creates the {@link Reruns} for a store that supports reruns. */
 export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger): Reruns<TTransaction> {
   const close = async (scope: RerunScope): Promise<void> => {
     scope.isRunning = false

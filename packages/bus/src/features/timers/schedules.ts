@@ -15,7 +15,12 @@ export interface Schedule {
   readonly name?: string
   /** Returns the payload of a tick. @defaultValue an empty object */
   readonly message?: (scheduledAt: Date) => unknown
-  /** For ticks that are more than a minute late: `once` writes one message for all of them. @defaultValue 'once' */
+  /**
+   * What happens to ticks that are more than a minute late: `once` writes one message for all of them, and
+   * `skip` writes none.
+   *
+   * @defaultValue 'once'
+   */
   readonly missed?: 'once' | 'skip'
   /** `skip` omits a tick while the previous message is waiting or running. @defaultValue 'allow' */
   readonly overlap?: 'allow' | 'skip'
@@ -25,7 +30,7 @@ export interface Schedule {
 export interface ResolvedSchedule extends Required<Schedule> {
   /** Expression and time zone, as they are stored. */
   readonly expression: string
-  /** What its author may have meant differently. */
+  /** Warnings about parts of the expression that its author may have meant differently. */
   readonly warnings: readonly string[]
   /** The first tick after a time. */
   after(time: number): number
