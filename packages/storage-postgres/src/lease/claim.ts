@@ -1,6 +1,35 @@
 /*
- * A claim leases new rows by primary key, without a poll: in the commit that writes them, or when a notification names them.
- * The SQL function `claim` counts their first attempt. The processor then collects the rows through `MessageStore.lease`.
+ * Claims: leasing a new row by its primary key, without searching the queue.
+ *
+ * Problem. Normally a sender commits a row and notifies its group, and a processor then polls: it runs the
+ * large SQL function `lease`, which searches the queue. If the processor is idle, that search only finds the
+ * row that was just written, and costs most of the message's latency.
+ *
+ * Terms.
+ * - A slot is the capacity to run one message. With each poll, a processor passes an offer, through which the
+ *   store can count its free slots and hand it rows at any later time.
+ * - A group is caught up in this process if its last poll left no ready row behind, and every new row is
+ *   notified. Only then are rows claimed, so that a new row does not overtake a backlog.
+ * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
+ *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the
+ *   commit, and replaces the notification. Otherwise the claim follows a notification that names the row.
+ * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has
+ *   other rows.
+ * - To collect the claimed rows, the processor calls `MessageStore.lease` with a token that identifies the
+ *   claim.
+ *
+ * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
+ * always correct: the notification that the claim replaced is then sent, and a poll finds the row. A claim
+ * that fails never fails the sender's commit.
+ *
+ * Example. A processor has 10 free slots, and its group is caught up. In the same process, `bus.transaction`
+ * sends a job, which is inserted as row 41 without a notification. One slot is reserved, and the commit is
+ * sent in one round trip as `savepoint …; select claim(…); commit`. Row 41 is thus already leased when it
+ * becomes visible, and the processor collects it without another statement. Had row 40 with the same ordering
+ * key still been running, `claim` would have declined row 41, and this process would have notified the group
+ * after the commit.
+ *
+ * "Claims" in docs/contributing/leasing.md lists all conditions for a claim.
  */
 import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'
@@ -10,21 +39,39 @@ import { textArray, type Row } from '../sql/statement.ts'
 import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from './lease-context.ts'
 
-/** Limits of one claim. More rows are a batch for `lease`, and large bodies would slow the sender's commit. */
+/**
+ * Limits of one claim. More rows are left to a poll, and so are large bodies, which would slow the sender's
+ * commit.
+ */
 const maxRows = 16
 const maxBodyBytes = 64 * 1024
-/** The pause after the server has refused a claim, as under a role of the application. Each refusal is an error in its log. */
+/**
+ * How long claims pause after the server has refused one, for example because the application has set a role
+ * without the privilege. Each refusal writes an error to the server's log.
+ */
 const pauseAfterRefusalMs = 60_000
-/** The pause after a message has failed or was released. The cause may lie in this process, so it must not attract all work. */
+/**
+ * How long claims pause after a message has failed or was released. The cause may lie in this process, which
+ * must then not take all new rows before other processes see them.
+ */
 const pauseAfterFailureMs = 1000
-/** The pause of a new process, until a poll has found work. A script that sends and exits would take its message along. */
+/**
+ * How long a new process makes no claims, unless a poll finds work sooner. Otherwise a script that sends a
+ * message and exits would leave that message leased.
+ */
 const initialPauseMs = 5000
 
-/** The result of the function `claim`. Rows have the columns of `lease`, with the body in base64. */
+/**
+ * The result of the SQL function `claim`. Its rows have the same columns as those of `lease`, with the body
+ * in base64.
+ */
 interface ClaimAnswer {
   readonly generation?: number | null
   readonly rows: readonly Row[]
-  /** Whether it left a row that nobody else has locked or leased. */
+  /**
+   * Whether the claim has declined a row, which then needs a poll. A row that another call has locked or
+   * leased does not count.
+   */
   readonly hasDeclined: boolean
 }
 
@@ -33,34 +80,46 @@ interface ClaimParts {
   readonly context: LeaseContext
   readonly signal: GroupSignal
   readonly budget: NotificationBudget
-  /** Sends the notification of a sender. */
+  /** Sends the notification to the group that a sender would have sent. */
   readonly notifyGroup: () => Promise<unknown>
-  /** The guard for leases that are taken now. Undefined if they would have to wait for something. */
+  /**
+   * Returns the guard for leases that are taken now. Undefined if no lease can be taken at once, because a
+   * suspect is running or the owner session first needs a sign of life.
+   */
   readonly guard: () => LeaseGuard | undefined
 }
 
-/** The claims of a group, for a processor that has offered its slots. docs/contributing/leasing.md has the rules. */
+/** Starts the claims of one group, and hands the claimed rows to the processor that has offered its slots. */
 export class GroupClaims {
   readonly #parts: ClaimParts
-  /** The claims that their processor has yet to collect. */
+  /**
+   * The claims that the processor has yet to collect. Each token maps to the function that reads the claimed
+   * rows.
+   */
   readonly #open = new WeakMap<object, () => Promise<LeaseBatch>>()
-  /** The messages for which a claim has started. It signals those that it leaves. */
+  /**
+   * The messages for which a claim has started. The append need not signal these, since the claim notifies
+   * the group if it declines any.
+   */
   readonly covered: WeakSet<NewMessage> = new WeakSet()
   #request: LeaseRequest | undefined
   #reserved = 0
   #notifying: 'no' | 'once' | 'again' = 'no'
   #startsAt: number
   #pausedUntil = -Infinity
-  /** The sequences that notifications have named, while a claim for earlier ones runs. */
+  /**
+   * While claims for notified rows are running, the sequences of the further rows that notifications have
+   * named. Otherwise undefined.
+   */
   #named: string[] | undefined
 
-  /** Claims nothing before the first poll. */
+  /** No row is claimed until the first poll has been recorded with {@link GroupClaims.polled}. */
   constructor(parts: ClaimParts) {
     this.#parts = parts
     this.#startsAt = parts.context.monotonic() + initialPauseMs
   }
 
-  /** Records an ordinary poll, whose filter and offer then apply. */
+  /** Records an ordinary poll. Later claims use the filter and the offer of its request. */
   polled(request: LeaseRequest, { envelopes }: LeaseBatch): void {
     this.#request = request
     if (envelopes.length > 0) this.#startsAt = -Infinity
@@ -86,7 +145,10 @@ export class GroupClaims {
     )
   }
 
-  /** Starts the claim of messages that are written without a notification. Those that it leaves are notified at its end. */
+  /**
+   * Starts the claim of messages that were written without a notification. If the claim declines any of them,
+   * the group is notified when it ends.
+   */
   ofWritten(messages: readonly NewMessage[]): Claim | undefined {
     if (!this.accepts(messages)) return undefined
     for (const message of messages) this.covered.add(message)
@@ -96,7 +158,10 @@ export class GroupClaims {
     })
   }
 
-  /** Makes up for the notification of messages that were not claimed, with one statement at a time. If that fails, a periodic poll finds them. */
+  /**
+   * Sends the notification that was left out for messages that were not claimed after all. At most one such
+   * statement runs at a time. If it fails, the periodic poll finds the messages.
+   */
   notify(): void {
     this.#parts.signal.notified()
     this.#notifying = this.#notifying === 'no' ? 'once' : 'again'
@@ -109,7 +174,10 @@ export class GroupClaims {
     this.#parts.notifyGroup().then(next, next)
   }
 
-  /** The rows of a `LeaseRequest.claim`, once. Undefined for any other request. */
+  /**
+   * Returns the rows of the claim that `request.claim` identifies. Returns undefined if the request has no
+   * claim, or its rows were collected before.
+   */
   collect({ claim }: LeaseRequest): Promise<LeaseBatch> | undefined {
     if (claim === undefined) return undefined
     const read = this.#open.get(claim)
@@ -117,7 +185,11 @@ export class GroupClaims {
     return read?.()
   }
 
-  /** The last slot is left to a poll, which calls the other processes in when it fills it. */
+  /**
+   * Whether this many rows can be claimed now. A claim never takes the last free slot. That slot is left to a
+   * poll, because a poll that fills all slots makes this process give up the lead, so that other processes
+   * help.
+   */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts
     const request = this.#request
@@ -131,7 +203,10 @@ export class GroupClaims {
     )
   }
 
-  /** Starts the claim of the row that a notification names. Returns false if it needs a poll. */
+  /**
+   * Starts the claim of the row that a notification names. Returns false if the row has to be found by a poll
+   * instead.
+   */
   claimNamed(sequence: string): boolean {
     if (!this.#hasRoom((this.#named?.length ?? 0) + 1)) return false
     if (this.#named === undefined) void this.#claimEach((this.#named = [sequence]))
@@ -141,7 +216,8 @@ export class GroupClaims {
 
   async #claimEach(named: string[]): Promise<void> {
     const { context, signal, budget } = this.#parts
-    // If the same commit has also sent a notification without a name, one poll takes all its rows.
+    // Waits for the other notifications of the same commit. If one of them names no row, a poll is due
+    // anyway, and takes these rows too.
     await Promise.resolve()
     while (named.length > 0) {
       const sequences = named.splice(0)
@@ -157,7 +233,7 @@ export class GroupClaims {
       const isUseful = signal.state.activity !== 'signalled' && this.#hasRoom(sequences.length)
       const claim = isUseful ? this.#begin({ sequences }, onEnd) : undefined
       if (claim === undefined) signal.dispatch({ type: 'localWork' })
-      // The poll that follows a failure reports it.
+      // A failure is ignored here. It leads to a poll, which reports a lasting error.
       else
         await runWithClaims(
           (...statement) => context.database.run('lease messages', ...statement),
@@ -190,7 +266,8 @@ export class GroupClaims {
         const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
         if (outcome === 'refused') this.pause(pauseAfterRefusalMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
-        // This process has to release what the claim may have leased, even if another one leads.
+        // The claim may have leased rows whose response was lost. Only a poll of this process releases them,
+        // so it polls even if another process leads the group.
         if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
         resolve(asLeaseRows(answer))
         onEnd(answer ?? { rows: [], hasDeclined: true })
@@ -198,7 +275,10 @@ export class GroupClaims {
     }
   }
 
-  /** The processor collects the rows through `lease`, so that everything around that method applies to them too. */
+  /**
+   * Asks the processor to collect the claimed rows, and releases them if it does not. The processor collects
+   * them through `MessageStore.lease`, so that every wrapper of that method also sees claimed rows.
+   */
   async #deliver(
     { owner, offer }: LeaseRequest,
     { count, guard }: { readonly count: number; readonly guard: LeaseGuard },
@@ -206,7 +286,8 @@ export class GroupClaims {
   ): Promise<void> {
     const { context, signal } = this.#parts
     const track = signal.trackLeases()
-    // An inbox would repeat the effects of handlers after a crash. A repeated publish is absorbed by the receiver.
+    // Only the outbox may delay storing its successes. After a crash, those messages are published again,
+    // which receivers deduplicate. In the inbox, handlers would repeat their effects.
     const window = context.axis.axis === 'outbox' && { settleBy: signal.settleBy() }
     const claim = {}
     this.#open.set(claim, async () => {
@@ -230,7 +311,10 @@ function asText(value: unknown): string | null {
   return Array.isArray(value) ? textArray(value) : ((value as string | number | null)?.toString() ?? null)
 }
 
-/** Adds the header that `lease` would have returned. */
+/**
+ * Converts the result of `claim` to the form of a result of `lease`: decodes the bodies, and appends the
+ * header row.
+ */
 function asLeaseRows(answer: ClaimAnswer | undefined): readonly Row[] {
   const header = JSON.stringify({ generation: answer?.generation ?? 0, parked: 0 })
   const rows = answer?.rows.map(

@@ -6,8 +6,12 @@ import type { UnreadableRow } from './parked-messages.ts'
 import { readSnapshot, type Snapshot } from './positions.ts'
 
 /**
- * What a lease found for a tenant before it took any row. `start` is the place of its first due row, if any. It is `busy` if
- * these are all leased or behind a run. `waitMs` is the time until its next token, if a row waits for that.
+ * What a lease call found for one tenant, before it took any row.
+ *
+ * - `start` is the place of the tenant's first due row, or null if it has none.
+ * - `state` is `busy` if all its due rows are leased or wait for their ordering keys, and `limited` if the
+ *   tenant has no free slot or token.
+ * - `waitMs` is the time until the tenant's next token, if a row is waiting for a token.
  */
 export type TenantVisit = readonly [
   tenant: string,
@@ -16,34 +20,46 @@ export type TenantVisit = readonly [
   waitMs: number | null,
 ]
 
-/** The last row of a lease call. Times and places are in microseconds. */
+/**
+ * The summary of a lease call, which the SQL function returns as its last row. Times and places are in
+ * microseconds.
+ */
 interface LeaseHeader {
   readonly generation: number
-  /** The last message sequence that was taken before the call. */
+  /** The highest sequence number that had been given to a message when the call began. */
   readonly sequence: number
   readonly parked: number
-  /** Whether it has ended lost leases. A claim never does. */
+  /** Whether the call has ended any lost leases. A claim never does. */
   readonly hasEndedLeases?: boolean
   readonly now: number
-  /** The place of the first row that waited for this filter. */
+  /**
+   * The place of the first row that matches the filter and has no live lease, or the current time if there is
+   * no such row.
+   */
   readonly front: number
-  /** The same among rows without a tenant, if the call searched for them. */
+  /** Like `front`, among the rows without a tenant. Null if the call did not search for such rows. */
   readonly unscopedFront: number | null
   readonly nextDue: number | null
-  /** The place of the group's first wake-up. */
+  /** The id of the transaction that wrote the group's oldest wake-up, which serves as its place for scans. */
   readonly firstWakeUp: number | null
   readonly xid: number | null
   readonly more: boolean
-  /** Whether it met a key with several rows, or only rows behind a run. A row that a concurrent call takes does not count. */
+  /**
+   * Whether the call has met rows that wait for their ordering key. A row that a concurrent call is taking
+   * does not count.
+   */
   readonly hasWaiting: boolean
   readonly isFull: boolean
   readonly bytesLeft: number
-  /** Whether it leased nothing, because the caller must read the lines of all priorities. */
+  /**
+   * Whether the call leased nothing because some row has a priority other than `normal`. The caller then has
+   * to read the line of each priority.
+   */
   readonly hasPriorities: boolean
   readonly visits: readonly TenantVisit[] | null
-  /** With fair shares, the tenant that had the last turn. */
+  /** With `fairTenants`, the tenant that had the last turn. */
   readonly tenant: string | null
-  /** Sequences of the suspects that the call passed. */
+  /** Sequences of the suspects that the call has skipped, because each needs a lease of its own. */
   readonly suspects: readonly string[] | null
 }
 
@@ -51,14 +67,17 @@ interface LeaseHeader {
 export interface DecodedLease {
   readonly envelopes: LeasedEnvelope[]
   readonly header: LeaseHeader
-  /** Leased rows that cannot be decoded: written by another program, or in the format of a newer version. */
+  /** Leased rows that cannot be decoded, because another program or a newer version has written them. */
   readonly unreadable: readonly UnreadableRow[]
   /** Identifies the server by its start time. */
   readonly server: string
   readonly snapshot: Snapshot
 }
 
-/** Refetches, in another format, bodies that the driver could not decode losslessly. */
+/**
+ * Reads the bodies of these rows again in hexadecimal form, because the driver could not decode them without
+ * loss.
+ */
 export type RefetchBodies = (sequences: readonly string[]) => Promise<ReadonlyMap<string, Buffer>>
 
 /** Splits off the header and builds the envelopes. */

@@ -16,7 +16,8 @@ export async function leaseLimited(
   assertLeaseRequest(request)
   request.signal?.throwIfAborted()
   const { database, axis } = context
-  // Both free slots, so they must run while none is free: the sweep detects dead owners.
+  // Releasing lost responses and sweeping for dead owners both free slots of the group. So they run before
+  // the limit is checked, even while no slot is free.
   await context.lostResponses.release(context, request.owner)
   await sweepWhenDue(context, states.of(request), request)
   const [row] = await database.run(
@@ -38,26 +39,34 @@ export async function leaseLimited(
   }
 }
 
-/** Another owner used the allowance of a limited group first, or is leasing from it now. Internal only. */
+/**
+ * Thrown if the limits of a group do not admit a lease, because another owner has used the allowance first or
+ * is leasing right now. It never leaves this package.
+ */
 export class NotAdmitted extends Error {}
 
-/** The arguments that the functions of group limits start with. */
+/** The first arguments of each SQL function for group limits. */
 function limitArguments({ group, globalConcurrency, rateLimit }: LeaseRequest): readonly unknown[] {
   return [storedGroup(group), ...limitValues({ concurrency: globalConcurrency, rateLimit })]
 }
 
-/** A `from` item with the rows of a lease function. */
+/** The call of a lease function as an item of a `from` clause, with its parameter values. */
 interface LeaseSource {
   readonly text: string
   readonly values: readonly unknown[]
 }
 
-/** Calls the function only if the group's limits admit `request.limit` rows, and charges those leased. Otherwise it has no rows. */
+/**
+ * Wraps the call of a lease function, so that it runs only if the group's limits admit `request.limit` rows,
+ * and the leased rows are charged to those limits. If the limits do not admit the call, the result has no
+ * rows, not even a header.
+ */
 export function withinLimits(axis: AxisNames, request: LeaseRequest, source: LeaseSource): LeaseSource {
   const added = limitArguments(request)
   const places = added.map((_, index) => `$${String(source.values.length + index + 1)}`).join(', ')
   const values = [...source.values, ...added, request.limit]
-  // Each subquery in a `where` is a one-time filter, which runs before the rows are produced.
+  // PostgreSQL evaluates each of these `where` subqueries once, before it produces the rows that they filter.
+  // So `admit` runs before the lease, and `charge` after it.
   const text = `(with r as materialized (
       select * from ${source.text} where (select ${axis.fn('admit')}(${places}, $${String(values.length)})))
     select r.* from r where (select ${axis.fn('charge')}(${places},

@@ -4,24 +4,39 @@ import { lanePrefix } from '../schema/current/group-parts.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'
 
-/** An idle group still leases this often, which advances its scan positions and runs its housekeeping. */
+/**
+ * How often an idle group still runs its own lease call, which advances its scan positions and runs its
+ * sweep.
+ */
 const ownLeaseMs = 60_000
 
-/** A group is idle after this time without work. Until then it uses its scan positions, also when it wakes for a due row. */
+/**
+ * A group counts as idle after this time without work. Until then it runs its own lease calls, which have
+ * scan positions.
+ */
 const busyMs = 2000
 
-/** The shared query has no scan positions, so an old snapshot slows it down. Beyond this time, groups poll separately. */
+/**
+ * The shared query has no scan positions, so it becomes slow while an old snapshot keeps vacuum from removing
+ * dead rows. If it takes longer than this twice in a row, the groups poll separately for a minute.
+ */
 const slowMs = 100
 
 /** Answers the polls of idle groups with one statement. */
 interface IdleGroups {
-  /** An empty batch if the group certainly has nothing to lease or to recover; otherwise undefined. */
+  /**
+   * Returns an empty batch if the group is idle and certainly has nothing to lease or recover. Otherwise
+   * returns undefined, and the group has to run its own lease call.
+   */
   poll(request: LeaseRequest): Promise<LeaseBatch | undefined>
-  /** Records the result of a lease. */
+  /** Records the result of a group's own lease call. */
   leased(group: string, batch: LeaseBatch): void
 }
 
-/** Wake-ups, leased rows and all rows with an ordering key count as work, so the query need not know the rules of leasing. */
+/**
+ * Creates the {@link IdleGroups} of a store. Any wake-up, leased row or row with an ordering key counts as
+ * possible work, so that the shared query need not repeat the rules of leasing.
+ */
 export function createIdleGroups({ database, axis, monotonic }: LeaseContext): IdleGroups {
   const idleUntil = new Map<string, number>()
   const busyUntil = new Map<string, number>()
@@ -29,7 +44,8 @@ export function createIdleGroups({ database, axis, monotonic }: LeaseContext): I
   let slowReads = 0
   const { queue } = axis
   const wakeUp = axis.axis === 'inbox' ? `case when ${axis.fn('has_wake_ups')}(p_group) then 0 end` : 'null'
-  // Each subquery is ordered like its index. Taking a transaction id fails on a demoted server, as a sweep would.
+  // Each subquery is ordered like the index that it should use. `pg_current_xact_id()` fails on a server that
+  // has become a standby, so that idle groups notice a failover.
   const text = `select p_group, (date_part('epoch', (
         select q.due_at from ${queue} q where q.group_name = p_group and q.due_at is not null and q.lane is null
         order by q.due_at limit 1) - clock_timestamp()) * 1000)::text,

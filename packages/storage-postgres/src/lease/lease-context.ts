@@ -22,28 +22,40 @@ export interface LeaseContext {
   readonly monotonic: () => number
   /** Tracks lease calls whose response was lost. */
   readonly lostResponses: LostResponses
-  /** Identifies the messages that lease calls park. */
+  /** Finds out which messages the lease calls have dead-lettered. */
   readonly parked: ParkedMessages
   readonly staleTransactions: StaleTransactions
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
-  /** Whether another process leads a group, with the filter of this one's ordinary leases. */
+  /**
+   * Whether another process leads this group with the same filter, so that this process stands by.
+   * `signal/wake-state.ts` explains leaders.
+   */
   readonly standsBy: (group: string | undefined) => boolean
-  /** Counts keys whose wake-up was lost. */
+  /**
+   * Reports the number of ordering keys whose first row was asleep by mistake, and was woken by a repair
+   * pass.
+   */
   readonly onRepaired: (keys: number) => void
 }
 
-/** A request for one line of its group. */
+/** A lease request for one line, which holds the rows of one priority in a group. */
 export interface LineRequest extends LeaseRequest {
   /** Absent while the group is believed to have only `normal` rows. */
   readonly priority?: Priority
-  /** Whether a tenant's other rows may use the slots and tokens for which its suspects wait. */
+  /**
+   * Whether a tenant's other rows may use the slots and tokens that are otherwise reserved for its waiting
+   * suspects.
+   */
   readonly passesSuspects?: boolean
-  /** The tenants of the lines that fill the same batch first. */
+  /**
+   * The tenant rotations of the lines that have already contributed to the same batch. A tenant that waits
+   * there is skipped in this line.
+   */
   readonly ahead?: readonly TenantRotation[]
 }
 
-/** The arguments for `lineParameters`. */
+/** The values for the SQL parameters that `lineParameters` declares: the priority and the tenant limits. */
 export function lineArguments({
   priority = 'normal',
   tenantLimits,
@@ -51,7 +63,10 @@ export function lineArguments({
   return [priorityCodes[priority], tenantLimits === undefined ? null : tenantLimitsArgument(tenantLimits)]
 }
 
-/** The argument `p_limits`: the limits by tenant, with the common ones under the empty name. */
+/**
+ * The SQL argument `p_limits`: a JSON object with the limits of each tenant, and the default limits under the
+ * empty name.
+ */
 function tenantLimitsArgument(limits: TenantLimits): string {
   const named = Object.keys(limits.overrides ?? {}).map((tenant) => [
     tenant,
@@ -85,7 +100,10 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
   ]
 }
 
-/** A JSON object with the keys `version:name` and `*:name`. They are sorted, so that equal sets share a scan position. */
+/**
+ * Encodes contracts as a JSON object with keys of the form `version:name`, or `*:name` for all versions. The
+ * keys are sorted, so that equal filters have the same text and share their scan positions.
+ */
 function selectorSet(selectors: readonly ContractSelector[] | undefined, ...flags: string[]): string | null {
   if (selectors === undefined) return null
   const keys = selectors.flatMap(({ name, versions = ['*'] }) =>
@@ -94,7 +112,10 @@ function selectorSet(selectors: readonly ContractSelector[] | undefined, ...flag
   return JSON.stringify(Object.fromEntries([...keys.sort(), ...flags].map((key) => [key, true])))
 }
 
-/** Decodes the result of `lease`. If that fails, the leased rows are released; no processor would hold them otherwise. */
+/**
+ * Decodes the result of the SQL function `lease`. If decoding fails, the rows are released, because they
+ * would otherwise stay leased without a processor.
+ */
 export async function readLeased(
   context: LeaseContext,
   rows: readonly Row[],
@@ -116,7 +137,7 @@ export async function readLeased(
   }
 }
 
-/** The last row is the header, which has the generation of all of them. */
+/** Returns the generation that all leases of one call share. It is in the header, which is the last row. */
 export function generationOf(rows: readonly Row[]): number {
   const { generation = 0 } = JSON.parse(rows.at(-1)?.[10] ?? '{}') as { readonly generation?: number }
   return generation
@@ -135,7 +156,7 @@ export async function releaseRows(context: LeaseContext, rows: readonly Row[], o
   if (leases.length > 0) await release(context, leases).catch(() => undefined)
 }
 
-/** Fetches bodies in hexadecimal form: those that are not UTF-8. */
+/** Creates the function that reads bodies in hexadecimal form, for those that are not valid UTF-8. */
 function refetchBodies({ database, axis }: LeaseContext): RefetchBodies {
   return async (sequences) => {
     const rows = await database.read(

@@ -1,13 +1,26 @@
 /*
- * When an attempt is counted: in the statement that leases a row, before any handler runs. So an attempt also counts if
- * the process crashes. A release gives it back (`settle/held-leases.ts`); a completion or a failure leaves the count as it is.
+ * The entry point of leasing: implements `MessageStore.lease`.
+ *
+ * An attempt is counted in the statement that leases a row, before any handler runs. So the attempt also
+ * counts if the process crashes. A release refunds it (`settle/held-leases.ts`); a completion or a failure
+ * leaves the count as it is.
  *
  * One of two SQL functions leases a row:
  * - `lease`, when a processor polls (`poll.ts`). It adds 1 to `attempts`.
- * - `claim`, for a new row while a processor is idle, often in the sender's commit (`claim.ts`). It sets `attempts` to 1.
+ * - `claim`, for a new row while a processor is idle, often in the sender's commit (`claim.ts`). It sets
+ *   `attempts` to 1.
  *
- * The processor gets the rows of both from `lease` below, which runs `poll` (not for a claim), `leaseWithinLimits` and
- * `leaseOrdinary`.
+ * In both cases, the processor gets the rows from the function `lease` below. That function calls `poll`
+ * (skipped for a claim), `leaseWithinLimits` and `leaseOrdinary`, in this order.
+ *
+ * The files of this folder use these terms, whose rules are in docs/contributing/leasing.md:
+ * - A line holds the rows of one group and priority, in the order of their places. The place of a row is the
+ *   time at which it became, or will become, ready.
+ * - An owner is one processor. A generation is a number that each lease call draws from a sequence.
+ * - A suspect is a row that has repeatedly lost its lease, and so may be what crashes its process. It runs
+ *   alone.
+ * - To park a row is to make it a dead letter.
+ * - A sweep recovers the rows that scans have already passed (`sweep.ts`, `positions.ts`).
  */
 import {
   gateSuspects,
@@ -44,10 +57,13 @@ export interface LeaserParts extends SchemaCheck {
   readonly groups: GroupLeasings
   readonly signals: AxisSignals
   readonly gate: SuspectGate
-  /** Shows other processes that the lease owners of this one are alive. */
+  /** Shows other processes that the lease owners in this process are alive. */
   readonly ownerSession: Pick<OwnerSession, 'guard' | 'validGuard' | 'leases'>
   readonly options: Pick<ResolvedOptions, 'clock' | 'leaseOnWrite'>
-  /** Handlers take their transactions from it. Unlike those of the context's database, its queries appear in traces. */
+  /**
+   * The database from which handlers take their transactions. Its queries appear in traces, unlike those of
+   * `context.database`.
+   */
   readonly database: Database
   readonly installation: Names
 }
@@ -55,7 +71,10 @@ export interface LeaserParts extends SchemaCheck {
 /** The methods of a store for leases that a processor already holds. */
 export type HeldLeaseMethods = Omit<SeparateLeaser<PostgresTransaction>, 'leaseOrdinary' | 'leaseSuspect'>
 
-/** Builds `MessageStore.lease`. It also returns the methods of `held`, wrapped so that the end of a suspect's run is noticed. */
+/**
+ * Builds `MessageStore.lease`. The result also has the methods of `held`, wrapped so that the suspect gate
+ * learns when a suspect has finished.
+ */
 export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): MessageLeaser<PostgresTransaction> {
   const { context, groups, signals, gate, ownerSession } = parts
   const { axis } = context
@@ -87,7 +106,10 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     return { ...batch, ...watched, keysAreCaughtUp: !hasWaitingRows(groups.of(group)) }
   }
 
-  /** Reports a poll to the signal of its group. Idle groups are first checked with one shared statement. */
+  /**
+   * Polls a group, and reports the start and the result to the group's work signal. An idle group is first
+   * checked with the statement that all idle groups share.
+   */
   async function poll(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const signal = signals.of(group)
     signal.beforePoll(request)
@@ -102,7 +124,10 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     return batch
   }
 
-  /** Applies the limits of the group. `gated` then calls `leaseOrdinary`, unless it is the turn of a suspect. */
+  /**
+   * Applies the limits of the group, and leases through the suspect gate. The gate calls `leaseOrdinary`, or
+   * `pollSuspect` if a suspect is to run next.
+   */
   async function leaseWithinLimits(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const leasing = groups.of(group)
     const take: typeof leaseSqlRequests =
@@ -110,7 +135,7 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     const guard = await ownerSession.guard()
     const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, take) : take(request))
     leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
-    // Claimed rows bring the guard under which they were taken.
+    // A batch of claimed rows already has the guard from the time of its claim, which overrides this one.
     return batch.envelopes.length === 0 ? batch : { guard, ...batch }
   }
 
@@ -122,7 +147,11 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     return group === sqlRequests.group ? pollSqlRequests(request) : pollOrdinary(groups.of(group), request)
   }
 
-  /** No claims for the requests of `enqueue`, which have rules of their own, or on movable tables: only a poll notices a move. */
+  /**
+   * Returns the claims of a group, or undefined if it makes none. The requests of `enqueue` are never
+   * claimed, because they have their own rules. Nor are the rows of tables that can move between servers,
+   * because only a poll notices a move.
+   */
   function claimsOf(group: string): GroupClaims | undefined {
     if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
     const guard = () => (gate.hasRunningSuspect ? undefined : ownerSession.validGuard())
@@ -135,7 +164,10 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   return { ...gated, lease }
 }
 
-/** Limit on tracked owners, since stopped ones are not removed. Live ones register again with their next lease. */
+/**
+ * Limit on the remembered owners, since stopped owners are never removed. At the limit all are forgotten, and
+ * live owners register again with their next lease call.
+ */
 const maxOwners = 1000
 
 /** The leasing state of each group, and the group that each owner leases from. */
@@ -162,14 +194,17 @@ export class GroupLeasings {
     return leasing
   }
 
-  /** Records and returns the group of a request's owner. */
+  /** Remembers from which group the owner of a request leases, and returns that group. */
   register({ owner, group = defaultGroup }: LeaseRequest): string {
     if (this.#groups.size >= maxOwners) this.#groups.clear()
     this.#groups.set(owner, group)
     return group
   }
 
-  /** The group of a lease. Only wake-ups and the sharing of connections depend on it. */
+  /**
+   * Returns the group of a lease, or the default group if its owner was forgotten. A wrong answer is
+   * harmless: it only affects which processor is woken, and which share of the pool is used.
+   */
   groupOf(lease: Lease | undefined): string {
     return this.#groups.get(lease?.owner ?? '') ?? defaultGroup
   }

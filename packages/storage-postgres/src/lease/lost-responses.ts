@@ -5,7 +5,11 @@ import type { AxisNames } from '../sql/names.ts'
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 
-/** The rows of a call have a generation above `after`, and none of those that `others` have received since it began. */
+/**
+ * One lease call. If its response is lost, its rows can be recognized by their generation: it is greater than
+ * `after`, and is not in `others`, which lists the generations that other calls have received since this call
+ * began.
+ */
 interface Call {
   readonly after: number
   readonly others: number[]
@@ -18,7 +22,10 @@ interface Calls {
   received: number
   /** The earliest call whose response was lost. */
   lost: Call | undefined
-  /** New lease calls wait for this release, so that it cannot release their rows. */
+  /**
+   * The running release of the rows of a lost response. New lease calls wait for it, because it would release
+   * their rows too.
+   */
   releasing: Promise<unknown> | undefined
 }
 
@@ -44,7 +51,10 @@ export class LostResponses {
     }
   }
 
-  /** Records the start of a call. Its end has the generation of its rows, or 0 without any. */
+  /**
+   * Records the start of a lease call. Pass `end` the generation of the leased rows, 0 if there were none, or
+   * `lost`.
+   */
   begin(owner: string): { end(generation: number | 'lost'): void } {
     const calls = this.#callsOf(owner)
     const call: Call = { after: calls.received, others: [] }
@@ -62,15 +72,19 @@ export class LostResponses {
     }
   }
 
-  /** Whether rows of a lost response have yet to be released. Only {@link LostResponses.watch} may start a call then. */
+  /**
+   * Whether the rows of a lost response have yet to be released. In that case a call must start through
+   * {@link LostResponses.watch}, which waits for a running release, and not through
+   * {@link LostResponses.begin}.
+   */
   hasLoss(owner: string): boolean {
     const calls = this.#owners.get(owner)
     return (calls?.lost ?? calls?.releasing) !== undefined
   }
 
   /**
-   * Releases rows leased to an owner by calls whose response was lost, and refunds their attempts. Tries once per
-   * failure; if that fails too, the leases expire.
+   * Releases the rows that were leased to an owner by calls whose response was lost, and refunds their
+   * attempts. The release is tried only once per loss; if it fails, the leases expire.
    */
   async release(
     { database, axis }: { readonly database: Database; readonly axis: AxisNames },

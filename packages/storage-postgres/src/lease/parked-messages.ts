@@ -8,11 +8,14 @@ const lookPauseMs = 1000
 /** Maximum messages identified per lookup. */
 const mostNamed = 10
 
-/** What lease calls have parked for an owner. */
+/** The messages that the lease calls of one owner have parked, that is, made dead letters. */
 export interface Parked {
   /** The parked messages whose ids are known. */
   readonly messages: readonly ParkedMessage[]
-  /** How many of them the leasing functions have not counted. */
+  /**
+   * How many of `messages` were parked by this process as unreadable, and so are missing from the count that
+   * the SQL functions return.
+   */
   readonly uncounted: number
 }
 
@@ -22,7 +25,10 @@ interface Parts {
   readonly monotonic: () => number
 }
 
-/** Identifies the messages that lease calls have parked; the leasing functions only count them. */
+/**
+ * Finds the ids of the messages that lease calls have made dead letters, since the SQL functions return only
+ * their number.
+ */
 export class ParkedMessages {
   readonly #parked = new Map<string, { messages: ParkedMessage[]; uncounted: number }>()
   #lookedMs = Number.NEGATIVE_INFINITY

@@ -1,6 +1,7 @@
 /*
- * A poll searches the queue for due rows. `pollOrdinary` reads one line per priority, `leaseLine` sweeps and scans a line,
- * and `callLease` runs the SQL function `lease`, which takes the rows and adds 1 to their attempts.
+ * A poll searches the queue for due rows. `pollOrdinary` goes through the line of each priority, `leaseLine`
+ * sweeps and scans one line, and `callLease` runs the SQL function `lease`, which takes the rows and adds 1
+ * to their attempts.
  */
 import type { LeaseBatch, LeasedEnvelope, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
 import { hasGroupLimit, maxPerKeyOf, priorities } from '@litebus/core/internal'
@@ -21,10 +22,16 @@ import type { Leasing, PassedRows, ScanState } from './scan-state.ts'
 import { sweepWhenDue } from './sweep.ts'
 import type { TenantRotation, Turn } from './tenant-rotation.ts'
 
-/** How long a group reads all its lines before it checks again whether any row has a priority. */
+/**
+ * After a row with a priority was found, how long a group reads the lines of all priorities before it tries
+ * the `normal` line alone again.
+ */
 const priorityMemoryMs = 10_000
 
-/** How long rows are taken to wait for their keys after a lease has met one. Later leases pass them unseen. */
+/**
+ * After a lease call has met a row that waits for its ordering key, how long the group is assumed to have
+ * such rows. Later calls cannot tell, because they no longer read those rows.
+ */
 const waitingMemoryMs = 1000
 
 /** Leases due messages that are not suspects. */
@@ -60,14 +67,15 @@ async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise
       maxBytes &&= leased.header.bytesLeft
     } catch (error) {
       if (lines.every(({ envelopes, header }) => envelopes.length + header.parked === 0)) throw error
-      // The caller must get what is leased already. A lasting fault fails its next call.
+      // The caller must get the rows that earlier lines have already leased. If the fault lasts, its next
+      // call fails.
       return { ...batchOf(leasing, request, lines), more: true }
     }
   }
   return batchOf(leasing, request, lines)
 }
 
-/** Leases at most one of the suspects that the last ordinary lease has passed. */
+/** Leases at most one of the suspects that the last ordinary lease call has skipped. */
 export async function pollSuspect(leasing: Leasing, request: LeaseRequest): Promise<SeparateLease> {
   const { context } = leasing
   const line = lineWithSuspects(leasing, request) ?? request
@@ -90,7 +98,10 @@ function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineReque
     .find((line) => states.of(line).suspects.length > 0)
 }
 
-/** Includes the messages parked by an earlier call that failed. */
+/**
+ * Combines the results of the lines into one batch. The batch also reports the messages that an earlier,
+ * failed call has dead-lettered.
+ */
 function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
   // `flatMap` copies element by element, which is slow.
   const envelopes = new Array<LeasedEnvelope>().concat(...lines.map((line) => line.envelopes))
@@ -111,10 +122,13 @@ function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLe
   }
 }
 
-/** Limit on the statements for one line, while they only end lost leases or put rows to sleep. */
+/**
+ * The most lease statements that one poll runs on a line. A statement is repeated if it has leased nothing,
+ * but only ended lost leases or put rows to sleep.
+ */
 const maxStatements = 4
 
-/** The rows of one line, and what is left in it. */
+/** The rows that were leased from one line, and what is known about the rows that remain in it. */
 type LineLease = DecodedLease & Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'>
 
 /** Leases the due messages of one line that are not suspects. */
@@ -124,7 +138,8 @@ async function leaseLine(context: LeaseContext, state: ScanState, request: LineR
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
     const { parked, suspects } = leased.header
-    // A visit that passes suspects does not report them.
+    // With tenant limits and `passesSuspects`, the statement does not report suspects, so the known ones are
+    // kept.
     state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])
     if (leased.envelopes.length + parked > 0 || !leased.more || statements === maxStatements) return leased
   }
@@ -144,7 +159,10 @@ async function visitTenants(
     : { ...leased, ...rotation.learn(turns, leased, context.monotonic(), request.ahead) }
 }
 
-/** Runs one lease statement: on the front of the line, or else on some suspects or tenants. */
+/**
+ * Runs one lease statement. It reads from the front of the line or, if they are given, only the rows of
+ * `suspects` or of the tenants in `turns`.
+ */
 async function scan(
   context: LeaseContext,
   state: ScanState,
@@ -162,7 +180,8 @@ async function scan(
     maxPerKeyOf(request),
     request.maxBytes ?? null,
     tickets.line,
-    // The position must pass the rows of limited tenants, although nothing is leased.
+    // A position advances only after a scan with a transaction id, and a scan that leases nothing gets no id
+    // by itself. With tenant limits, the position has to pass waiting rows even then.
     tickets.needsXid || limits !== null,
     suspects ?? null,
     request.fairTenants === true ? state.lastTenant : null,
@@ -195,11 +214,13 @@ async function callLease(
   const call = { text: `${axis.fn('lease')}(${list})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
-  // A table that has moved away and back is a new one, with rows that were placed by another clock.
+  // On movable tables, the table's OID is part of the server's identity. A table that has moved away and back
+  // is a new table, whose rows got their places from another server's clock.
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
-  // The timeout check is on the last row, which has no sequence, so that it runs after all the function's lock waits.
+  // `isAwaited` fails the statement if the caller has timed out. It is evaluated for the header, which is the
+  // last row and has no sequence, so that it runs after all lock waits of the function.
   const text = `select l.*, case when l.o_seq is null then ${server} || ' ' || ${snapshotColumn} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await lostResponses.watch(
     owner,
@@ -216,7 +237,10 @@ interface FoundTenants {
   readonly xid: number
 }
 
-/** Adds the tenants of the rows that have joined the line to its rotation. After a sweep, it looks for all late commits too. */
+/**
+ * Adds the tenants of newly due rows to the line's rotation. After a sweep, the search goes back for late
+ * commits without the usual limit.
+ */
 async function findTenants(
   { database, axis }: LeaseContext,
   passed: PassedRows,

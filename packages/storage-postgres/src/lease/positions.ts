@@ -1,12 +1,55 @@
-/** Which transactions had ended at some moment. */
+/*
+ * Scan positions: where a search for due rows starts.
+ *
+ * Problem. PostgreSQL keeps the index entries of deleted rows until a vacuum removes them. A scan that always
+ * began at the first entry would read all of those again, so a scan should begin where earlier scans have
+ * ended. But that alone would miss rows, because a transaction can insert a row, and commit only after scans
+ * have passed it.
+ *
+ * Terms.
+ * - The place of a row is its key in the scanned index. For a message, that is the time in microseconds at
+ *   which it became ready. For a wake-up, it is the id of the transaction that wrote it.
+ * - Each scan reports the place that it has reached: it saw no waiting row below that place.
+ * - The position is the place at which scans start. It is kept in this process, and only increases.
+ * - A writer is a transaction that was still open when the position moved, and so may have rows below the
+ *   position. It is remembered together with the previous position.
+ * - The lookback limits how far an ordinary scan goes back for a writer. Older rows are left to the sweep
+ *   (`sweep.ts`), which has a position of its own, without such a limit.
+ *
+ * The position moves in three scans:
+ * 1. A scan reaches a place, which becomes the candidate.
+ * 2. A later scan reports its own transaction id. Every transaction gets its id before its rows get their
+ *    places, so each transaction that can still commit a row below the candidate has a smaller id than this
+ *    one. (The `xmax` of a snapshot is no such bound: it follows the last transaction that ended, and younger
+ *    ones may be running.)
+ * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Of the
+ *    transactions with smaller ids, this scan has seen the rows of those that had ended. The others become
+ *    writers.
+ *
+ * Invariant. Each row below the position has been seen by a scan, belongs to a remembered writer, or is left
+ * to the sweep.
+ *
+ * Example. The position is 100. Transaction 700 inserts a row at place 150, and stays open.
+ * - The first scan cannot see that row, and reaches 200. The second scan runs as transaction 705.
+ * - The snapshot of the third scan shows that 700 is still open. The position moves to 200, and 700 is
+ *   remembered with 100. For as long as 700 stays open, scans start at 200, so a long transaction costs
+ *   nothing.
+ * - Transaction 700 commits. The next scan finds in its own snapshot that 700 has ended, starts at 100, and
+ *   leases the row. Once a scan from there reaches 200 again, 700 is forgotten.
+ */
+
+/** A snapshot of PostgreSQL, which tells which transactions had ended when it was taken. */
 export interface Snapshot {
-  /** None from this id on had. */
+  /** Transactions with this id or a higher one had not ended yet. */
   readonly xmax: number
-  /** Of the smaller ids, only these had not. */
+  /** The ids below `xmax` of the transactions that had not ended yet. */
   readonly open: readonly number[]
 }
 
-/** A column for {@link readSnapshot}. The functions that its statement calls see at least the same commits. */
+/**
+ * An SQL column with the snapshot of its statement, for {@link readSnapshot}. A function that the statement
+ * calls sees all commits in this snapshot, and possibly later ones.
+ */
 export const snapshotColumn = 'pg_current_snapshot()::text'
 
 /** Parses the text of a `pg_snapshot`. */
@@ -19,20 +62,26 @@ function hasEnded(xid: number, { xmax, open }: Snapshot): boolean {
   return xid < xmax && !open.includes(xid)
 }
 
-/** The id of no transaction. It has ended in every snapshot. */
+/** Stands in for a transaction id where there is no transaction. Every snapshot treats this id as ended. */
 const nobody = 0
 
-/** The starting state of a scan; passed back with its result. */
+/** Tells a scan where to start. It is passed back to {@link ScanPositions.end} with the result. */
 export interface ScanTicket {
-  /** Where the scan starts, unless one of the writers has ended. */
+  /** The position. The scan starts here, unless one of the `writers` has ended. */
   readonly start: number
-  /** By transaction id, the point to which the scan goes back if that transaction has ended. */
+  /**
+   * For each writer's transaction id, the place to which the scan goes back if that transaction has ended.
+   */
   readonly writers: ReadonlyMap<number, number>
-  /** The point that an earlier scan reached, if it is not a stored position yet. */
+  /** The highest place that earlier scans had reached when this scan began. */
   readonly candidate: number | undefined
 }
 
-/** Passes values to a function. A ticket becomes the start of its scan, so the first scan after a late commit finds its rows. */
+/**
+ * Builds the argument list and the parameter values for the call of an SQL function. A {@link ScanTicket}
+ * among the values becomes an expression for the start of the scan. That expression checks in the statement's
+ * own snapshot which writers have ended, so the very first scan after a late commit finds its rows.
+ */
 export function callArguments(given: readonly unknown[]): {
   readonly list: string
   readonly values: unknown[]
@@ -58,54 +107,59 @@ function isTicket(value: unknown): value is ScanTicket {
 
 /** The result of a scan. */
 export interface ScanReport {
-  /** The point that the scan reached. */
+  /** The place that the scan has reached: it saw no waiting row below this place. */
   readonly value: number
-  /** Rows that it leased, or may have passed. */
+  /**
+   * The number of rows that the scan has leased or may have skipped. The lookback is measured in these rows.
+   */
   readonly leased: number
   /**
    * The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id.
    */
   readonly xid: number | undefined
-  /** The snapshot of the statement that got the ticket. */
+  /** The snapshot of the scan's statement. */
   readonly snapshot: Snapshot
 }
 
 interface Point {
   readonly value: number
-  /** Total rows leased when it was stored. */
+  /** The running total of {@link ScanReport.leased} when this point was recorded. */
   readonly leased: number
 }
 
-/** No transaction from `xid` on writes below this point. */
+/** A place with a bound: no transaction with the id `xid` or a higher one writes rows below this place. */
 interface Position extends Point {
   readonly xid: number
 }
 
-/** How far a scan goes back to find a late commit; older ones are left to the sweep. */
+/**
+ * How far a scan goes back for a late commit, as a number of rows and of scans. Rows that lie further back
+ * are left to the sweep.
+ */
 export interface Lookback {
   readonly rows: number
   readonly scans: number
 }
 
-/** A scan goes back whenever a long transaction ends. It then reads dead index entries, or fetches all rows of a tenant at its limit. */
+/**
+ * The lookback of each kind of scan. Going back happens whenever a long transaction ends, and reads the dead
+ * index entries on the way. With tenant limits, it also fetches all waiting rows of the limited tenants, so
+ * the lookback is much shorter.
+ */
 export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
   tenantLimits: { rows: 500, scans: 10 },
   unlimited: { rows: Number.MAX_SAFE_INTEGER, scans: Infinity },
 }
 
-/**
- * Tracks where scans start, so that they skip the dead index entries below. A transaction that commits late adds rows
- * below the point that scans have passed. Any such transaction got its id before the next scan did, because ids are
- * assigned before places in the line; so the point a scan reached is stored with the next scan's transaction id. (A
- * snapshot's xmax cannot serve as that id: it follows the last transaction that ended, and younger ones may be running.)
- * After one more scan, later scans start at that point. The transactions before that id that are still open keep the
- * previous position, to which scans go back when they have ended. Until then they cost nothing.
- */
+/** The position of one kind of scan, with its writers. The top of this file explains both. */
 export class ScanPositions {
   #position: Position = { value: 0, xid: 0, leased: 0 }
   readonly #next: Position[] = []
-  /** The transactions that may have unseen rows below the position. Those that ended beyond the lookback count as `nobody`. */
+  /**
+   * The writers by transaction id, each with the point to which scans go back. Writers that have ended
+   * without a scan going back for them are merged into one entry under `nobody`.
+   */
   readonly #writers = new Map<number, Point>()
   #candidate: number | undefined
   #leased = 0
@@ -116,7 +170,7 @@ export class ScanPositions {
     this.#lookback = lookback
   }
 
-  /** Starts a scan. */
+  /** Returns the ticket for a new scan. It includes only the writers within the lookback. */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()
     for (const [xid, { value, leased }] of this.#writers)
@@ -136,7 +190,11 @@ export class ScanPositions {
     this.#candidate = Math.max(this.#candidate ?? 0, value)
   }
 
-  /** Moves the writers that have ended along with the scan, and forgets them when they reach the position. */
+  /**
+   * Updates the writers that have ended. If the scan went back for such a writer, the writer's point moves up
+   * to the place that the scan has reached, and the writer is forgotten once that place is at the position.
+   * If the scan did not go back far enough, the point is kept under `nobody`.
+   */
   #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {
     let { start } = ticket
     for (const [xid, from] of ticket.writers) if (hasEnded(xid, snapshot)) start = Math.min(start, from)

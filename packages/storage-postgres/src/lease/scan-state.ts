@@ -4,13 +4,17 @@ import { filterArguments, lineArguments, type LeaseContext, type LineRequest } f
 import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './positions.ts'
 import { TenantRotation } from './tenant-rotation.ts'
 
-/** How far idle scans may lead their position before one spends a transaction id on advancing it. */
+/**
+ * A position advances only after a scan with a transaction id, which an idle scan does not get by itself.
+ * Once idle scans are this far ahead of the position, the next scan asks for an id.
+ */
 const idleLeadMicros = 2_000_000
 
-/** The starting state of one lease. */
+/** The tickets for all scans of one lease call. */
 interface ScanTickets {
   /**
-   * The scan positions at the start of the lease. If they are reset meanwhile, the result does not update the new ones.
+   * The scan positions when the lease call began. If they are replaced meanwhile, its result does not update
+   * the new positions.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
@@ -31,20 +35,32 @@ interface DatabaseProgress {
   readonly sequence: number
 }
 
-/** Rows that scans need not walk over again. */
+/** All scan positions of one filter on one server. `positions.ts` explains them. */
 export class PassedRows {
   readonly line: ScanPositions
-  /** With fair shares, the position among rows without a tenant. */
+  /** With `fairTenants`, the position among the rows without a tenant. */
   readonly unscoped: ScanPositions = new ScanPositions()
-  /** With tenant limits, the tenants of all rows below `arrivals`. */
+  /**
+   * With tenant limits, the tenants that have due rows. `arrivals` is the position up to which rows have been
+   * searched for further tenants.
+   */
   readonly rotation: TenantRotation = new TenantRotation()
   readonly arrivals: ScanPositions = new ScanPositions(lookbacks.tenantLimits)
-  /** The message sequence at the last search for tenants, and whether a sweep has run since. */
+  /**
+   * `arrivedSequence` is the message sequence at the last search for tenants. `isSwept` tells whether a sweep
+   * has run since that search.
+   */
   arrivedSequence = 0
   isSwept = false
-  /** The position of sweeps: no row of the filter, waiting or leased, has a place below it. */
+  /**
+   * The position of the sweeps. Unlike `line`, it stays below leased rows too, so that a sweep finds their
+   * leases if they are lost.
+   */
   readonly low: ScanPositions = new ScanPositions(lookbacks.unlimited)
-  /** The position among the wake-ups of the group, whose place is the id of their transaction. */
+  /**
+   * The position among the wake-ups of the group. The place of a wake-up is the id of the transaction that
+   * wrote it.
+   */
   readonly wakeUps: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /** The latest server state that a lease has reported. */
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
@@ -55,11 +71,14 @@ export class PassedRows {
   }
 }
 
-/** The scan positions of one filter. Processors with other filters skip different rows. */
+/**
+ * What this process remembers between the lease calls for one line and filter. Each filter has its own state,
+ * because each skips different rows.
+ */
 export class ScanState {
   /** The scan positions on the current server. */
   passed: PassedRows
-  /** With fair shares, the tenant that had the last turn. */
+  /** With `fairTenants`, the tenant that had the last turn. */
   lastTenant = ''
   /** Sequences of the suspects that wait for a lease of their own. */
   suspects: readonly string[] = []
@@ -67,7 +86,9 @@ export class ScanState {
   /** How long the last sweep took. */
   sweptInMs = 0
   nextRepairMs = 0
-  /** The lane after which the repair pass continues. */
+  /**
+   * The last ordering key, as a lane id, that the repair pass has checked. The next pass continues after it.
+   */
   repairCursor = ''
   readonly #lookback: Lookback
 
@@ -77,7 +98,7 @@ export class ScanState {
     this.passed = new PassedRows(lookback)
   }
 
-  /** Starts a lease. */
+  /** Returns the tickets for a new lease call. */
   begin(): ScanTickets {
     const { passed } = this
     const line = passed.line.begin()
@@ -93,7 +114,8 @@ export class ScanState {
   }
 
   /**
-   * Records a lease. Returns false if the server has changed, or its clock or sequence went backwards.
+   * Records the result of a lease call. If the server has changed, or its clock or sequence has gone
+   * backwards, discards all positions and returns false.
    */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
     const { header, envelopes, server, snapshot } = leased
@@ -101,8 +123,8 @@ export class ScanState {
     const { now, sequence } = header
     const isOther = progress.server !== '' && server !== progress.server
     if (isOther || now < progress.now || sequence < progress.sequence) {
-      // Failover to a standby that may have lagged, or the clock was set back: finished rows may be queued again, and
-      // new rows may appear below all scan positions.
+      // After a failover to a standby that was lagging, or after the clock was set back, finished rows may be
+      // queued again, and new rows may appear below all scan positions.
       if (this.passed === passed) this.passed = new PassedRows(this.#lookback)
       return false
     }
@@ -112,7 +134,8 @@ export class ScanState {
       sequence: Math.max(sequence, passed.progress.sequence),
     }
     this.lastTenant = header.tenant ?? this.lastTenant
-    // A scan also passes the rows that others lease and that its filter excludes. The sequence estimates their number.
+    // A scan also moves past the rows that other processes lease, and those that its filter excludes. The
+    // growth of the message sequence serves as an estimate of their number.
     const rows = Math.max(envelopes.length, sequence - progress.sequence)
     const report = { xid: header.xid ?? undefined, snapshot, leased: rows }
     passed.line.end(tickets.line, { ...report, value: header.front })
@@ -135,7 +158,8 @@ export class ScanStates {
     const key = JSON.stringify([filterArguments(request), lineArguments(request)])
     const known = this.#states.get(key)
     if (known !== undefined) return known
-    // Filters come from configuration, so there are few. If they are generated dynamically, the states are reset.
+    // Filters come from the configuration, so there are few. The limit only protects against filters that are
+    // generated at run time.
     if (this.#states.size >= 192) this.#states.clear()
     const state = new ScanState(
       request.tenantLimits === undefined ? lookbacks.ordinary : lookbacks.tenantLimits,
@@ -152,7 +176,10 @@ export interface Leasing {
   readonly priorities: PriorityTurns
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
-  /** Whether a transaction, perhaps that of a handler, has written a delayed row. Such a row notifies nobody. */
+  /**
+   * Whether a delayed row was written in a transaction, possibly by a handler. Nobody is notified of such a
+   * row, so a success may have to be followed by a poll.
+   */
   usesDelays?: boolean
   hasWaitingUntilMs: number
   usesPrioritiesUntilMs: number

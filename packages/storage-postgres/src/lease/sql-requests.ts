@@ -1,4 +1,12 @@
-/* The requests of `enqueue` share one group and run concurrently. These two rules keep that from showing in their messages. */
+/*
+ * Two extra rules for leasing the requests that the SQL function `enqueue` stores. A worker turns each
+ * request into a message. The requests of all contracts share one group, and run concurrently, which would
+ * have two visible effects:
+ *
+ * - A backlog of one contract would delay all others. `inContractTurns` lets the contracts take turns.
+ * - Of two requests with the same idempotency key, the later one (the repeat) could be sent before the
+ *   earlier one (the first call), and its payload would win. `withoutEarlyRepeats` makes the repeat wait.
+ */
 import type { MessageStore } from '@litebus/core'
 import {
   sqlRequests,
@@ -15,18 +23,24 @@ import type { LeaseContext } from './lease-context.ts'
 type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>
 type Leaser = Pick<MessageStore, 'lease' | 'release'>
 
-/** A search that finds no other contract is followed by a rest of this multiple of its duration. */
+/** If a search for other contracts finds none, the next search waits for this multiple of its duration. */
 const restPerSearch = 10
 const repeatDelayMs = 500
-/** The planner expects one call per key, and would read and sort all earlier ones for each repeat. */
+/**
+ * Settings that force index scans. The planner expects one request per idempotency key, and would otherwise
+ * read and sort all earlier requests for each repeat.
+ */
 const byIndex = { enable_seqscan: 'off', enable_bitmapscan: 'off', enable_sort: 'off' }
 const soon = `now() + interval '${String(repeatDelayMs)} milliseconds'`
 
-/** After a full batch, the next one leaves out its contracts, until no other contract has a request. */
+/**
+ * Lets contracts take turns. After a full batch, the next lease call leaves out the contracts of that batch.
+ * Once no other contract has a request, all contracts are included again.
+ */
 export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): LeaseOrdinary {
   let served = new Set<string>()
   let searchAt = -Infinity
-  /** Suspects are leased under the whole filter. */
+  /** Taken only from calls with the complete filter, because suspects are leased under that filter. */
   let suspectsWaiting = false
   return async (request) => {
     if (request.handles === undefined || request.except !== undefined) return lease(request)
@@ -55,7 +69,10 @@ function contractsOf(envelopes: readonly LeasedEnvelope[]): Set<string> {
   return new Set(envelopes.map(({ message }) => message.contractName))
 }
 
-/** Releases a request, and the rest of its ordering key, while the first call of its idempotency key is unfinished. */
+/**
+ * Wraps `lease` so that a repeat is released again while the first call of its idempotency key is unfinished.
+ * The later requests of the repeat's ordering key are released with it.
+ */
 export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leaser['lease'] {
   return async (request) => {
     const batch = await leaser.lease(request)
@@ -81,12 +98,18 @@ export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leas
   }
 }
 
-/** A request `m` with an idempotency key has a UUID of version 8, whose first half is a hash of the key. This fills the second. */
+/**
+ * SQL for the lowest (`0`) or highest (`f`) id that a request with the same idempotency key as the request
+ * `m` can have. Such ids are UUIDs of version 8, whose first half is a hash of the key.
+ */
 function idOfKey(digit: '0' | 'f'): string {
   return `(left(m.id::text, 19) || repeat('${digit}', 16))::uuid`
 }
 
-/** The first call `f` that a request `m` repeats. A dead letter has sent nothing. */
+/**
+ * SQL that finds, as `f`, the earliest other request with the idempotency key of the request `m`. Dead
+ * letters are left out, because they have sent nothing.
+ */
 function firstCall({ message, dead }: AxisNames): string {
   return `lateral (
     select f.seq, (f.ordering_key = m.ordering_key) is not true as can_be_passed from ${message} f
@@ -95,7 +118,10 @@ function firstCall({ message, dead }: AxisNames): string {
     order by f.id limit 1) f`
 }
 
-/** Returns the ids of the early repeats in a batch, and brings back those that were set aside for its first calls. */
+/**
+ * Returns the ids of the repeats in a batch whose first call is unfinished. For each first call in the batch,
+ * it also makes the repeats that `setRepeatsAside` has delayed due again soon.
+ */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,
   envelopes: readonly LeasedEnvelope[],
@@ -122,8 +148,12 @@ async function sortOutRepeats(
 }
 
 /**
- * Clears the front of the lines of repeats whose first call has no lease. The lock on that call makes its next lease see them.
- * They also return after a minute, in case it is cancelled or an earlier release takes it.
+ * Delays the repeats at the front of the lines whose first call is not leased yet, so that they do not fill
+ * every batch.
+ *
+ * Each first call is locked meanwhile, so the call that leases it later sees the delayed repeats, and brings
+ * them back. The delay ends after a minute anyway, in case the first call is cancelled, or is leased by an
+ * earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

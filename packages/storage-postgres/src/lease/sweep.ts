@@ -3,10 +3,13 @@ import { filterArguments, lineArguments, type LeaseContext, type LineRequest } f
 import { callArguments, readSnapshot, snapshotColumn } from './positions.ts'
 import type { ScanState } from './scan-state.ts'
 
-/** Share of the time that sweeps may take. */
+/** The largest fraction of the time that a process may spend on the sweeps of one line. */
 const maxShare = 0.05
 
-/** Sweeps per repair pass, while it finds nothing. */
+/**
+ * Every fifth sweep includes a repair pass, which wakes rows that are asleep by mistake. After a pass has
+ * woken a row, the next sweep includes another.
+ */
 const sweepsPerRepair = 5
 
 interface SweepHeader {
@@ -22,14 +25,21 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
   return Math.min(Math.max(leaseMs / 10, 50), 2000)
 }
 
-/** A leader reaches every row of its filter, by its scans or its sweeps. A rotation of tenants relies on its own process's sweeps. */
+/**
+ * Whether this process can skip its sweep, because the leader of the group finds every row of the same filter
+ * by its own scans and sweeps. With tenant limits it cannot, because each process needs its own sweeps to
+ * keep its rotation of tenants complete.
+ */
 function isLeftToLeader(context: LeaseContext, { group, except, tenantLimits }: LeaseRequest): boolean {
   return except === undefined && tenantLimits === undefined && context.standsBy(group)
 }
 
 /**
- * Recovers messages that lease scans have already passed: expired leases, dead owners and late commits. Due every tenth
- * of `leaseMs` (50 ms to 2 s); less often if sweeps are slow, and again at once after a full batch.
+ * Runs a sweep if one is due. A sweep recovers the rows below the scan position: rows whose lease has expired
+ * or whose owner is dead, and rows that were committed late.
+ *
+ * A sweep is due every tenth of `leaseMs`, but between 50 ms and 2 s. It runs less often if sweeps are slow,
+ * and again at once if it has hit its row limit.
  */
 export async function sweepWhenDue(
   context: LeaseContext,
@@ -69,10 +79,11 @@ export async function sweepWhenDue(
     if (repair.repaired > 0) context.onRepaired(repair.repaired)
   }
   const tookMs = context.monotonic() - startedMs
-  // One slow sweep may have waited for a connection or a lock, and must not put off the next one by minutes.
+  // Uses the shorter of the last two sweeps. A single slow sweep may only have waited for a connection or a
+  // lock, and must not put off the next sweep by minutes.
   const costMs = Math.min(tookMs, state.sweptInMs)
   state.sweptInMs = tookMs
-  // A full batch means that more work is waiting.
+  // The sweep has hit its row limit, so more rows are waiting.
   if (header.full) state.nextSweepMs = startedMs
   else state.nextSweepMs = Math.max(state.nextSweepMs, startedMs + costMs / maxShare)
 }

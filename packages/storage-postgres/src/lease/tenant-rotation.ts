@@ -1,37 +1,48 @@
 import type { LeaseBatch } from '@litebus/core/adapter'
 import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 
-/** A tenant that has due rows, as of its last visit. */
+/** A tenant in the rotation, with what the last lease call that visited it has found. */
 export interface Turn {
   readonly tenant: string
-  /** None of its known rows has an earlier place. */
+  /**
+   * The place at which the search for the tenant's rows starts. None of its known rows has an earlier place.
+   */
   readonly start: number
   readonly state: TenantVisit[2]
-  /** When it gets its next token, if it lacks one. */
+  /** If the tenant is waiting for a token of its rate limit, the monotonic time at which it gets one. */
   readonly tokenAtMs?: number | undefined
 }
 
-/** Tenants that a lease tries after one that found nothing. */
+/** How many tenants a lease call visits if the previous call found nothing. */
 const searchBreadth = 250
 
-/** A visit costs more than a row, so a large batch takes up to this many rows from each of fewer tenants. */
+/**
+ * Visiting a tenant costs more than leasing a row. So a large batch takes up to this many rows per tenant,
+ * and visits fewer tenants.
+ */
 const longestTurn = 5
 const leastBreadth = 16
 
-/** Tenants without a token that each lease visits all the same, to notice that their rows are gone. */
+/** How many tenants without a token each lease call visits anyway, to notice if their rows are gone. */
 const sampled = 4
 
 /**
- * The tenants of one line in the order of their turns. It only chooses whom a lease visits; the database applies the limits.
- * A tenant stays while it has due rows, even leased ones, since these can return to their places.
+ * The tenants of one line, in the order of their turns. The rotation only chooses which tenants a lease call
+ * visits; the database applies the limits. A tenant stays in the rotation while it has due rows. Leased rows
+ * count too, because a release returns them to their old places.
  */
 export class TenantRotation {
-  /** The empty tenant stands for the rows without one, and always stays. */
+  /**
+   * The tenants in the order of their turns. The empty name stands for the rows without a tenant, and is
+   * never removed.
+   */
   readonly #turns = new Map<string, Turn>([['', { tenant: '', start: 0, state: 'busy' }]])
   #isSearching = false
-  /** Grows while the batches are full. */
+  /**
+   * How many rows each visited tenant is expected to contribute. The number grows while the batches are full.
+   */
   #rowsPerTurn = 1
-  /** Whether the last call of `next` stopped before the end. */
+  /** Whether the last call of `next` has left out tenants because it already had enough. */
   #isPartial = false
 
   /** Records that a tenant has a row at a place. */
@@ -45,18 +56,24 @@ export class TenantRotation {
     })
   }
 
-  /** Whether a tenant has rows here that wait for a slot, a token or their turn. */
+  /** Whether a tenant has rows in this line that wait for a slot, a token or the tenant's turn. */
   isWaiting(tenant: string): boolean {
     return tenant !== '' && (this.#turns.get(tenant)?.state ?? 'busy') !== 'busy'
   }
 
-  /** A tenant that waits in a line ahead leaves its next slot or token to that line. */
+  /**
+   * The tenants that may be visited. A tenant that is waiting in a line in `ahead` is left out, so that its
+   * next slot or token goes to that line.
+   */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
       if (!ahead.some((line) => line.isWaiting(turn.tenant))) yield turn
   }
 
-  /** The tenants for the next lease. Those that wait for a lease to end do not count: there are no more of them than leases. */
+  /**
+   * Chooses the tenants that the next lease call visits. Tenants that wait for one of their leases to end are
+   * included without counting towards the limit, since there cannot be more such tenants than leases.
+   */
   next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []
     const breadth = Math.min(limit, Math.max(leastBreadth, Math.ceil(limit / this.#rowsPerTurn)))
@@ -72,7 +89,10 @@ export class TenantRotation {
     return turns
   }
 
-  /** Records a lease for some turns, and returns what is left to do. */
+  /**
+   * Records the result of a lease call that has visited `turns`, and returns whether and when the caller
+   * should lease again.
+   */
   learn(
     turns: readonly Turn[],
     { header, envelopes }: DecodedLease,
@@ -83,14 +103,15 @@ export class TenantRotation {
     const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
     for (const turn of turns) {
       const { tenant } = turn
-      // A concurrent call knows of rows that this one may have missed.
+      // A concurrent call has updated this tenant, and may know of rows that this call has missed.
       if (this.#turns.get(tenant) !== turn) continue
       const visit = visits.get(tenant)
       const [, start, state, waitMs] = visit ?? [tenant, turn.start, 'ready', null]
       const keepsTurn = state === 'ready' && header.isFull && !served.has(tenant)
       if (!keepsTurn) this.#turns.delete(tenant)
       if (start === null && tenant !== '') continue
-      // If listed rows led to nothing, they are locked or suspects, and polling at once would not help.
+      // If a tenant had ready rows, and the call reports no more work, the remaining rows are locked or are
+      // suspects. Polling again at once would not help.
       const isStuck = visit?.[2] === 'ready' && !header.more
       const tokenAtMs = waitMs === null ? undefined : nowMs + waitMs
       this.#turns.set(tenant, { tenant, start: start ?? 0, state: isStuck ? 'busy' : state, tokenAtMs })
@@ -111,7 +132,10 @@ export class TenantRotation {
   }
 }
 
-/** `Infinity` if it waits for a lease to end. */
+/**
+ * Returns how long a tenant has to wait before it can be served: `Infinity` if it waits for one of its leases
+ * to end.
+ */
 function waitOf({ state, tokenAtMs = Infinity }: Turn, nowMs: number): number {
   return state === 'ready' ? 0 : tokenAtMs - nowMs
 }
