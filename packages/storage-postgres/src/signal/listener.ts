@@ -15,13 +15,16 @@ export interface ListenerClient {
   connect(): Promise<unknown>
   /** Runs a statement. */
   query(text: string, values?: unknown[]): Promise<unknown>
-  /** Whether it leads to a pooler, in any mode. */
+  /** Whether the connection leads to a pooler, in any pooling mode. */
   isPooled?(): Promise<boolean>
-  /** Whether a statement of any of its users is unanswered. */
+  /**
+   * Whether a statement is still unanswered, from any of the storages and transports that share the
+   * connection.
+   */
   isBusy?(): boolean
   /** Closes the connection. */
   end(): Promise<unknown>
-  /** Replaces `end` at a stop, if others may share the connection. */
+  /** Called instead of `end` when the listener closes, if others may share the connection. */
   leave?(): Promise<unknown>
   /** Listens for notifications. */
   on(event: 'notification', listener: (message: { payload?: string | undefined }) => void): unknown
@@ -69,21 +72,32 @@ interface Connection {
 /** Payload prefix of the test notifications that a listener sends to itself. */
 const echoPrefix = 'echo:'
 
-/** Payload prefix of announcements. Released packages ignore them as tests of others; version 2 wakes on all other payloads. */
+/**
+ * Payload prefix of the announcements of leaders. It begins with `echoPrefix`, so that released packages
+ * ignore an announcement as another listener's test notification. The package for schema version 2 would poll
+ * on any other payload.
+ */
 export const announcementPrefix: string = `${echoPrefix}lead:`
 
 const heartbeatMs = 15_000
 const answerMs = 5_000
-/** Limit on the test notifications of one check, while they prove nothing. */
+/**
+ * The most test notifications that one check sends. A test is repeated if its arrival does not prove that the
+ * connection is direct.
+ */
 const maxEchoes = 5
 const firstRetryMs = 250
 const longestRetryMs = 30_000
-/** A direct connection carries the signs of life of its process, so it is replaced sooner. */
+/**
+ * The longest delay before a lost direct connection is replaced. It is short, because that connection shows
+ * other processes that this process is alive.
+ */
 const longestDirectRetryMs = 1000
 
 /**
- * Keeps one connection listening. Connections can die silently behind firewalls and poolers, so the listener notifies
- * itself regularly and reconnects if that does not arrive. After each connect, work may have been missed.
+ * Keeps one connection listening for notifications. Connections can die silently behind firewalls and
+ * poolers, so the listener regularly sends itself a test notification, and reconnects if that does not
+ * arrive. After each connect, it calls `onWork`, since notifications may have been missed.
  */
 export class Listener {
   readonly #options: ListenerOptions
@@ -91,7 +105,10 @@ export class Listener {
   #connection: Connection | undefined
   #timer: Timer | undefined
   #failures = 0
-  /** Whether the last test notification arrived. Without a pooler, it holds for the next connection, which so need not wait for the pool. */
+  /**
+   * Whether the last test notification has shown the connection to be direct. Without a pooler, the next
+   * connection is assumed to be direct too, so that it need not wait for a test through the pool.
+   */
   #isDirect = false
 
   /** Does nothing before {@link Listener.start}. */
@@ -116,12 +133,15 @@ export class Listener {
     void this.#options.apart(() => this.#connect())
   }
 
-  /** Runs a short statement on the listening connection, if there is one. A lock must not hold up its signs of life. */
+  /**
+   * Runs a short statement on the listening connection, or returns undefined if there is none. The statement
+   * has a lock timeout of 10 ms, so that it cannot hold up the signs of life on that connection.
+   */
   run(text: string, values: readonly unknown[]): Promise<readonly Row[]> | undefined {
     const connection = this.#connection
     if (connection === undefined || this.isDegraded) return undefined
     const { client } = connection
-    // Queued together, so that no other statement comes between them.
+    // The three statements are queued together, so that no other statement comes between them.
     const answers = this.#options.apart(() =>
       Promise.all([
         client.query('begin isolation level read committed; set local lock_timeout = 10'),
@@ -162,7 +182,7 @@ export class Listener {
       await this.#answered(connection, client.query(`listen ${quote(channel)}`))
       connection.isPooled =
         client.isPooled !== undefined && (await this.#answered(connection, client.isPooled()))
-      // Its mode may have changed.
+      // The pooler may have changed its pooling mode, so the connection has to be tested again.
       if (connection.isPooled) this.#isDirect = false
       if (this.#isDirect) await this.#announce(connection)
       await this.#check(connection)
@@ -200,7 +220,8 @@ export class Listener {
    */
   async #check(connection: Connection, echoes = 1): Promise<void> {
     const payload = echoPrefix + randomUUID()
-    // While a statement runs, a pooler in transaction mode also passes on the notifications of its session.
+    // While this connection runs a statement, even a pooler in transaction mode passes notifications on. An
+    // arrival at such a time does not prove that the connection is direct.
     const heard = new Promise<{ readonly isProof: boolean }>((resolve) => {
       connection.hear = (found) => {
         if (found === payload)
@@ -268,7 +289,8 @@ export class Listener {
     this.#connection = undefined
     connection?.ended.abort()
     if (connection?.isPooled === true && !this.#isDirect) {
-      // A pooler in transaction mode keeps the session that was tested, and usually offers it again first.
+      // A pooler in transaction mode keeps the server session that ran `listen`, and that session would go on
+      // listening. The pooler usually assigns the same session again, so `unlisten` is likely to reach it.
       const { channel, clock } = this.#options
       const unlistened = connection.client.query(`unlisten ${quote(channel)}`)
       await withTimeoutOr(unlistened, { clock, limitMs: firstRetryMs / 2 }, undefined)

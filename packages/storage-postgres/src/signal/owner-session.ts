@@ -24,37 +24,60 @@ interface OwnerSessionOptions {
 interface LockedConnection extends DirectConnection {
   readonly session: string
   readonly backend: string
-  /** Whether the owners are registered under this session. From then on they are safe while the connection lasts. */
+  /**
+   * Whether the owners are registered under this session. From then on, no other process ends their leases
+   * early while the connection lasts.
+   */
   isRegistered: boolean
-  /** Whether the table lacks a new owner, or may have rows without a lock. */
+  /**
+   * Whether the owners have to be registered again, because there is a new owner, or the table may name a
+   * session that holds no lock.
+   */
   isOutdated: boolean
-  /** The sign of life in flight. */
+  /**
+   * The sign of life that has been sent and not answered yet, with the number of ticks that it has waited.
+   */
   pending: { readonly done: Promise<void>; ticks: number } | undefined
 }
 
 type RegisterStatement = (holdsLock: boolean) => OwnerStatement
 
 const ticksPerTimeout = 10
-/** A sign of life is trusted for this many ticks. That leaves one tick to notice its expiry, and one for handlers to end. */
+/**
+ * A sign of life is trusted for this many of the ten ticks in `timeoutMs`. That leaves one tick to notice its
+ * expiry, and one for handlers to end.
+ */
 const trustedTicks = 8
-/** A connection that does not respond is replaced. Counted in ticks, so that a blocked event loop is no timeout. */
+/**
+ * A connection that does not respond for this many ticks is replaced. Ticks are counted instead of time, so
+ * that a blocked event loop does not cause a timeout.
+ */
 const silentTicks = 3
 /** Limit on the signs of life that one lease call waits for. */
 const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
-/** `listen` may name a role without privileges on the tables, and its default isolation level may cause a conflict. */
+/**
+ * The SQLSTATEs after which a registration is repeated through the pool. The option `listen` may name a role
+ * without privileges on the tables, or with a default isolation level that causes a serialization failure.
+ */
 const statesForPool = new Set<string | undefined>(['42501', '40001'])
 
 /**
- * Lets other processes detect a crash of this one, and stops this one before they can mistake it for dead.
+ * Lets other processes detect a crash of this process, and stops its handlers before they can mistake it for
+ * dead.
  *
- * The listening connection holds an advisory lock, and the owner table maps lease owners to it. Other processes end an
- * owner's leases after they have seen its lock missing for `timeoutMs`. A sign of life is either a response on the
- * connection that holds the lock, or a new row in the table. Both prove that this period did not begin before the
- * statement was sent, so leases are trusted for most of `timeoutMs` from then. After that no work starts. Running work is
- * aborted too, unless the connection is still open, as after a blocked event loop: its next response proves that the lock
- * was never missing.
+ * The listening connection holds an advisory lock, whose key is called the session. The owner table maps each
+ * lease owner to its session. Other processes end an owner's leases after they have seen that lock missing
+ * for `timeoutMs`.
+ *
+ * A sign of life is either a response on the connection that holds the lock, or a new row in the owner table.
+ * Both prove that no other process began to count `timeoutMs` before the statement was sent. So this process
+ * trusts its leases for most of `timeoutMs` from then.
+ *
+ * When that trust expires, no more work starts. Running work is aborted too, unless the connection is still
+ * open, as after a blocked event loop. In that case, its next response proves that the lock was never
+ * missing.
  */
 export class OwnerSession {
   readonly #options: OwnerSessionOptions
@@ -62,10 +85,16 @@ export class OwnerSession {
   readonly #tickMs: number
   readonly #owners = new Set<string>()
   #connection: LockedConnection | undefined
-  /** The session of the listening connection, from before its lock is taken: a write that is sent then may arrive later. */
+  /**
+   * The session of the listening connection. It is set before the lock is taken, because a registration that
+   * is sent in the meantime may arrive after that.
+   */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
-  /** Infinite until the first registration is sent: the leases of an unregistered owner only expire. */
+  /**
+   * The monotonic time until which leases are trusted. It is infinite until the first registration is sent,
+   * because no other process ends the leases of an unregistered owner before they expire.
+   */
   #trustedUntil = Infinity
   #term = this.#newTerm()
   #timer: Timer | undefined
@@ -79,9 +108,10 @@ export class OwnerSession {
   }
 
   /**
-   * The guard for the leases of a call that starts now. Sends a sign of life first if the last one is too old.
+   * Returns the guard for the leases of a call that starts now. Sends a sign of life first if the last one is
+   * too old.
    *
-   * @throws StoreUnavailableError if that fails.
+   * @throws StoreUnavailableError if the sign of life cannot be sent.
    */
   async guard(): Promise<LeaseGuard> {
     for (let sent = 0; sent < maxConfirmations && !this.#isTrusted() && !this.#isClosed; sent += 1) {
@@ -91,7 +121,9 @@ export class OwnerSession {
     return this.#term.guard
   }
 
-  /** The same without waiting; undefined if the last sign of life is too old. */
+  /**
+   * Like {@link OwnerSession.guard}, without waiting. Returns undefined if the last sign of life is too old.
+   */
   validGuard(): LeaseGuard | undefined {
     const { guard } = this.#term
     return guard.isValid() ? guard : undefined
@@ -132,11 +164,13 @@ export class OwnerSession {
     if (this.#owners.size > 0) void this.#beat(this.#connection)
   }
 
-  /** Deletes this process's rows, so that leases which it still holds last until they expire. */
+  /**
+   * Deletes this process's rows from the owner table. Leases that it still holds then last until they expire.
+   */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
-    // A shared connection outlives this storage.
+    // The lock is released explicitly, because a shared connection stays open after this storage has closed.
     this.#connection?.query('select pg_advisory_unlock($1::bigint)', [this.#locked]).catch(() => undefined)
     if (this.#trustedUntil === Infinity) return
     try {
@@ -144,11 +178,14 @@ export class OwnerSession {
       await this.#options.database.run('deregister lease owners', ...this.#table.deregister())
       this.#extendTrust(Infinity)
     } catch {
-      // Other processes take this one for dead, and delete its rows a day later.
+      // The rows remain. Other processes take this process for dead, and delete them a day later.
     }
   }
 
-  /** Sessions tick together, so that those on one connection share their signs of life. */
+  /**
+   * All sessions of this process tick at the same moments, so that those on one connection can share a sign
+   * of life.
+   */
   #scheduleTick(): void {
     this.#timer = pollingClock(this.#options.clock).schedule(this.#tickMs, () => {
       this.#scheduleTick()
@@ -181,7 +218,8 @@ export class OwnerSession {
   async #confirm(connection: LockedConnection): Promise<void> {
     if (!connection.isRegistered || connection.isOutdated) {
       connection.isOutdated = false
-      // No rows precede the first registration, so the connection protects the leases from the start.
+      // Before the first registration, the table has no rows that could make these owners look dead. So this
+      // connection protects their leases from the start.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -215,12 +253,14 @@ export class OwnerSession {
 
   async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
-    // The statement may take effect even if its response is lost.
+    // Trust becomes limited before the statement is sent, because the registration may take effect even if
+    // its response is lost.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // A new row says nothing about the time before it, so it cannot save leases whose trust has expired.
+    // A new row proves nothing about the time before it was written, so it cannot save leases whose trust has
+    // already expired.
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()
@@ -248,11 +288,15 @@ export class OwnerSession {
     this.#term.revocation.abort()
   }
 
-  /** A term is a period in which no other process can have seen this one as dead. */
+  /**
+   * Starts a term: a period in which no other process can have taken this process for dead. All leases of a
+   * term share one guard, which is revoked when the term ends.
+   */
   #newTerm(): { readonly guard: LeaseGuard; readonly revocation: AbortController } {
     const revocation = new AbortController()
     const revoked = revocation.signal
-    // Each unfinished batch adds a listener.
+    // Each unfinished batch adds a listener to this signal, so Node's warning about many listeners is
+    // switched off.
     setMaxListeners(0, revoked)
     return { revocation, guard: { revoked, isValid: () => !revoked.aborted && this.#isTrusted() } }
   }

@@ -3,23 +3,31 @@ import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 
-/** A row that is not renewed expires after this time, so that a process that died while idle does not slow every commit. */
+/**
+ * How long a request for notifications lasts unless it is renewed. It has to expire, or a process that died
+ * while idle would make every later commit send a notification.
+ */
 const sleepMs = 30_000
 
 interface SleeperParts {
   readonly database: Database
   readonly names: Names
   readonly axis: Axis
-  /** Tells processes apart. */
+  /** Identifies this process among those that ask for notifications. */
   readonly id: string
   readonly group: string
   readonly monotonic: () => number
 }
 
-/** The subscription of one group: a row that asks its writers for notifications. */
+/**
+ * Manages the row in the table `sleeper` with which an idle process asks senders to notify it of new messages
+ * for one group. To sleep is to subscribe in this way, and to wake is to unsubscribe.
+ */
 export class Sleeper {
   readonly #parts: SleeperParts
-  /** The union of the filters of this process. Null stands for all values. */
+  /**
+   * The contracts and tenants that any processor of the group in this process leases. Null stands for all.
+   */
   readonly #contracts = new Set<string | null>()
   readonly #tenants = new Set<string | null>()
   #asleepUntilMs = -Infinity
@@ -35,7 +43,7 @@ export class Sleeper {
     return this.#parts.monotonic() < this.#asleepUntilMs
   }
 
-  /** Subscribes, or renews the subscription. Resolves with true if a new one has begun. */
+  /** Subscribes, or renews the subscription. Resolves with true if there was no subscription before. */
   async sleep(): Promise<boolean> {
     const nowMs = this.#parts.monotonic()
     const leftMs = this.#asleepUntilMs - nowMs
@@ -53,7 +61,7 @@ export class Sleeper {
     if (this.#contracts.size + this.#tenants.size > before) this.#asleepUntilMs = -Infinity
   }
 
-  /** Unsubscribes; the row stays, so that the table does not grow. */
+  /** Unsubscribes. The row is updated and not deleted, so that frequent changes do not bloat the table. */
   wake(): void {
     if (this.#asleepUntilMs === -Infinity) return
     this.#asleepUntilMs = -Infinity
@@ -65,7 +73,9 @@ export class Sleeper {
     if (this.#lastWrite !== undefined) await this.#write(null)
   }
 
-  /** Serializes the writes. After a failure, the next wait subscribes again. */
+  /**
+   * Writes the row, after all earlier writes. If the write fails, the next call of `sleep` subscribes again.
+   */
   #write(ms: number | null): Promise<unknown> {
     const { database, names, axis, id, monotonic } = this.#parts
     const group = storedGroup(this.#parts.group)

@@ -10,10 +10,13 @@ import { NotificationBudget } from './notification-budget.ts'
 import { Sleeper } from './sleepers.ts'
 import { GroupSignal } from './work-signal.ts'
 
-/** One work signal per group, so that a busy group neither wakes an idle one nor ends its subscription. */
+/**
+ * The work signals of the inbox or the outbox. Each group has its own signal, so that a busy group neither
+ * wakes an idle group nor ends that group's subscription.
+ */
 export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
   readonly budget: NotificationBudget
-  /** The store adds the groups that make claims. */
+  /** The claims of each group. `lease/lease.ts` adds an entry when a group that may claim first polls. */
   readonly claims: Map<string, GroupClaims>
   of(group: string): GroupSignal
   /** The signal of a group, if this process polls it. */
@@ -40,7 +43,10 @@ interface SignalParts {
   readonly notify: (payload: string) => Promise<unknown>
 }
 
-/** A sender's payload is `axis`, `axis:group` or `axis:group:sequence`. An announcement is `axis:group:…` after its prefix. */
+/**
+ * Creates the signals of a storage, and routes notifications to them. A sender's payload is `axis`,
+ * `axis:group` or `axis:group:sequence`. An announcement is `announcementPrefix` followed by `axis:group:…`.
+ */
 export function createStorageSignals(parts: SignalParts): StorageSignals {
   const budget = new NotificationBudget(systemClock)
   const signals: StorageSignals = {

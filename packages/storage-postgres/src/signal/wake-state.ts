@@ -1,16 +1,54 @@
 /*
- * When the processors of one group poll, as a pure state machine. `GroupSignal` reports the events and performs the
- * actions. A wrong decision costs polls or latency, never correctness. docs/contributing/leasing.md has the diagram.
+ * Waking: when the processors of one group poll for new rows.
+ *
+ * Problem. A new row should start within milliseconds, without costing much. Frequent polls waste statements
+ * while a group is idle. Notifications are expensive under load, because each notifying commit takes a
+ * server-wide lock. And if ten processes react to each notification, nine of them poll in vain.
+ *
+ * Terms.
+ * - In the mode `listening`, a process has subscribed by writing a row to the table `sleeper`. Senders notify
+ *   a group only while it has such a row. In the mode `polling`, the process has unsubscribed, and polls
+ *   every 20 ms.
+ * - A process keeps up if a poll has taken all ready rows and left a slot free.
+ * - A leader is a process that keeps up, and announces this to its peers: the processes with the same group
+ *   and filter. The peers then stand by, and ignore notifications. An announcement holds for 500 ms.
+ * - A recheck is an extra poll after 5, 20, 80 and 320 ms. It finds the rows of transactions that wrote
+ *   before the subscription began, and so commit without a notification.
+ * - The epoch counts the signs of rows that this process has not leased. If it is unchanged when a message
+ *   succeeds, no row can be waiting behind that message, and no poll is needed.
+ *
+ * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
+ * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a
+ * message.
+ *
+ * Example. Processes A and B are idle and listening.
+ * - A sender commits a row and notifies. Both react, and A gets the row. A keeps up, and announces that it
+ *   leads. B stands by, so the next notification costs one statement instead of two.
+ * - Then 1000 rows arrive, and a poll fills all slots of A. A unsubscribes, and announces that it has left
+ *   the lead. B polls at once, and unsubscribes too when its slots are full. From then on, senders do not
+ *   notify.
+ * - When the backlog is gone, and a wait of 20 ms passes without work, each process subscribes again and
+ *   rechecks.
+ *
+ * This file is a pure function from state and event to actions. `GroupSignal` in `work-signal.ts` reports the
+ * events and performs the actions. "Polling" in docs/contributing/leasing.md has the diagram and all
+ * conditions. Waking a workflow is a separate mechanism, explained in `schema/current/wake-ups.ts`.
  */
 
-/** What a process tells its peers: it leads and is `notified` of work, leads and `polls` for it, or has `left` the lead. */
+/**
+ * What a process tells its peers: it leads and listens for notifications (`notified`), it leads and polls
+ * every 20 ms (`polls`), or it has given up the lead (`left`).
+ */
 export type Announcement = 'notified' | 'polls' | 'left'
 
 /** The state of one group in one process. */
 export interface WakeState {
-  /** `polling`: every 20 ms, so that senders need not notify. `listening`: senders notify. `periodic`: there is no listener. */
+  /**
+   * How the process learns of new rows. `polling`: it polls every 20 ms, so that senders need not notify.
+   * `listening`: senders notify. `periodic`: there is no listener, and only the periodic poll finds rows.
+   */
   readonly mode: 'polling' | 'listening' | 'periodic'
-  /** The other process that polls for the same rows. While there is one, this process stands by. */
+  /** The id of the peer that leads the group. While there is a leader, this process stands by. */
   readonly leader: string | undefined
   /** `signalled`: a poll is due. `quiet`: the last wait has timed out, so the next poll will probably find nothing. */
   readonly activity: 'signalled' | 'quiet' | 'unknown'
@@ -18,16 +56,22 @@ export interface WakeState {
   readonly isCaughtUp: boolean
   /** The wait before the next recheck: a poll for rows whose signal may have been missed. */
   readonly recheckMs: number
-  /** Increases with each sign of a row that this process has not leased, and that may wait for one of its runs. */
+  /**
+   * Increases with each sign of a row that this process has not leased, and that may be waiting behind a
+   * message that it is running.
+   */
   readonly epoch: number
-  /** Notifications since a process has last taken the lead. */
+  /** The number of notifications since this process or a peer last announced the lead. */
   readonly notifications: number
   readonly mayListenAt: number
   readonly mayLeadAt: number
   readonly announcedAt: number
 }
 
-/** The result of a poll. `keepsUp`: it took all ready rows, and a slot is free. `isNotified`: notifications arrive. */
+/**
+ * The result of a poll. `keepsUp`: the poll took all ready rows, and a slot is still free. `isNotified`: this
+ * process is subscribed to notifications.
+ */
 type Polled = Readonly<Record<'hasRows' | 'keepsUp' | 'isCaughtUp' | 'isNotified', boolean>>
 
 /** What has happened. `isAlone`: the listener works, and no other processor of this process polls the group. */
@@ -35,17 +79,25 @@ export type WakeEvent =
   | { readonly type: 'pollStarted'; readonly isAlone: boolean }
   | ({ readonly type: 'polled' } & Polled)
   | { readonly type: 'timedOut'; readonly waitedMs: number; readonly isAlone: boolean }
-  | { readonly type: 'subscribed' } // Senders notify from now on.
+  // Senders notify from now on.
+  | { readonly type: 'subscribed' }
   | { readonly type: 'notified'; readonly sequence?: string | undefined }
-  | { readonly type: 'overBudget' } // Notifications slow the senders down.
-  | { readonly type: 'localWork' } // There may be work of which a leader does not know.
-  | { readonly type: 'rowLeftBehind' } // A row needs no poll now, but may after the current runs.
+  // Notifications slow the senders down.
+  | { readonly type: 'overBudget' }
+  // There may be work that a leader was not notified of.
+  | { readonly type: 'localWork' }
+  // A row needs no poll now, but may need one when the running messages have ended.
+  | { readonly type: 'rowLeftBehind' }
   | { readonly type: 'succeeded'; readonly leasedInEpoch: number }
-  | { readonly type: 'claimed' } // A claim has taken a notified row.
-  | { readonly type: 'failed' } // A message has failed or was released.
+  // A claim has taken a notified row.
+  | { readonly type: 'claimed' }
+  // A message has failed or was released.
+  | { readonly type: 'failed' }
   | { readonly type: 'peerAnnounced'; readonly peer: string; readonly announcement: Announcement }
-  | { readonly type: 'standbyEnded' } // The leader has fallen silent, or this process has replaced it.
-  | { readonly type: 'filterChanged' } // This process no longer leases the same rows as its peers.
+  // The leader has fallen silent, or this process has replaced it.
+  | { readonly type: 'standbyEnded' }
+  // This process no longer leases the same rows as its peers.
+  | { readonly type: 'filterChanged' }
 
 /** What the process has to do. */
 export type WakeAction =
@@ -60,7 +112,10 @@ export const leadMs = 500
 const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
 const resignMs = 1000
-/** After this many, a process leads without having found work, as when they are all for other handlers. */
+/**
+ * After this many notifications, a process takes the lead even though it has found no work. That happens if
+ * all notified rows are for other handlers.
+ */
 const notificationsToLead = 3
 const pollingMs = 20
 const overBudgetMs = 250
@@ -115,7 +170,7 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
     case 'claimed':
       return lead(state, now)
     case 'failed':
-      // The cause may lie in this process, so it must not attract all work.
+      // The cause of the failure may lie in this process, so it lets its peers compete for the next rows.
       return resign(state, now, resignMs)
     case 'peerAnnounced':
       return onPeerAnnounced(state, event.peer, event.announcement)
@@ -143,7 +198,8 @@ function onPolled(
 function onTimedOut(state: WakeState, waitedMs: number, isAlone: boolean, now: number): WakeState {
   if (state.leader !== undefined || now < state.mayListenAt) return state
   if (state.mode === 'polling') return { ...state, mode: 'listening', recheckMs: recheck.firstMs }
-  // A processor that has missed a signal may be in a long poll, so with several the rechecks only slow down.
+  // With several processors, the rechecks never end, but only become rarer. A processor that has missed a
+  // signal may still be in a long poll.
   const isLast = isAlone && waitedMs >= recheck.lastMs
   return { ...state, recheckMs: isLast ? Infinity : Math.max(state.recheckMs, waitedMs * recheck.factor) }
 }

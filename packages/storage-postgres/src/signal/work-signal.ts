@@ -11,11 +11,14 @@ import type { Announcement, WakeAction, WakeEvent, WakeState } from './wake-stat
 
 /** Dependencies of a {@link GroupSignal}. */
 interface GroupSignalParts {
-  /** Tells processes apart. */
+  /** Identifies this process in announcements. */
   readonly id: string
   /** Times the waits of processors. */
   readonly clock: Clock
-  /** Times the state machine, whose deadlines concern other processes. */
+  /**
+   * The real clock, for the state machine. Other processes rely on its deadlines, so an injected clock must
+   * not change them.
+   */
   readonly realClock: Clock
   readonly listener: Pick<Listener, 'start' | 'isListening'> | undefined
   readonly sleeper: Pick<Sleeper, keyof Sleeper>
@@ -26,18 +29,30 @@ interface GroupSignalParts {
   readonly claim: (sequence: string) => boolean
 }
 
-/** How long after a change of owner the group is taken to have several processors in this process. */
+/**
+ * If polls of the group come from different owners, this process is assumed to have several processors for
+ * the group for this long.
+ */
 const sharedMs = 60_000
-/** The longest time for which successes are collected. A crash of the process repeats their messages. */
+/**
+ * The longest time for which a relay collects successes before it stores them. If the process crashes
+ * meanwhile, those messages are published again.
+ */
 const settleWindowMs = 100
 
-/** Connects the state machine of one group to its processors, timers and the database. */
+/**
+ * Connects the state machine of one group, which `wake-state.ts` explains, to its processors, its timers and
+ * the database.
+ */
 export class GroupSignal {
   readonly #parts: GroupSignalParts
   readonly #waiters = new Set<() => void>()
   readonly #leaseEpochs = new WeakMap<Lease, number>()
   #state: WakeState
-  /** The digest of the rows that this process leases. Set only while it listens and has one processor for the group. */
+  /**
+   * A hash of the filter with which this process leases. Only processes with the same hash can lead for each
+   * other. Set only while the listener works, and the group has a single processor here.
+   */
   #filter: string | undefined
   #owner: string | undefined
   #sharedUntil = -Infinity
@@ -56,7 +71,10 @@ export class GroupSignal {
     return this.#state
   }
 
-  /** Whether the last poll has emptied the line, and this process or its leader learns of every new row. */
+  /**
+   * Whether the last poll has left no ready row behind, and this process or its leader is notified of every
+   * new row.
+   */
   isWatched(): boolean {
     const { listener, sleeper } = this.#parts
     const { isCaughtUp, leader } = this.#state
@@ -71,13 +89,16 @@ export class GroupSignal {
     for (const action of actions) this.#perform(action)
   }
 
-  /** Reports new messages, which a leading process finds too. */
+  /** Reports new messages. While another process leads the group, this process leaves them to that leader. */
   notified(sequence?: string): void {
     if (this.#parts.budget.isSpent) this.dispatch({ type: 'overBudget' })
     this.dispatch({ type: 'notified', sequence })
   }
 
-  /** Reports a broadcast. If it is this process's own lead, that supersedes an earlier one of a peer. */
+  /**
+   * Reports an announcement. Announcements arrive in the same order everywhere, so if this process hears its
+   * own lead, an earlier lead of a peer is over.
+   */
   announced([announcement, peer = '', filter = '']: readonly string[]): void {
     if (filter !== this.#filter) return
     if (peer !== this.#parts.id)
@@ -85,18 +106,25 @@ export class GroupSignal {
     else if (announcement !== 'left') this.dispatch({ type: 'standbyEnded' })
   }
 
-  /** Call it before a poll or claim, and its result with the rows. Their success needs no poll unless a row arrives meanwhile. */
+  /**
+   * Call this before a poll or claim, and pass the leased rows to the returned function. It records their
+   * epoch, so that their success causes a poll only if another row has been signalled in the meantime.
+   */
   trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
     const { epoch } = this.#state
     return (envelopes) => {
       if (envelopes.length === 0 || !this.isWatched()) return
       for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
-      // Claims do not end the wait, whose start would renew the subscription.
+      // Renews the subscription. That normally happens when a wait for work starts, but claims do not
+      // interrupt that wait.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
   }
 
-  /** See `LeaseBatch.settleBy`. Call it before a claim: it also aborts at each sign of a row that this process has not leased. */
+  /**
+   * Returns the signal for `LeaseBatch.settleBy`, which aborts after `settleWindowMs`, or at any sign of a
+   * row that this process has not leased. Call this before the claim starts, so that no such sign is missed.
+   */
   settleBy(): AbortSignal {
     this.#settleWindow ??= {
       end: new AbortController(),
@@ -121,7 +149,8 @@ export class GroupSignal {
     this.#owner = request.owner
     const isAlone = now >= this.#sharedUntil && listener?.isListening === true
     this.dispatch({ type: 'pollStarted', isAlone })
-    // The pass over unhandled rows is periodic.
+    // A request with `except` comes from the pass over rows without a handler. That pass is periodic, and
+    // needs no notifications.
     if (request.except !== undefined) return
     sleeper.addFilter(request)
     const mayLead = isAlone && request.freeSlots !== undefined
@@ -135,7 +164,8 @@ export class GroupSignal {
     const { listener, sleeper } = this.#parts
     const { envelopes, more, withheld = false, limitedBy } = batch
     const hasRows = envelopes.length > 0
-    // The listener's connection also shows other processes that this one is alive.
+    // A process that holds leases needs the listener even if it never waits, because that connection shows
+    // other processes that it is alive.
     if (hasRows) listener?.start()
     if (request.except !== undefined) return
     const keepsUp =
@@ -183,7 +213,7 @@ export class GroupSignal {
     const window = this.#settleWindow
     this.#settleWindow = undefined
     window?.timer.cancel()
-    // A reason spares the stack trace of the default one.
+    // Passing a reason avoids the default `AbortError`, whose stack trace is expensive to create.
     window?.end.abort('ended')
   }
 
@@ -213,7 +243,8 @@ export class GroupSignal {
       case 'announce': {
         if (this.#filter === undefined) return
         const fields = [action.announcement, id, this.#filter]
-        // They keep their order. If one is lost, the last one expires.
+        // Announcements are sent one after another, to keep their order. A lost announcement does no harm,
+        // since the previous one expires after `leadMs`.
         this.#announcing = this.#announcing.then(() => broadcast(fields)).catch(() => undefined)
       }
     }

@@ -1,3 +1,37 @@
+/*
+ * The order of keys: how the SQL function `lease` treats rows with an ordering key.
+ *
+ * Problem. The messages of one key must run one after another, in the order of their sequence numbers,
+ * although many processes lease at once. Senders must not wait for a lock on the key. And a key that cannot
+ * run, perhaps with a million rows, must not slow down the search for the rows of other keys.
+ *
+ * Terms.
+ * - The line is the index in which a lease call searches for ready rows, oldest first.
+ * - A lane is an ordering key within its group and tenant. Its mutex is an advisory lock that lease calls and
+ *   claims take without waiting. Senders never take it.
+ * - A run is a series of consecutive rows of one key that one call leases. The processor handles them in
+ *   order.
+ * - A row is asleep if it has been taken out of the line, because an earlier row of its key has to go first.
+ * - The anchor is the row that stays in the line for the sleeping rows of its key, normally the first row
+ *   without a lease. Whatever deletes an anchor wakes the next row.
+ *
+ * A row at the front of the line only proposes its key. The call takes the key's mutex, and reads the first
+ * rows of the key again with a new snapshot. Only that read decides what is leased, so a mistake in the line
+ * can delay a row, but cannot reorder it.
+ *
+ * Invariant. A key has at most one run at a time, and a run starts at the key's first committed row in the
+ * queue. A dead letter of the key prevents any run, unless `onKeyDeadLetter` is `skip`.
+ *
+ * Example. A key has rows 1 to 5, and `maxPerKey` is 2.
+ * - A call meets row 1, takes the mutex, and leases the run 1, 2. Row 3 becomes the anchor, and `behind_seq`
+ *   hides it from other calls until that run has ended. Rows 4 and 5 are put to sleep when a call meets them.
+ * - Row 1 succeeds. Row 2 fails, and is to be retried in an hour.
+ * - The next call meets row 3, reads the key, and finds that row 2 comes first and is not due. Row 2 becomes
+ *   the anchor, and row 3 falls asleep too. For the next hour, no call reads these rows.
+ * - Then a call leases row 2, alone because it is a retry, and wakes row 3 as the new anchor.
+ *
+ * "Sleeping rows" in docs/contributing/leasing.md lists the rules that keep a row from sleeping forever.
+ */
 import type { AxisNames } from '../../sql/names.ts'
 import { block, sql } from './blocks.ts'
 import { blockingLetters, failureRecord, rowsOfLane, withFailure } from './function-parts.ts'

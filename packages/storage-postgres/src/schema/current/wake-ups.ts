@@ -1,6 +1,26 @@
 /*
- * Signals and the ends of children wake their job through the table `inbox_wake_up`. They only insert into it. An update of the
- * job's queue row would deadlock with batches, fail under repeatable read, and be overwritten by the release of a running job.
+ * Waking workflows: how a signal, or the end of a child job, makes a waiting workflow continue.
+ *
+ * Problem. A waiting workflow is a queue row that is postponed until its timeout. The sender of a signal
+ * cannot simply make that row due. Such an update could deadlock with batches, and would fail under
+ * repeatable read. And if the workflow is just running, the update would be overwritten when the run
+ * postpones the row.
+ *
+ * Terms. A wake-up is a row in the table `inbox_wake_up` that names a job. The transaction that sends a
+ * signal or ends a child only inserts a wake-up, and notifies the job's group. The group's lease calls then
+ * apply it: they check what the job is waiting for, make its row due if it can continue, and delete the
+ * wake-up.
+ *
+ * Invariant. A wake-up commits together with its cause, and a job that is leased or locked always keeps one
+ * wake-up. So an event cannot get lost between a run's last read and the moment at which the run postpones
+ * its row.
+ *
+ * Example. At 10:00:00.000, a run finds no signal `approved`, and decides to wait for a day. At .010, a
+ * sender commits the signal and a wake-up. At .015, a lease call finds the job still leased, and leaves the
+ * wake-up. At .020, the run postpones the row until tomorrow. The next lease call finds the job unleased,
+ * with a signal that it waits for. It makes the row due now, and deletes the wake-up.
+ *
+ * "Waking workflows" in docs/contributing/leasing.md lists the effect of a wake-up in each case.
  */
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
