@@ -92,8 +92,9 @@ export interface PostgresStorage extends AsyncDisposable {
   /** Runs `work` in a READ COMMITTED transaction: committed when it resolves, rolled back when it throws. */
   transaction?<T>(work: (transaction: PostgresTransaction) => Promise<T>): Promise<T>
   /**
-   * The storage of a named service, on the same pool; a bus calls this. Without an explicit `schema` or `tablePrefix`,
-   * it uses the schema `litebus_<service>`, or `litebus` if the service stored messages there before it had a name.
+   * Returns the storage of a named service, on the same pool. A bus calls this method. Without an explicit
+   * `schema` or `tablePrefix`, the storage uses the schema `litebus_<service>`, or `litebus` if the service
+   * stored messages there before it had a name.
    */
   forService?(profile: ServiceProfile): Required<PostgresStorage> & { readonly claim: ServiceClaim }
   /** Timers and schedules of the inbox. */
@@ -102,11 +103,14 @@ export interface PostgresStorage extends AsyncDisposable {
   advanceTime?(ms: number): Promise<void>
   /** Installs, checks and explains the schema. */
   readonly schema: SchemaManager
-  /** Ends the listener and, where the storage made it, the pool. Idempotent. */
+  /** Closes the listening connection, and the pool if the storage has created it. Idempotent. */
   close(): Promise<void>
 }
 
-/** `BusStorage.savepoint`. In {@link PostgresStorage}, it would become a required member of what `postgresStorage` returns. */
+/**
+ * Declares `BusStorage.savepoint` separately. As a member of {@link PostgresStorage}, it would become
+ * required in the return type of `postgresStorage`, and break the fakes of applications.
+ */
 interface Savepoints {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
 }
@@ -128,13 +132,16 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
   return openStorage(resolved, (options.schema ?? options.tablePrefix ?? undefined) !== undefined)
 }
 
-/** Where a store is whose tables move between servers. Its pool follows them, and its schema is installed by the caller. */
+/**
+ * Describes a store whose tables can move between servers, as on Citus. The caller installs its schema, and
+ * supplies a pool that follows the tables.
+ */
 export interface Placement {
-  /** The names of its tables, which are the same on every server. */
+  /** The names of the store's tables, which are the same on every server. */
   readonly relocations: Relocations
   /** Creates a client for the current server, which ends when the tables move. */
   readonly openListener: () => ListenerClient
-  /** Changes with each move. */
+  /** Returns a value that changes whenever the tables move. */
   readonly epoch: () => unknown
 }
 
@@ -146,7 +153,10 @@ export function movableStorage(
   return openStorage(resolvePostgresOptions(options), true, placement)
 }
 
-/** `isPlaced`: the application has chosen the schema or the table prefix. */
+/**
+ * Builds a storage. `isPlaced` tells whether the application has chosen the schema or the table prefix, which
+ * a named service then keeps.
+ */
 function openStorage(
   resolved: ResolvedOptions & { readonly ownsPool?: boolean },
   isPlaced: boolean,
@@ -219,7 +229,8 @@ function openStorage(
           },
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
-  // Only its pool knows whether a movable store is still on a server.
+  // A movable store does not use the listening connection here, because only its pool knows on which server
+  // the tables are now.
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
@@ -237,8 +248,8 @@ function openStorage(
   }
   const checkAll = async (run: Run): Promise<void> => {
     await checkVersion(run)
-    // On a read-only database `nextval` raises an error that closes the connection, which might otherwise stay attached
-    // to a replaced server for as long as it is used.
+    // On a read-only database, this calls `nextval` to provoke an error, which closes the connection.
+    // Otherwise the connection could stay attached to a former primary for as long as it is used.
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
@@ -247,7 +258,8 @@ function openStorage(
     )
     if (watch.hasSeen()) await binding.refuseUnbound(run)
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
-    // Not awaited: `run` may be in a transaction of the application, which holds locks or the last connection.
+    // This is not awaited, because `run` may be in a transaction of the application, which can hold locks or
+    // the last connection that the Citus check needs.
     if (row?.[2] === 'true') void citus.found()
     const server = await refuseSequenceBehind(run, [names.inbox, names.outbox])
     Object.assign(checkedServers, { inbox: server, outbox: server })
@@ -261,7 +273,10 @@ function openStorage(
       throw error
     }
   }
-  /** Unlike `ready`, it uses no sequence, so it passes on a standby and with `select` on the tables alone. */
+  /**
+   * Checks the version of the schema. Unlike `ready`, it reads no sequence, so it also passes on a standby,
+   * and for a role that can only `select` from the tables.
+   */
   const migrated = async (run?: Run): Promise<void> => {
     if (!isMigrated)
       await checkVersion(
@@ -324,7 +339,7 @@ function openStorage(
       signals.outbox.close(),
       ownerSession.close(),
       listener?.close(),
-      // Statements that wait for their turn have to reach the pool before it ends.
+      // Statements that are queued in the pool's gate have to reach the pool before the pool ends.
       PoolGate.of(pool).inTurn(() => Promise.resolve()),
     ])
     const isTidy = await withTimeoutOr(
@@ -333,7 +348,8 @@ function openStorage(
       false,
     )
     if (ownPool === undefined) return
-    // An unresponsive database keeps connections checked out, and they cannot be interrupted.
+    // If the database does not respond, connections stay checked out and cannot be interrupted. So the end of
+    // the pool is awaited only briefly, and a timeout is no error.
     if (!isTidy || !hasConnected(pool)) {
       await withTimeoutOr(ownPool.end(), { clock, limitMs: longestTidyingMs }, undefined)
       return
@@ -368,7 +384,8 @@ function openStorage(
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
     const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
     const own = isPlaced ? storage : openStorage({ ...source, schema: ownNames.schemaName }, true)
-    // Until `locate` has run, calls go to the service's own schema. If that is the wrong one, it does not exist.
+    // Until `locate` has run, calls go to the service's own schema. If the service really uses the unnamed
+    // schema, its own does not exist, so nothing is written to the wrong place.
     let current = own
     const forwarded = forwardTo(() => current)
     shareAbsence(pool, [forwarded.inbox, forwarded.outbox, forwarded.schema])
@@ -387,7 +404,8 @@ function openStorage(
       },
       async record() {
         await current.inbox.probe().catch((error: unknown) => {
-          // A start would wait for an unavailable store.
+          // The error becomes an `OptionsError`, so that the start fails. On a `StoreUnavailableError`, the
+          // start would wait and retry.
           throw error instanceof UnboundPartitionError ? new OptionsError('bus', [error.message]) : error
         })
         await recordOwner(database, current === own ? ownNames : names, profile.service)
@@ -429,7 +447,10 @@ function openStorage(
   return storage
 }
 
-/** Timeout for cleanup on close. It may be cut short: sleeper rows expire, and listening ends with the process. */
+/**
+ * Timeout for the cleanup on close. Cutting the cleanup short is harmless: requests for notifications expire,
+ * and listening ends with the process.
+ */
 const longestTidyingMs = 1000
 
 /** An object whose methods, also those of nested objects, call whichever object `current` returns at the time. */

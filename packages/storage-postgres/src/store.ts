@@ -54,7 +54,7 @@ interface StoreParts
   readonly watch: PartitionWatch
 }
 
-/** Builds the store of one axis. Both axes are this one store over different tables. */
+/** Builds the store of the inbox or the outbox. Both use the same code on different tables. */
 export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
   const { options, housekeeping, maintenance, axis, signals } = parts
   const monotonic = (): number => options.clock.monotonic() + parts.advancedMs()
@@ -112,7 +112,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const heldLeases: HeldLeaseMethods = {
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
-      // If all handlers wait for the locks of a frozen process, no lease call takes its messages over.
+      // Renewals also look for the transactions of a frozen process. If all handlers here are waiting for its
+      // locks, this process makes no lease call, which would otherwise trigger that search.
       if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
       if (results.includes('lost')) wakeNextOfKey(leases[0])
       return results
@@ -135,7 +136,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if ((delayMs ?? 0) === 0) {
         const group = groups.groupOf(leases[0])
         signals.raise(group)
-        // No other process has heard of a claimed row.
+        // The released rows may have been claimed, in which case no other process has been notified of them.
         claims.get(group)?.notify()
       } else wakeNextOfKey(leases[0])
     },
@@ -215,7 +216,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         await appendTo(messages, { transaction })
         const ids = [lease.id, messages.map(({ id }) => id)]
         if (messages[0]?.rerunId !== undefined) await transaction.query(forwardRerunTerms(axis), ids)
-        // The copies of a corrected message have to absorb a repeat of its original.
+        // If an operator has corrected the message, its copies inherit the digest of the original body, so
+        // that a redelivery of the original still counts as a duplicate.
         await transaction.query(
           `update ${axis.message} m set body_digest = o.body_digest from ${axis.message} o
           where o.id = $1::uuid and o.body_digest is not null and m.id = any ($2::uuid[]) and m.body_digest is null and m.body = o.body`,
@@ -225,8 +227,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
     },
-    // Uses the short timeout: processors call this after a settle got no response, when other connections of the pool
-    // may be dead too.
+    // Uses the short statement timeout. Processors call `get` after storing an outcome got no response, and
+    // other connections of the pool may then be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery, queryOptions) =>
       query(maintenance, axis, {

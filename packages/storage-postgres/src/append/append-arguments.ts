@@ -11,10 +11,13 @@ import {
   storedId,
 } from '../sql/stored-message.ts'
 
-/** All bodies are sent as one value, whose size the protocol limits. */
+/**
+ * The limit on the total size of a batch's bodies. They are sent as one parameter, whose size PostgreSQL
+ * limits.
+ */
 const batchBytes = 512 * 1024 * 1024
 
-/** A call of one of the functions that append. */
+/** A call of one of the SQL functions that append messages. */
 export interface AppendCall {
   readonly name: string
   /** The placeholders of the values, each with a cast. */
@@ -22,7 +25,10 @@ export interface AppendCall {
   readonly values: readonly unknown[]
 }
 
-/** A library needs the type of each parameter, to send it as text (`library-client.ts`). */
+/**
+ * Builds placeholders with casts. A database library needs the type of each parameter to send it as text
+ * (`library-client.ts`).
+ */
 const parametersOf = (types: readonly string[]): string =>
   types.map((type, index) => `$${String(index + 1)}::${type}`).join(', ')
 const repeat = (type: string, count: number): string[] => Array.from({ length: count }, () => type)
@@ -46,13 +52,18 @@ interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
-   * Whether a message may conflict with a concurrent insert that holds no lock, and so waits briefly for it.
-   * @defaultValue when it is a large batch
+   * Whether the insert waits briefly for concurrent inserts of the same id or key. That is needed if either
+   * side takes no lock for each message, as a large batch does not.
+   *
+   * @defaultValue true for a large batch
    */
   readonly waits?: boolean
 }
 
-/** A call for a batch: columns as arrays, the bodies end to end in one value, which the driver sends as bytes. */
+/**
+ * Builds the call for a batch. Each column is an array, and the bodies are concatenated into one value, which
+ * the driver sends as bytes.
+ */
 export function appendCall(
   messages: readonly NewMessage[],
   { inCommitOrder, waits = isLarge(messages) }: AppendHow,
@@ -101,8 +112,9 @@ export function appendCall(
 }
 
 /**
- * A call for one message: a shorter function when it has no key, cause or priority, is due at once and needs no lock.
- * `trustsNewIds` skips the duplicate check for ids marked as new; a collision would then fail the transaction.
+ * Builds the call for one message. A simpler SQL function is used if the message needs no lock, and has no
+ * ordering key, delay, causation id, source id or priority. With `trustsNewIds`, that function skips the
+ * duplicate check for a newly generated id, so a collision would fail the transaction.
  */
 export function appendOneCall(
   message: NewMessage,
@@ -142,12 +154,12 @@ export function appendOneCall(
   }
 }
 
-/** Whether a batch has more identities than are locked one by one. */
+/** Whether a batch has too many ids and idempotency keys to take a lock for each. */
 export function isLarge(messages: readonly NewMessage[]): boolean {
   return messages.reduce((sum, message) => sum + locksOf(message), 0) > maxIdentityLocks
 }
 
-/** How many locks a message takes: one for an id that may repeat, one for a key. */
+/** How many locks a message takes: one if its id may repeat, and one if it has an idempotency key. */
 export function locksOf(message: NewMessage): number {
   return (isGiven(message) ? 1 : 0) + (message.idempotency === undefined ? 0 : 1)
 }
@@ -160,7 +172,9 @@ function isGiven({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true
 }
 
-/** An all-null column is sent as null instead of an array; `unnest` pads it with nulls. */
+/**
+ * Formats a column as an array, or as null if all its values are null. `unnest` pads a null array with nulls.
+ */
 function sparse(
   messages: readonly NewMessage[],
   valueOf: (message: NewMessage) => string | null,

@@ -47,7 +47,7 @@ import {
 /** Where messages are written. */
 export interface AppendTarget extends CheckedServer, SchemaCheck {
   readonly database: Database
-  /** Absent: any number of rows may wait. */
+  /** Enforces `maxPendingRows`. Undefined if any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
@@ -57,7 +57,10 @@ export interface AppendTarget extends CheckedServer, SchemaCheck {
 
 const doing = 'append messages'
 
-/** `MessageStore.append`. It awaits nothing before it has pinned the caller's transaction. */
+/**
+ * Implements `MessageStore.append`. It takes hold of the caller's transaction before it awaits anything, so
+ * that the write cannot end up in a later transaction on the same client.
+ */
 export async function append(
   target: AppendTarget,
   messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
@@ -70,8 +73,11 @@ export async function append(
 }
 
 /**
- * Chooses the transaction. If the sequence is behind, forces a new schema check, so that later calls are refused before they
- * write in their transactions, and succeed again once it is repaired.
+ * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
+ *
+ * If the message sequence turns out to be behind its table, a new schema check is forced. That check refuses
+ * later calls before their writes can abort their callers' transactions, and lets them pass again once the
+ * sequence is repaired.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -126,7 +132,7 @@ async function appendInCallersTransaction(
   }
 }
 
-/** Appends in a transaction of the store's own: a single statement where that is enough. */
+/** Appends in a transaction of the store, which is a single statement if possible. */
 async function appendInOwnTransaction(
   target: AppendTarget,
   messages: readonly NewMessage[],
@@ -164,7 +170,8 @@ function wakeProcessors(
     if (visibility === undefined) {
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
-    // A delayed message notifies nobody, so a leading process would not learn when it is due.
+    // The SQL function sends no notification for a delayed message, so the leader of the group would not
+    // learn when it is due. This process polls instead.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -173,7 +180,10 @@ function wakeProcessors(
   }
 }
 
-/** The context in which each statement commits on its own. A write also claims its rows, if it can. */
+/**
+ * The context of an append whose statements each commit on their own. The statement that writes the rows also
+ * claims them, if possible.
+ */
 function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
   const run: Run = (text, values) => target.database.run(doing, text, values)
   const plain = ownContext(target, run, messages)
@@ -200,7 +210,10 @@ function withoutNotification(write: Write, [first]: readonly NewMessage[]): Writ
   }
 }
 
-/** The context of an append in the caller's transaction. If the store has begun that one, its commit may claim the rows. */
+/**
+ * The context of an append in the caller's transaction. If the store itself has begun that transaction, its
+ * commit may claim the rows.
+ */
 function callersContext(
   target: AppendTarget,
   held: HeldTransaction,
@@ -267,8 +280,11 @@ interface CheckedServer {
 }
 
 /**
- * Keeps messages with an ordering key from overtaking older ones after a switch-over, which leaves the sequence behind.
- * The check is part of the write, so a caller who does not await it loses nothing when the server has only restarted.
+ * Wraps a write so that it checks the message sequence if the server has changed. After a switch-over, the
+ * sequence can be behind its table, and a new message would then overtake older messages of its ordering key.
+ *
+ * The check is part of the writing statement. A separate statement would delay the write after a mere restart
+ * of the server, and a caller that does not await the write could commit without it.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,

@@ -1,4 +1,8 @@
-/* Inserts a batch with the SQL functions of `schema/current/append*.ts`, and resolves the ids and keys that are taken. */
+/*
+ * Inserts a batch with the SQL functions of `schema/current/append*.ts`. If the id or idempotency key of a
+ * message is already taken, decides whether the message is a duplicate or a conflict. Messages are referred
+ * to by their index in the batch.
+ */
 import {
   DuplicateInFlightError,
   IdempotencyConflictError,
@@ -32,19 +36,28 @@ export interface AppendContext {
   /** Evaluates an expression that writes; see {@link WriteHow}. */
   readonly write: Write
   readonly inCommitOrder: boolean
-  /** True in a caller's transaction, where a write of unknown outcome is never retried. */
+  /**
+   * Whether the duplicate check is skipped for newly generated ids. True in a caller's transaction, where a
+   * write with an unknown outcome is never retried, so such an id cannot have been stored before.
+   */
   readonly trustsNewIds: boolean
   /** Undoes what this append has written, without ending the transaction. */
   readonly undo: (ids: readonly string[]) => Promise<void>
 }
 
-/** What the SQL functions return instead of the time of the write. */
+/** The signs that the SQL functions return instead of the time of the write, if they have written nothing. */
 const answers = {
   /** One statement is not enough, for example because a message conflicts with another. */
   needsTransaction: '?',
-  /** Only the function that waits for locks can write them, for example beside a large batch. */
+  /**
+   * The messages can only be written by the function that waits for locks, for example while a large batch is
+   * being written.
+   */
   mustWait: '~',
-  /** Followed by the positions of the messages that other transactions are writing. */
+  /**
+   * Other transactions hold the locks of some messages. The sign is followed by the positions of those
+   * messages.
+   */
   lockedByOthers: '!',
 }
 
@@ -71,8 +84,8 @@ export async function writeIfAllNew(
 }
 
 /**
- * Writes all messages or none. The first statement inserts the new ones; only slots skipped because their id or key is
- * taken are looked up, with a snapshot that sees the conflicting rows.
+ * Writes all messages or none. The first statement inserts the new messages, and skips those whose id or key
+ * is taken. Only the skipped messages are then looked up, in a new snapshot that sees the conflicting rows.
  */
 export async function writeBatch(
   context: AppendContext,
@@ -94,7 +107,7 @@ export async function writeBatch(
   return results.filter((result) => result !== undefined)
 }
 
-/** Inserts the given slots or resolves them as duplicates. */
+/** Inserts the messages at these indexes, or resolves them as duplicates. */
 async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
   const { context, messages, results, written } = progress
   let open = slots
@@ -103,7 +116,7 @@ async function writeSlots(progress: Progress, slots: readonly number[]): Promise
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((slot) => results[slot] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // A slot with no conflict is skipped a second time only if its sequence number is already in use.
+    // A message without a conflict is skipped a second time only if its sequence number is already in use.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -115,8 +128,11 @@ async function writeSlots(progress: Progress, slots: readonly number[]): Promise
 }
 
 /**
- * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate
- * by its key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
+ * Splits a batch into parts that are written one after another. Nearly every batch has a single part.
+ *
+ * A new part begins at a message that has the id of an earlier message, but another idempotency key. If the
+ * earlier message turns out to be a duplicate by its key, the id stays free. The later message is then
+ * inserted, and must get its sequence number before the messages that follow it.
  */
 function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
   let run: number[] = []
@@ -140,7 +156,10 @@ function independentRuns(messages: readonly NewMessage[]): readonly (readonly nu
  */
 const maxRoundsWithoutProgress = 10
 
-/** Messages could be neither inserted nor found. They are not at fault, so an ingress holds them. */
+/**
+ * Thrown if messages could be neither inserted nor found. The messages are not at fault, so this is a
+ * `StoreUnavailableError`, for which an ingress keeps the deliveries instead of discarding them.
+ */
 class HiddenConflictError extends StoreUnavailableError {}
 
 function isRefusal(error: unknown): boolean {
@@ -152,7 +171,10 @@ function isRefusal(error: unknown): boolean {
   )
 }
 
-/** Slots that share no id or key with an earlier slot. The rest are resolved after those have been written. */
+/**
+ * Returns the indexes of the messages that share no id or key with an earlier message in `indexes`. The other
+ * messages are resolved after these have been written.
+ */
 function firstOfEachIdentity(messages: readonly NewMessage[], slots: readonly number[]): readonly number[] {
   if (slots.length === 1) return slots
   const seen = new Set<string>()
@@ -170,7 +192,7 @@ function identitiesOf(message: NewMessage | undefined): readonly string[] {
   return idempotency === undefined ? [id] : [id, `\0${keyScopeOf(tenantId, idempotency.key)}`]
 }
 
-/** What one append works on. */
+/** The state of one append: its messages, their results so far, and the rows that it has inserted. */
 interface Progress {
   readonly context: AppendContext
   readonly messages: readonly NewMessage[]
@@ -178,7 +200,7 @@ interface Progress {
   readonly written: UndoableWrites
 }
 
-/** Inserts the new messages among the given slots, and returns their ids. */
+/** Inserts those of the messages at `indexes` that are new, and returns their ids. */
 async function insert(progress: Progress, slots: readonly number[]): Promise<string[]> {
   const { context, messages, results } = progress
   const { axis, write } = context
@@ -204,8 +226,12 @@ async function insert(progress: Progress, slots: readonly number[]): Promise<str
 }
 
 /**
- * Continues after other transactions were found to hold locks. One that repeats a committed message holds its lock too,
- * so only a slot that is not stored is in flight. `positions` are 1-based; without any, each lock may be the one.
+ * Continues an insert that has found messages locked by other transactions. A lock alone does not prove that
+ * a message is being written, because a transaction that only repeats a committed message holds its lock too.
+ * So the insert fails only if a locked message is not stored yet.
+ *
+ * `lockedOffsets` are offsets into `indexes`. If the list is empty, any message that takes a lock may be the
+ * locked one.
  */
 async function insertUnlocked(
   progress: Progress,
@@ -217,7 +243,8 @@ async function insertUnlocked(
   const locked = new Set(
     positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
   )
-  // All are looked up, or each attempt could meet the lock of another repeat.
+  // All messages that take a lock are looked up, and not only the locked ones. Otherwise each further try
+  // could run into the lock of another duplicate.
   const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = slots.filter((slot) => results[slot] === undefined)
@@ -230,12 +257,16 @@ export function takesLock(message: NewMessage | undefined): boolean {
 }
 
 function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
-  // What a batch has written may have to be undone.
+  // The write of a batch marks the caller's transaction, so that a later statement can undo its rows in that
+  // same transaction. A single message never has to be undone.
   const marks = !name.startsWith('append_one')
   return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }
 
-/** Resolves the skipped slots in order; returns those that have to be inserted again. */
+/**
+ * Looks up the messages that an insert has skipped, and records each duplicate in `results`. Throws if any
+ * message conflicts with a stored one. Returns the indexes of the messages that have to be inserted again.
+ */
 async function resolveTaken(
   { context, messages, results, written }: Progress,
   open: readonly number[],
@@ -276,7 +307,7 @@ function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof com
   return compareWithStored(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
 }
 
-/** The error for slots that another transaction may be writing. */
+/** The error for messages that another transaction may be writing right now. */
 export function inFlight(messages: readonly NewMessage[], slots: readonly number[]): DuplicateInFlightError {
   const conflicting = slots.flatMap((index): ConflictingSlot[] => {
     const message = messages[index]
@@ -312,7 +343,7 @@ class UndoableWrites {
   readonly #end = Promise.withResolvers<undefined>()
   readonly #writers: Map<string, UndoableWrites>
 
-  /** Begins an append to the store that owns `axis`. */
+  /** Begins an append. `axis` identifies the store. */
   constructor(axis: AxisNames) {
     this.#writers = writersOfStores.get(axis) ?? new Map<string, UndoableWrites>()
     writersOfStores.set(axis, this.#writers)
@@ -326,14 +357,18 @@ class UndoableWrites {
     }
   }
 
-  /** If another append may still delete the message, returns its end, or `later` if that append may be waiting for this one. */
+  /**
+   * Checks whether another unfinished append has inserted this id, and so may still delete its row. If that
+   * append began earlier, returns a promise of its end. If it began later, returns `later`: waiting could
+   * deadlock, since it may be waiting for this append.
+   */
   dependencyOn(id: string): Promise<undefined> | 'later' | undefined {
     const writer = this.#writers.get(id)
     if (writer === undefined || writer === this) return undefined
     return writer.#number < this.#number ? writer.#end.promise : 'later'
   }
 
-  /** The rows are final, or were deleted. */
+  /** Ends the append, whose rows are now either final or deleted. */
   end(): void {
     for (const id of this.ids) if (this.#writers.get(id) === this) this.#writers.delete(id)
     this.#end.resolve(undefined)

@@ -25,34 +25,51 @@ import { lendTransaction, setMarker, type LentTransaction } from '../transaction
 import { createTransactionChains, type Link } from '../transaction/transaction-chains.ts'
 import { createJointPoll } from './joint-poll.ts'
 
-/** Returns the SQL of a commit. If it is `chained`, it may also begin the group's next transaction. */
+/**
+ * Returns the SQL that commits a transaction. With `chained`, that SQL may also begin the next transaction of
+ * the group (`transaction-chains.ts`).
+ */
 export type CommitSql = (how: 'alone' | 'chained') => string
 
 /** Options of {@link Database.transactionOf}. */
 export interface WorkOptions {
   /** Aborts the work. */
   readonly signal?: AbortSignal | undefined
-  /** The handler group whose share of the pool it uses. */
+  /** The handler group whose share of the pool the transaction uses. */
   readonly group?: string
-  /** Shows other processes under whose leases it runs. */
+  /**
+   * A tag for the transaction's `application_name`, from which other processes can tell which lease owner
+   * runs it.
+   */
   readonly mark?: string
 }
 
-/** The store's own connections. */
+/**
+ * Runs statements and transactions on the store's own connections. `doing` describes the operation for error
+ * messages.
+ */
 export interface Database {
   /** Runs one statement in a transaction of its own, READ COMMITTED. */
   run(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
   /** Runs work in one transaction, READ COMMITTED. */
   transaction<T>(doing: string, work: (run: Run) => Promise<T>): Promise<T>
-  /** Like `transaction`, for work that can wait for a lock of the application. It never ties up the pool. */
+  /**
+   * Like `transaction`, for work that may have to wait for a lock that the application holds. Such waits
+   * never occupy the whole pool.
+   */
   readonly contended: RunContended
-  /** The same for one statement that sets its own lock timeout, and whose caller tries again later. */
+  /**
+   * Like `contended`, for a single statement that sets its own lock timeout, and whose caller tries again
+   * later. `work` gets the timeout to use.
+   */
   withLockTimeout<T>(waitMs: number, work: (lockTimeoutMs: number) => Promise<T>): Promise<T>
   /**
-   * Runs application work in one READ COMMITTED transaction. Its own statements have no timeout; if the signal aborts,
-   * the connection is closed, which rolls back, and the call rejects. Concurrency is limited to leave a connection for
-   * the store, or leases would expire while their handlers run. The work may end its last statement with the SQL of
-   * `commitSql`, and has to throw if that statement fails.
+   * Runs the application's work in one READ COMMITTED transaction. The statements of the work have no
+   * timeout. If the signal aborts, the connection is closed, which rolls back, and the call rejects.
+   *
+   * The number of these transactions is limited so that the store keeps a connection. Otherwise leases could
+   * not be renewed while their handlers run. The work may append the SQL of `commitSql` to its last
+   * statement, and then has to throw if that statement fails.
    */
   transactionOf<T>(
     doing: string,
@@ -61,22 +78,30 @@ export interface Database {
   ): Promise<T>
   /** Records that handlers of a group may call {@link Database.transactionOf}. */
   expectGroup(group: string): void
-  /** Leaves the connections that were kept for its groups to the other storages on the pool. */
+  /**
+   * Stops reserving connections for the groups of this storage, so that other storages on the pool can use
+   * them.
+   */
   forgetGroups(): void
   /** The transaction for which {@link Database.transactionOf} has lent this client, unless it has committed. */
   lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
-  /** Like `read`, for a small periodic query. Those that are due together share one statement. */
+  /**
+   * Like `read`, for a small periodic query. Queries that are due at the same time are combined into one
+   * statement.
+   */
   readonly poll: Database['read']
   /**
-   * SQL that is true until the caller's timeout and raises an error after it. If the request to cancel a statement
-   * that is blocked on a lock gets lost, the statement would otherwise go on to take leases that no processor holds.
+   * An SQL condition that is true until the caller's timeout, and raises an error after it. It protects
+   * against a lost cancel request: a statement that was blocked on a lock would otherwise continue, and take
+   * leases that no processor holds.
    */
   readonly isAwaited: string
   /**
-   * SQL column for the statement that follows the work of {@link Database.transactionOf}. It sets an idle timeout, so
-   * that the server ends the transaction of a vanished client, whose lock would keep others from leasing the message.
+   * An SQL column for the statement that follows the work of {@link Database.transactionOf}. It sets an idle
+   * timeout, so that the server ends the transaction if this client vanishes. Otherwise the transaction's row
+   * lock would keep other processes from leasing the message.
    */
   readonly endsWhenIdle: string
   /** Records that the default isolation level of sessions is not READ COMMITTED. */
@@ -84,7 +109,10 @@ export interface Database {
 }
 
 const begin = 'begin isolation level read committed'
-/** The store only computes between its own statements, so a client that is idle for longer is presumed dead. */
+/**
+ * The idle timeout of the store's own transactions. The store waits for nothing else between their
+ * statements, so a client that is idle for longer is presumed dead.
+ */
 const longestIdleMs = 10_000
 
 /** Creates the {@link Database} of a pool. */
@@ -103,7 +131,8 @@ export function createDatabase(source: ConnectionSource): Database {
     if (count > 0) source.logger.warn(text, { count })
   }
   const budget = ConnectionBudget.of(source.pool)
-  // Other storages on the pool have groups of the same names.
+  // A prefix for the group names of this storage, because other storages on the same pool may use the same
+  // names.
   const ownGroups = randomUUID()
   const shareOf = (group: string = defaultGroup): string =>
     group === requestsGroup ? group : ownGroups + group
@@ -115,7 +144,8 @@ export function createDatabase(source: ConnectionSource): Database {
     onReadOnly() {
       warn('connection closed: it was read-only, as after a failover')
     },
-    // The callers log only the first error of an outage, which is usually the loss of a connection.
+    // Logged here because callers log only the first error of an outage, which is usually a lost connection,
+    // and not the failed login that follows.
     onFailedLogin(fault) {
       warn(`no new connection can be opened: ${fault}`)
     },
@@ -186,13 +216,16 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // A late write reads its outcome in this session, which must not be part of the next transaction.
+          // No transaction is chained after a late statement of the handler. Such a statement reads the
+          // outcome of this transaction in the same session, and must not run inside the next transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {
             if (!link.isBegun) {
-              // Only for handlers: a process that just sends may be suspended between requests, and would lose its connections.
+              // Only the sessions of handlers get a permanent keepalive. A process that only sends may be
+              // suspended between requests, as in a serverless function, and the server would then close its
+              // connections.
               if (mark !== undefined && source.ownsPool === true) await keepSessionAlive(connection)
               await connection.run(beginSql())
             }
@@ -220,7 +253,7 @@ export function createDatabase(source: ConnectionSource): Database {
             signal?.removeEventListener('abort', onAbort)
           })
       }
-      // The slot is freed once the caller stops waiting, even if the work never ends.
+      // The permit is released once the caller stops waiting, even if the work never ends.
       const inSlot = async (limitMs: number): ReturnType<typeof work> => {
         const slot = await budget.forTransaction(shareOf(group), { ...slotWaitLimit, limitMs })
         if (slot === undefined) {
@@ -246,7 +279,8 @@ export function createDatabase(source: ConnectionSource): Database {
         } finally {
           slot.release()
         }
-        // The budget has shrunk to what the server grants, and is divided anew.
+        // The server has refused a connection, and the budget has shrunk to the number that the server
+        // grants. So the transaction waits for a permit again.
         signal = given
         return inSlot(deadline - source.clock.monotonic())
       }
@@ -288,7 +322,8 @@ async function inTransaction<T>(
     if (!isCommitSent()) await commit(connection)
     return result
   } catch (error) {
-    // A failure here marks the connection, which is closed then.
+    // If the rollback fails, the connection is marked as broken, and is closed instead of being returned to
+    // the pool.
     await connection.run('rollback').catch(() => undefined)
     throw error
   }

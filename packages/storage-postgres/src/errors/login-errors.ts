@@ -16,7 +16,8 @@ export function isPasswordFailure(error: unknown): error is Error {
 /** Whether the client had no password to send, or the server has refused the login. */
 export function isFailedLogin(error: unknown): error is Error {
   const { code, message } = Object(error) as { readonly code?: unknown; readonly message?: unknown }
-  // PgBouncer has one SQLSTATE for all its errors. The errors that `pg` raises during a login have no code.
+  // The message is matched too, because PgBouncer uses one SQLSTATE for all its errors, and the errors that
+  // `pg` raises during a login have no code.
   return (
     isPasswordFailure(error) ||
     /^(?:28[0-9A-Z]{3} |08P01 .*authentication failed|undefined SASL: )/u.test(

@@ -21,7 +21,8 @@ export const fullPoolerRemedy =
 /** SQLSTATE codes and classes that mean that the database is unavailable, with their descriptions. */
 const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['08', 'the connection failed'],
-  // A standby refuses a statement that names an unlogged table before it notices that the statement writes.
+  // A standby reports this code for a statement on an unlogged table, before it notices that the statement
+  // writes.
   ['0A000', 'the server does not support the statement; it may be a read-only standby'],
   ['28', 'the database refused the login'],
   ['3D000', 'the database does not exist'],
@@ -41,8 +42,8 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['42804', 'the schema is of another version'],
   ['53300', `the server allows no more connections: ${fullServerRemedy}`],
   ['53', 'the database has run out of a resource'],
-  // Such as a server that accepts no writes to avoid wraparound. Values that could exceed a limit are rejected before
-  // they are sent.
+  // For example, the server accepts no writes to avoid a transaction id wraparound. The cause cannot be an
+  // oversized value, because such values are rejected before they are sent.
   ['54000', 'the database has reached an internal limit'],
   ['55006', 'an object is in use'],
   ['55P03', 'a lock was not available in time'],
@@ -93,7 +94,8 @@ export function translateError(error: unknown, doing: string, detail = ''): unkn
   if (isPasswordFailure(error))
     return new StoreUnavailableError(`expected to ${doing}, ${loginFault(error)}`, { cause: error })
   if (isLiteBusError(error) || error instanceof LibraryTransactionOver) return error
-  // Not by instanceof: errors of the runtime itself may come from another realm.
+  // `instanceof Error` is not used, because the errors of Node itself may come from another realm, as under
+  // Jest.
   if (typeof error !== 'object' || error === null || !('message' in error)) return error
   if ('name' in error && (error.name === 'AbortError' || error.name === 'TimeoutError')) return error
   const state = sqlStateOf(error)
@@ -161,7 +163,10 @@ export function loginFault(error: Error): string {
     : `the database refused the login (SQLSTATE ${state})${remedyFor(error)}`
 }
 
-/** The text of `partition_enter`. Knex puts the statement before it, and Prisma has it only in a cause. */
+/**
+ * Extracts the error text of the SQL function `partition_enter`. It has to be searched for, because Knex puts
+ * the statement before it, and Prisma has it only in the error's cause.
+ */
 function partitionFault({ message, cause }: { readonly message: unknown; readonly cause?: unknown }): string {
   const text =
     /the database of partition [\w-]+, found (?:that of partition [\w-]+|one that is not yet a partition)/u
@@ -170,7 +175,10 @@ function partitionFault({ message, cause }: { readonly message: unknown; readonl
   )
 }
 
-/** Remedies for connection mistakes, by the error's code and message. The message itself may hold secrets. */
+/**
+ * Remedies for mistakes in the connection settings, matched against the error's code and message. The message
+ * itself is never quoted, since it may contain secrets.
+ */
 const remedies: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [/client password must be a/, 'the server requires a password; add it to the URL, or set PGPASSWORD'],
   [
@@ -182,7 +190,8 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string])[] = [
     /SELF_SIGNED_CERT|^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
     'the certificate is not trusted; set sslrootcert to the file of its CA',
   ],
-  // These two concern a pool of the application, whose connection string `pg` reads as it is.
+  // The next two errors occur only with a pool of the application, whose connection string reaches `pg`
+  // without being checked.
   [
     /^(?:ENOTFOUND|EAI_AGAIN) .* base$/,
     'the connection string of the pool is not a URL; remove surrounding quotes and spaces, and use the form postgres://user:password@host/database',

@@ -10,21 +10,35 @@ type Write = [textOf: GuardedText, values: readonly unknown[]]
 /** The messages or timers of a write. */
 export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 
-/** The messages are not at fault, so an ingress holds them. */
+/**
+ * Thrown if one partition is used as if it were the only store. The messages are not at fault, so this is a
+ * `StoreUnavailableError`, for which an ingress keeps the deliveries.
+ */
 export class UnboundPartitionError extends StoreUnavailableError {}
 
-/** Which partition this process takes a store for, if any. */
+/** Remembers as which partition this process uses a store, if any, and makes writes verify that. */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
-  /** Makes a write check its database and record its tenants first. That of a single store is returned unchanged. */
+  /**
+   * Wraps a write so that it first checks that it runs in the database of this partition, and records its
+   * tenants there. If the store is no partition, the write is returned unchanged.
+   */
   guard(write: Write, rows: Tenanted, transaction: 'callers' | 'own'): Write
-  /** @throws UnboundPartitionError if one of several partitions is used as a single store. Vacant ones do not count. */
+  /**
+   * Checks a store that this process uses without `partitionedStorage`.
+   *
+   * @throws UnboundPartitionError if the store is one of several partitions. Partitions without tenants do
+   * not count.
+   */
   refuseUnbound(run: Run): Promise<void>
 }
 
 /** Creates the binding of a store, which is unbound at first. */
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
-  /** A single store beside vacant partitions records its tenants too, since they stay here. */
+  /**
+   * Set if the store is used alone, but has other partitions that have no tenants. Its writes then record
+   * their tenants too, because those tenants have to stay in this partition.
+   */
   let implied: typeof bound
   return {
     bind(...given) {

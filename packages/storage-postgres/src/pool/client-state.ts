@@ -19,7 +19,7 @@ export function statusOf(client: PostgresTransaction): string | null | undefined
 /** The last reported status of clients of `pg` 8.20 and older, which do not store it. */
 const lastStatuses = new WeakMap<PostgresTransaction, { status?: string }>()
 
-/** Where a client of `pg` gets the messages of the server. */
+/** The object on which a client of `pg` emits the protocol messages of the server. */
 interface ProtocolConnection {
   prependListener(event: 'readyForQuery', listener: (message: { readonly status: string }) => void): unknown
 }
@@ -41,7 +41,7 @@ export function startTrackingStatus(client: PostgresTransaction): boolean {
   return true
 }
 
-/** {@link statusOf}, also for a client whose status is tracked. */
+/** Like {@link statusOf}, but falls back to the status that {@link startTrackingStatus} has recorded. */
 export function trackedStatusOf(client: PostgresTransaction): string | null | undefined {
   return statusOf(client) ?? lastStatuses.get(client)?.status
 }
@@ -52,22 +52,31 @@ export function isBusy(client: PostgresTransaction): boolean | undefined {
   return typeof readyForQuery === 'boolean' ? !readyForQuery : undefined
 }
 
-/** What the server has answered on one connection, to any statement: of the store, the application, an ORM or a cursor. */
+/**
+ * The notable errors that the server has sent on one connection, whether the statement came from the store,
+ * the application, an ORM or a cursor.
+ */
 interface ServerErrors {
-  /** Whether it has refused a write, as the former primary does after a failover. */
+  /** Whether the server has refused a write, as the former primary does after a failover. */
   isReadOnly: boolean
   /** The last deadlock or lock timeout. */
   lockConflict: Error | undefined
-  /** Whether it has ended the session because of `idle_in_transaction_session_timeout`. */
+  /** Whether the server has ended the session because of `idle_in_transaction_session_timeout`. */
   wasIdleTooLong: boolean
   /** Records an error. Needed only for clients that do not expose their protocol connection, such as that of `pg-native`. */
   readonly record: (error: unknown) => void
 }
 
-/** Not keyed by client, since a pool may wrap its clients anew for each use. */
+/**
+ * Keyed by the protocol connection and not by the client, since a pool may wrap its clients anew for each
+ * use.
+ */
 const errorsByConnection = new WeakMap<object, ServerErrors>()
 
-/** The errors of a pooled client, from the first call on. */
+/**
+ * Returns the errors on the connection of a pooled client. Recording starts with the first call for that
+ * connection.
+ */
 export function serverErrorsOf(client: PostgresTransaction): ServerErrors {
   const { connection } = client as { readonly connection?: Partial<NodeJS.EventEmitter> }
   const known = errorsByConnection.get(connection ?? client)

@@ -5,65 +5,91 @@ import type { PostgresPool } from '../sql/postgres-client.ts'
 import { startTimeout, type WaitLimit } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'
 
-/** The right to keep one connection for as long as the application decides. */
+/** The right to keep one connection of the pool for a time that depends on the application. */
 interface Slot {
-  /** Runs work. The transactions that it starts while the slot is held are inner ones. */
+  /**
+   * Runs `work` under this permit. Transactions that `work` starts while the permit is held count as inner
+   * transactions.
+   */
   run<T>(work: () => T): T
   release(): void
-  /** Set if the slot is the store's own connection. Aborts if the store is left without one for too long. */
+  /**
+   * Set if the permit borrows the connection that is normally left to the store. Aborts if the store needs
+   * that connection back.
+   */
   readonly recalled?: AbortSignal
 }
 
-/** Those who compete for slots: a handler group, the inner transactions of one depth, or the calls that wait for locks. */
+/**
+ * One party in the competition for permits: a handler group, the inner transactions of one depth, or the
+ * calls that wait for locks. An inner transaction is opened on a second connection while another transaction
+ * waits for it.
+ */
 interface Share {
   readonly name: string
   readonly kind: 'group' | 'inner' | 'locks'
-  /** The number of transactions around its members. */
+  /** For inner transactions, the number of transactions around them. Otherwise 0. */
   readonly depth: number
   held: number
-  /** How many slots it has ever taken. */
+  /** How many permits the share has taken in total. */
   turns: number
   readonly waiters: Waiters
 }
 
-/** The share of `bus.transaction` outside handlers. No handler group can have this name, so requests do not wait behind handlers. */
+/**
+ * The share of requests, which are the calls of `bus.transaction` outside handlers. No handler group can have
+ * this name, so requests never queue behind handlers.
+ */
 export const requestsGroup = '(application)'
 
 /** Connections that are left to the store, whose own statements take milliseconds and can share one. */
 const leftFree = 1
 
-/** The part of the slots that is kept for idle groups at most, and the part that may wait for locks. */
+/**
+ * The largest fraction of the permits that is reserved for idle groups, and also the largest fraction that
+ * may wait for locks.
+ */
 const part = 0.25
 
-/** How long an inner transaction may keep the store's own connection from statements that wait for it. */
+/** How long a transaction may borrow the store's last connection while other statements wait for the pool. */
 const loanMs = 2000
 
-/** Deeper transactions compete with those of this depth. */
+/** Inner transactions that are nested more deeply use the share of this depth. */
 const maxDepth = 3
 
 interface Holding {
-  /** Undefined after the release. */
+  /** The budget that has granted the permit. Undefined once the permit is released. */
   budget: ConnectionBudget | undefined
   readonly depth: number
 }
 
-/** The slots of the calling code, in all pools. */
+/** The permits that the calling code holds, in all pools. */
 const surrounding = processWide('heldConnections', () => new AsyncLocalStorage<readonly Holding[]>())
 const budgets = processWide('connectionBudgets', () => new WeakMap<PostgresPool, ConnectionBudget>())
 
 /**
- * Divides the connections of a pool among all work that the application can prolong: its transactions, and calls that wait
- * for its locks. A freed slot goes to the share that holds the fewest, and there to the longest waiter. Other versions
- * of this package call its public members, and those of {@link PoolGate}.
+ * Divides the connections of a pool among all work whose duration depends on the application: its
+ * transactions, and calls that wait for its locks. Such work needs a permit, and there is one permit less
+ * than there are connections. A released permit goes to the share that holds the fewest, and within that
+ * share to the longest waiter.
+ *
+ * Other versions of this package in the same process call the public members of this class and of
+ * {@link PoolGate}, so those members must stay compatible.
  */
 export class ConnectionBudget {
-  /** Whether such work leaves no connection to the store. */
+  /**
+   * Whether the pool has a single connection, so that a transaction of the application leaves none to the
+   * store.
+   */
   readonly takesAll: boolean
   readonly #gate: PoolGate
   readonly #size: number
   readonly #shares = new Map<string, Share>()
   #held = 0
-  /** Whether handlers have kept all slots from a request until it was about to fail, and no slot has been spare since. */
+  /**
+   * Set when a request has almost timed out because handlers held all permits. Cleared as soon as a permit is
+   * spare.
+   */
   #starvesRequests = false
 
   /** There is no limit if the pool does not report its size. `pg` also accepts a numeric string. */
@@ -85,12 +111,12 @@ export class ConnectionBudget {
     return budget
   }
 
-  /** Keeps a slot for a group while it holds none, so that slow groups cannot take all of them. */
+  /** Reserves a permit for a group whenever it holds none, so that slow groups cannot take all permits. */
   expectGroup(group: string): void {
     this.#share(group, 'group')
   }
 
-  /** Stops keeping slots for the idle groups whose names start with a prefix. */
+  /** Stops reserving permits for the idle groups whose names start with `prefix`. */
   forgetGroups(prefix: string): void {
     for (const { name, held, waiters } of this.#shares.values())
       if (name.startsWith(prefix) && held + waiters.size === 0) this.#shares.delete(name)
@@ -98,8 +124,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * A slot for a transaction of the application; undefined if none is free in time. From the first inner transaction on, a
-   * slot is kept for each depth, since outer ones wait for inner ones.
+   * Acquires a permit for a transaction of the application, or resolves with undefined if none is free in
+   * time. Once an inner transaction has occurred, a permit is reserved for its depth, because outer
+   * transactions wait for inner ones and could otherwise deadlock.
    */
   forTransaction(group: string, waitLimit: WaitLimit): Promise<Slot | undefined> {
     const outer = surrounding.getStore()?.findLast(({ budget }) => budget === this)
@@ -109,7 +136,10 @@ export class ConnectionBudget {
     return this.#acquire(share, waitLimit)
   }
 
-  /** A slot for a call that may wait for a lock of the application; undefined if none is free in time. */
+  /**
+   * Acquires a permit for a call that may wait for a lock of the application, or resolves with undefined if
+   * none is free in time.
+   */
   forLockWait(waitLimit: WaitLimit): Promise<Slot | undefined> {
     return this.#acquire(this.#share('(locks)', 'locks'), waitLimit)
   }
@@ -132,7 +162,10 @@ export class ConnectionBudget {
     return mayBorrow && this.#held > this.#slots ? this.#borrowed(slot, waitLimit) : slot
   }
 
-  /** A loan can be recalled, so requests get none as long as waiting serves them. */
+  /**
+   * Waits for a permit. A request may borrow the store's connection only after 90% of its time limit, because
+   * a borrowed connection can be recalled, which aborts the transaction.
+   */
   async #wait(share: Share, waitLimit: WaitLimit): Promise<boolean> {
     if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, waitLimit)
     const timer = waitLimit.clock.schedule(Math.max(0, 0.9 * waitLimit.limitMs), () => {
@@ -144,7 +177,11 @@ export class ConnectionBudget {
     return isAdmitted
   }
 
-  /** A full server can slow a line by as much as the size of the pool. Requests wait that much longer, while theirs moves. */
+  /**
+   * Returns the function that decides whether a request waits for another period after its time limit. A full
+   * server may grant a single connection, which slows the queue by a factor of the pool's size. So a request
+   * waits up to that many periods, as long as other requests get permits in each.
+   */
   #whileSlowed(share: Share): () => boolean {
     let { turns } = share
     let periods = 1
@@ -162,7 +199,7 @@ export class ConnectionBudget {
     return this.#held + this.#keptFrom(share) < this.#slots
   }
 
-  /** How many slots a share has to leave to idle groups and to inner transactions. */
+  /** How many permits a share has to leave free for idle groups, requests and inner transactions. */
   #keptFrom({ name, kind, depth, held }: Share): number {
     let idleGroups = 0
     let idleDepths = 0
@@ -171,15 +208,20 @@ export class ConnectionBudget {
       if (other.kind === 'group') idleGroups += 1
       else if (other.depth > depth) idleDepths += 1
     }
-    // A pool that is too small for every depth still serves the outer ones.
+    // The reserve for inner transactions is capped, so that a pool that is too small for every depth still
+    // serves the outer transactions.
     const forInner = Math.min(idleDepths, Math.max(0, this.#slots - 1 - depth))
-    // However many groups are busy, they leave one to requests, unless only one group could then run.
+    // Handler groups leave one permit free for requests, unless that would leave only one permit for all
+    // groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#slots - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
-    // A group must not wait for the long handlers of others, and one inner transaction can still borrow a connection.
+    // A group without any permit may use the reserve, so that it does not wait for the long handlers of other
+    // groups. It may even take one permit that is reserved for inner transactions, since one of those can
+    // borrow the store's connection.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#slots * part))) + forInner
-    // A burst of requests would take every slot before the first of them has nested a transaction.
+    // Requests always leave one permit free. Otherwise a burst of requests could take every permit before the
+    // first of them opens an inner transaction.
     return name === requestsGroup && this.#slots * part >= 1 ? Math.max(1, kept) : kept
   }
 
@@ -188,13 +230,19 @@ export class ConnectionBudget {
     return this.#slots === Infinity ? 2 : Math.max(1, Math.floor(this.#slots * part))
   }
 
-  /** Whether outer transactions hold every slot. They can before the first inner one, or if many groups are busy. */
+  /**
+   * Whether the transactions outside this depth hold every permit. That can happen before the first inner
+   * transaction has caused a reserve, or if many groups are busy.
+   */
   #isTakenByOuter(depth: number): boolean {
     if (this.takesAll || this.#held !== this.#slots) return false
     return ![...this.#shares.values()].some((other) => other.depth >= depth && other.held > 0)
   }
 
-  /** Whether slow handlers, or an inner transaction for which no slot was kept, have left none to requests. */
+  /**
+   * Whether a request may borrow the store's connection: all permits are taken, and either handlers have
+   * starved the requests, or an inner transaction holds a permit.
+   */
   get #lendsToRequests(): boolean {
     return (
       this.#held === this.#slots &&
@@ -202,7 +250,10 @@ export class ConnectionBudget {
     )
   }
 
-  /** Lends the store's own connection to one transaction, and recalls it after `loanMs` if others wait for the pool. */
+  /**
+   * Lends the connection that is left to the store to one transaction. The loan is recalled after `loanMs` if
+   * other callers are waiting for the pool.
+   */
   #borrowed(slot: Slot, { clock }: WaitLimit): Slot {
     const recall = new AbortController()
     const check = (): void => {
@@ -239,7 +290,8 @@ export class ConnectionBudget {
         own.budget = undefined
         this.#held -= 1
         share.held -= 1
-        // Among shares with equally many slots, this one now comes last.
+        // Moves the share to the end of the map, so that it comes last among the shares that hold equally
+        // many permits.
         this.#shares.delete(share.name)
         this.#shares.set(share.name, share)
         this.#admit()
@@ -263,7 +315,10 @@ export class ConnectionBudget {
 /** Callers that wait for their turn, oldest first. */
 export type Waiters = Set<() => void>
 
-/** Resolves with true when it is admitted, or with false at the limit, unless `staysOn` then grants that time again. */
+/**
+ * Queues the caller in `waiters`. Resolves with true when the caller is admitted, or with false at the time
+ * limit. If `staysOn` returns true at the limit, the wait continues for the same time again.
+ */
 export function waitIn(waiters: Waiters, waitLimit: WaitLimit, staysOn?: () => boolean): Promise<boolean> {
   if (waitLimit.limitMs <= 0) return Promise.resolve(false)
   return new Promise((resolve) => {

@@ -5,11 +5,15 @@ import { admitFirst, ConnectionBudget, waitIn, type Waiters } from './connection
 import type { LockMonitor } from './lock-monitor.ts'
 import type { ConnectionSource, WaitLimit } from './own-connection.ts'
 
-/** A transaction of the store that can meet a lock of the application. */
+/** A transaction of the store that may have to wait for a lock of the application. */
 interface ContendedCall {
   /** Description of the operation, for error messages. */
   readonly doing: string
-  /** Equal for calls that need the same lock. It appears in no message. @defaultValue unknown */
+  /**
+   * A name that is equal for calls that need the same lock. It is never included in errors or logs.
+   *
+   * @defaultValue unknown
+   */
   readonly lock?: string | undefined
   /** The longest wait for a lock. @defaultValue the statement timeout */
   readonly limitMs?: number
@@ -20,14 +24,23 @@ export type RunContended = <T>(call: ContendedCall, work: (run: Run) => Promise<
 
 type RunTransaction = <T>(doing: string, work: (run: Run) => Promise<T>, lockTimeoutMs?: number) => Promise<T>
 
-/** The lock timeout of a try without a slot. Such a try is as short as the store's other statements. */
+/**
+ * The lock timeout for a call without a permit, when too many connections are already waiting for locks. It
+ * keeps such a try as short as the store's other statements.
+ */
 const briefMs = 20
-/** How long a call first keeps a slot before others get their turn. It doubles, since the server's queue may be long. */
+/**
+ * How long a call first waits for its lock before it passes its permit on. The time doubles with each try,
+ * since many transactions may be queued for the lock in the server.
+ */
 const firstTurnMs = 1000
 const firstPauseMs = 25
 const longestPauseMs = 1000
 
-/** Calls `work` once, with the lock timeout that it may use: `waitMs` if a slot is free, and otherwise a brief one. */
+/**
+ * Calls `work` once with the lock timeout that it may use: `waitMs` if a permit is free, and otherwise
+ * `briefMs`.
+ */
 export async function withLockTimeout<T>(
   { pool, clock }: ConnectionSource,
   waitMs: number,
@@ -38,8 +51,9 @@ export async function withLockTimeout<T>(
 }
 
 /**
- * A call waits in the server only with a slot of the pool's budget. Without one it tries briefly, so that it passes blocked
- * calls if its own lock is free, and then waits in this process.
+ * Creates `Database.contended`. A call waits for a lock in the server only while it has a permit from the
+ * pool's budget. Without a permit, it makes brief tries and waits in this process between them. So a call
+ * whose own lock is free is not held up by blocked calls.
  */
 export function createContended(
   { pool, clock, statementTimeoutMs }: ConnectionSource,
@@ -47,9 +61,10 @@ export function createContended(
   transaction: RunTransaction,
 ): RunContended {
   const budget = ConnectionBudget.of(pool)
-  // Keeps the calls for a lock in their order, although the first may be between two tries.
+  // Keeps the calls for one lock in their order, even while the first call is pausing between two tries.
   const perLock = createNamedSemaphores(1)
-  // These bound what can queue in the pool ahead of a renewal, and keep repeated tries from delaying first ones.
+  // These limit how many brief tries can queue in the pool ahead of a lease renewal. Repeated tries have
+  // their own limit, so that they do not delay first tries.
   const firstTries = createNamedSemaphores(8)
   const laterTries = createNamedSemaphores(1)
 
@@ -75,7 +90,7 @@ export function createContended(
         if (slot === undefined)
           done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
         else {
-          // The server's statement timeout must not come first, or the connection would be closed.
+          // The lock timeout has to expire before the statement timeout, which would close the connection.
           const waitMs = Math.min(turnMs, remaining().limitMs, 0.9 * statementTimeoutMs)
           turnMs *= 2
           done = await attempt(Math.max(briefMs, waitMs)).finally(() => {
@@ -101,7 +116,10 @@ export function createContended(
   }
 }
 
-/** Runs work when it is its turn among that of the same name. Resolves with undefined if that does not come in time. */
+/**
+ * Runs `work` once the semaphore with this name admits it. Resolves with undefined if that does not happen
+ * within the time limit.
+ */
 type NamedSemaphores = <T>(
   name: string,
   waitLimit: WaitLimit,

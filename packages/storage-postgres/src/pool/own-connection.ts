@@ -22,10 +22,10 @@ import { isWaitingForPassword } from './failed-logins.ts'
 import type { LockMonitor } from './lock-monitor.ts'
 import { PoolGate } from './pool-gate.ts'
 
-/** Where connections come from, and how long anything on them may take. */
+/** The pool from which the store takes connections, with the timeouts and callbacks that apply to them. */
 export interface ConnectionSource {
   readonly pool: PostgresPool
-  /** Whether the storage has created it, so that the application does not share its sessions. */
+  /** Whether the storage has created the pool, so that the application does not share its sessions. */
   readonly ownsPool?: boolean
   readonly clock: Clock
   /** Milliseconds to wait for a connection. */
@@ -36,9 +36,9 @@ export interface ConnectionSource {
   readonly logger: Logger
   /** Whether the caller itself tries again if the server is full. */
   readonly handlesRefusal?: boolean
-  /** Explains timeouts. */
+  /** Finds the locks that statements wait for, to name them in timeout errors. */
   readonly locks?: LockMonitor
-  /** Aborts when the storage is closed, and then closes the connections that are in use. */
+  /** Aborts when the storage is closed. The connections that are in use are then closed too. */
   readonly closed?: AbortSignal
   /** Called when a read-only connection is closed. */
   readonly onReadOnly?: () => void
@@ -58,18 +58,20 @@ export interface OwnConnection {
   breakOff(reason: Error): void
   /** Declares that the next statement of `run` commits a transaction of the application. */
   expectCommit(): void
-  /** Whether it was lost or closed. */
+  /** Whether the connection was lost or closed. */
   isBroken(): boolean
-  /** Sets the callback that runs if it is closed instead of returned to the pool. */
+  /** Sets the callback that runs if the connection is closed instead of being returned to the pool. */
   onBroken(callback: () => void): void
 }
 
 const readOnly = 'the connection is read-only'
 
 /**
- * Takes a connection for `work` and gives it back. One that broke, or did not answer in time, is closed instead: its
- * statement is cancelled, and a network that drops packets would lose the next one too. The call rejects only after the
- * cancellation, so that the statement cannot commit later even if the process exits on the error.
+ * Takes a connection from the pool for `work`, and gives it back afterwards.
+ *
+ * A connection that broke or did not answer in time is closed instead, since its next statement would
+ * probably be lost too. Its running statement is cancelled, and the call rejects only after that
+ * cancellation. So the statement cannot commit later, even if the process exits on the error.
  */
 export async function withConnection<T>(
   source: ConnectionSource,
@@ -83,7 +85,8 @@ export async function withConnection<T>(
   let isCommitting = false
   let closing: Promise<void> | undefined
   let onBroken: (() => void) | undefined
-  // Only recorded here: a lost connection also rejects the running statement.
+  // The error is only recorded here. The caller learns of it because a lost connection also rejects the
+  // running statement.
   const onError = (error: Error): void => {
     broken = error
   }
@@ -104,7 +107,8 @@ export async function withConnection<T>(
       client.off('error', onError)
       PoolGate.of(pool).giveBack(client)
     } else if (isCommitting) {
-      // The caller does not wait for this, since a standby can be absent for any time.
+      // A commit may be waiting for a synchronous standby, which can be absent for any time. So the caller
+      // does not wait until this connection is closed.
       const { waitsForStandby = () => Promise.resolve(undefined) } = source
       void discard(client, { pool, reason, onError, waitsForStandby })
     } else closing = discard(client, { pool, reason, onError })
@@ -114,7 +118,8 @@ export async function withConnection<T>(
     end()
   }
   const onLate = (): Error => {
-    // A pooler assigns a server connection at the first statement of a transaction.
+    // A pooler assigns a server connection at the first statement of a transaction, so a timeout of that
+    // statement may mean that the pooler is full.
     const pooler = statements === 1 ? `; if a pooler has no free connection, ${fullPoolerRemedy}` : ''
     const error = new StoreUnavailableError(
       `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || pooler}`,
@@ -177,8 +182,8 @@ interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
 }
 
 /**
- * Closes a client of a pool. If it is running a statement, it keeps its place in the pool until that has been cancelled, or
- * the pool would open another session while the server still has this one.
+ * Closes a client of a pool. If the client is running a statement, it stays checked out until the statement
+ * has been cancelled. Otherwise the pool would open another session while the server still has this one.
  */
 function discard(
   client: PostgresPoolClient,
@@ -189,7 +194,7 @@ function discard(
     PoolGate.of(pool).giveBack(client, reason)
   }
   const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
-  // An error of the server has already ended the statement.
+  // If the server has sent an error, the statement has already ended, and nothing has to be cancelled.
   const abandoning =
     sqlStateOf(reason) === undefined ? abandonStatement(client, { createStream, waitsForStandby }) : undefined
   if (abandoning === undefined) release()
@@ -216,8 +221,8 @@ async function checkOutIdle(
     }
     let fault: unknown
     try {
-      // The status arrives only with a response: get one if tracking has just begun, or an unawaited statement is
-      // running.
+      // The client learns its transaction status only from a response. So an empty statement is sent if
+      // tracking has just begun, or if a statement that nobody awaited is still running.
       if (startTrackingStatus(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(
@@ -313,7 +318,10 @@ export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy
 type Waits = Set<(found: string) => void>
 const waitsByPool = new WeakMap<PostgresPool, Waits>()
 
-/** The pending check-outs. A pool of `pg` that ends never answers its queue, so they are ended with its last connection. */
+/**
+ * Returns the functions that fail the pending check-outs of a pool. A pool of `pg` that is ending never
+ * answers its waiting callers, so they are failed when its last connection is removed.
+ */
 function waitsFor(pool: PostgresPool): Waits {
   const known = waitsByPool.get(pool)
   if (known !== undefined) return known
@@ -345,7 +353,10 @@ export interface WaitLimit {
   readonly onSlow?: (() => void) | undefined
 }
 
-/** Calls `onTimeout` at the limit, and returns the function that cancels this. A fast call costs one timer. */
+/**
+ * Calls `onTimeout` at the time limit, and `onSlow` halfway. Returns a function that cancels both. The second
+ * timer is only created halfway, so a fast call costs a single timer.
+ */
 export function startTimeout({ clock, limitMs, onSlow }: WaitLimit, onTimeout: () => void): () => void {
   let timer = clock.schedule(limitMs / 2, () => {
     timer = clock.schedule(limitMs / 2, onTimeout)
@@ -356,7 +367,10 @@ export function startTimeout({ clock, limitMs, onSlow }: WaitLimit, onTimeout: (
   }
 }
 
-/** After a blocked event loop, timers run before sockets are read. The timeout waits one turn for a response that has arrived. */
+/**
+ * Awaits a response with a timeout. After the event loop was blocked, timers run before sockets are read. So
+ * the timeout waits one more turn of the event loop, in case the response has already arrived.
+ */
 function awaitResponse(
   response: Promise<StatementResult>,
   waitLimit: WaitLimit & { readonly onLate: () => Error },

@@ -10,32 +10,47 @@ import { LoginBackoff } from './login-backoff.ts'
 
 type Callback = Parameters<PostgresPool['connect']>[0]
 
-/** Below this many statements a second, a statement waits up to `turnMs` for the connection of the one before it. */
+/**
+ * A pool counts as busy above this many statements per second. In a pool that is not busy, a statement waits
+ * up to `turnMs` for the previous statement, to reuse its connection.
+ */
 const busyRate = 100
 const turnMs = 100
-/** Turns that follow each other for this long also make a pool busy: one connection to a distant server never reaches the rate. */
+/**
+ * A pool also counts as busy if statements have been queueing without a break for this long. A single
+ * connection to a distant server would never reach `busyRate`.
+ */
 const busyLineMs = 250
-/** How often a full server is asked for one more connection, and for how long its last refusal limits the pool. */
+/**
+ * `probeMs` is how often a full server is asked for one more connection. `limitMs` is how long the server's
+ * last refusal limits the pool.
+ */
 const probeMs = 250
 const limitMs = 10_000
-/** A pool keeps this many connections from one that has none, and leaves it this long to open one. */
+/**
+ * If another pool gets no connection from a full server, this pool closes one of its own, provided that it
+ * has at least `kept`. It then leaves the other pool `withinMs` to connect.
+ */
 const handOver = { kept: 2, withinMs: 4 * probeMs }
 
 const gates = processWide('poolGates', () => new WeakMap<PostgresPool, PoolGate>())
-/** By server, the last refusal of a pool that has no connection at all. */
+/** For each server, the last refusal that it gave to a pool without any connection. */
 const starved = processWide('starvedPools', () => new Map<string, PoolGate['refusal']>())
 const outside = AsyncLocalStorage.snapshot()
 
 /**
- * Keeps a pool from opening connections that it does not need, or that the server would refuse. Its waits concern the
- * server, so they are in real time.
+ * Keeps a pool from opening connections that it does not need, or that the server would refuse. Its timers
+ * use real time and not the injected clock, because they wait for the server.
  */
 export class PoolGate {
-  /** The connections that a full server has granted. Otherwise infinite. */
+  /**
+   * After a full server has refused a connection, the number of connections that it has granted to this pool.
+   * Otherwise infinite.
+   */
   limit: number = Infinity
-  /** The last refusal, at a time of `performance.now()`. */
+  /** The server's last refusal of a connection. `at` is a value of `performance.now()`. */
   refusal: { readonly error: Error; readonly at: number } | undefined
-  /** Work that waits elsewhere for the limit to rise. */
+  /** Set by the connection budget, whose callers also wait for `limit` to rise. */
   demand: { readonly isWaiting: () => boolean; readonly admit: () => void } | undefined
   readonly #pool: PostgresPool & Partial<Pick<pg.Pool, 'idleCount' | 'waitingCount'>>
   readonly #server: string
@@ -46,7 +61,7 @@ export class PoolGate {
     })
   })
   readonly #watchLogins: () => void
-  /** Clients that are checked out or asked for. */
+  /** The number of clients that are checked out, or have been requested from the pool. */
   #taken = 0
   #probes = 0
   #probesFrom = -Infinity
@@ -73,17 +88,23 @@ export class PoolGate {
     return gate
   }
 
-  /** Whether nobody waits for a connection. False if the pool does not tell. */
+  /** Whether nobody is waiting for a connection. False if the pool does not report its number of waiters. */
   get isUncontended(): boolean {
     return this.#waiters.size === 0 && this.#pool.waitingCount === 0
   }
 
-  /** The error of the last login, while logins fail. Also undefined on the gate of an earlier version. */
+  /**
+   * The error of the last login, while logins fail. A gate that an earlier version of this package has
+   * created lacks this member.
+   */
   get loginFailure(): Error | undefined {
     return this.#logins.failure
   }
 
-  /** Runs short work of the store. A quiet pool does so in turns, and its other connections reach their idle timeout. */
+  /**
+   * Runs short work of the store. While the pool is not busy, such work runs one piece after another on a
+   * single connection, so that the other connections reach their idle timeout and close.
+   */
   inTurn<T>(work: () => Promise<T>): Promise<T> {
     if (this.#countAsBusy()) return work()
     const result = this.#lastTurn?.then(work) ?? work()
@@ -105,7 +126,7 @@ export class PoolGate {
     this.#admit()
   }
 
-  /** Withdraws a call of `connect`, unless the pool already has it. */
+  /** Withdraws a call of `connect`, unless the request has already been passed to the pool. */
   cancel(callback: Callback): void {
     this.#waiters.delete(callback)
   }
@@ -122,11 +143,16 @@ export class PoolGate {
     })
   }
 
-  /** A busy pool never closes a connection, so a transport or another partition would wait for its whole backlog. */
+  /**
+   * If another pool gets no connection from the same full server, returns an error, with which the caller
+   * closes its client to make room. A busy pool would otherwise never close a connection, and a transport or
+   * another partition would have to wait for its whole backlog.
+   */
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
-    // First it may take back the last one: no connection helps a pool whose own role or database is at its limit.
+    // This pool first gets time to take back the connection that it gave up last. If the other pool's role or
+    // database is at its own limit, giving up more connections would not help it.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined
@@ -149,7 +175,10 @@ export class PoolGate {
     return now < this.#rate.busyUntil
   }
 
-  /** A probe does not count until it has succeeded. */
+  /**
+   * The number of connections that the pool has. A probe, which asks a full server for one more, counts only
+   * after it has succeeded.
+   */
   get #granted(): number {
     return this.#taken - this.#probes + (this.#pool.idleCount ?? 0)
   }
@@ -175,7 +204,10 @@ export class PoolGate {
     return (this.#pool.idleCount ?? 0) > (this.#pool.waitingCount ?? 0)
   }
 
-  /** The waiters share the error instead of trying a login each, unless a connection that is in use may yet serve them. */
+  /**
+   * Records a failed login, and fails all waiting callers with the same error, so that they do not each try
+   * to log in. They keep waiting if an open connection may still serve them.
+   */
   #onFailedLogin(error: Error): void {
     this.#logins.failed(error)
     if (this.#taken > 0 || this.#hasSpare) return
@@ -193,7 +225,8 @@ export class PoolGate {
       }
       if (isServerFull(error)) this.refusal = { error, at: performance.now() }
       callback(error, client)
-      // After any other failure, the waiters are to get their own errors.
+      // After a failure other than a full server, the limit is lifted, so that each waiting caller tries to
+      // connect and gets its own error.
       if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
     }
     if (!this.#hasSpare) this.#watchLogins()
@@ -204,10 +237,14 @@ export class PoolGate {
     }
   }
 
-  /** A pool opens a connection only if it has no idle one, so this takes those too, for a moment. */
+  /**
+   * Asks a full server for one more connection. A pool opens a connection only if it has no idle one, so the
+   * probe briefly checks out all idle connections too.
+   */
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return
-    // The application may have returned connections that it held at the refusal.
+    // The application may have returned connections that it held when the server refused, and which the limit
+    // therefore did not count.
     if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
     if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
     else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))

@@ -37,15 +37,21 @@ export function completeInTransaction(
 }
 
 /**
- * Returns the statement that records results. They are sent ahead as a parameter, because the server logs the text of a
- * failed query. If they followed the completion, its rows would be locked while the server waits for this process.
+ * Sends the results of jobs to the server, and returns the statement that stores them.
+ *
+ * The results go ahead as a parameter, and not in the text of the commit, because the server logs the text of
+ * a failed query. They are not sent after the completion either, because its rows would then stay locked
+ * while the server waits for this process.
  */
 async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<string> {
   await run("select set_config('litebus.endings', $1, true) is null", [endingsOf(leases)])
   return `${recordEndings(axis, "current_setting('litebus.endings')")}; `
 }
 
-/** Takes one round trip. A query of several statements cannot have parameters, so the values are part of its text. */
+/**
+ * Completes the messages and commits, in one round trip. A query of several statements cannot have
+ * parameters, so the values are part of its text.
+ */
 async function completeAndCommit(
   commit: Commit,
   axis: AxisNames,

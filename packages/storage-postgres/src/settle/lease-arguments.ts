@@ -4,7 +4,7 @@ import { runTimeOf } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
 import { plainArray } from '../sql/statement.ts'
 
-/** Leases of one owner as the arrays that the functions take, in the text form of the server. */
+/** The leases of one owner as arguments for the SQL functions. The arrays are PostgreSQL array literals. */
 interface LeaseArrays {
   readonly sequences: string
   readonly generations: string
@@ -25,17 +25,23 @@ export function leaseKey({ sequence, generation, owner }: Lease): string {
   return `${sequence}:${generation}:${owner}`
 }
 
-/** Groups by owner. A processor is a single owner, so it needs one statement. */
+/**
+ * Groups items by the owner of their lease, since each statement takes one owner. The items of one processor
+ * all have the same owner.
+ */
 export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): readonly (readonly T[])[] {
   return [...Map.groupBy(items, (item) => leaseOf(item).owner).values()]
 }
 
-/** Whether the completion has more to record than its time. */
+/**
+ * Whether a completion has an ending to record: the result of a job, or the id of the row to which the
+ * message has moved.
+ */
 export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined
 }
 
-/** A `jsonb` value has at most 256 MiB. */
+/** The total length of the results in one statement, well below the 256 MiB that a `jsonb` value can have. */
 const lengthPerPortion = 16 * 2 ** 20
 
 /** Divides leases so that the results of each part fit into one statement. */
@@ -46,7 +52,7 @@ export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]>
   ).values()
 }
 
-/** The argument of {@link recordEndings}. */
+/** Encodes the endings of these leases as the JSON text that {@link recordEndings} reads. */
 export function endingsOf(leases: readonly Lease[]): string {
   const endings = leases
     .filter(hasEnding)
@@ -54,7 +60,10 @@ export function endingsOf(leases: readonly Lease[]): string {
   return JSON.stringify(Object.fromEntries(endings))
 }
 
-/** The statement that follows the completion in its transaction. `endings` is an SQL expression of type text. */
+/**
+ * Returns the statement that stores results and moves in the completed rows. It has to follow the completion
+ * in the same transaction. `endings` is an SQL expression for the text from {@link endingsOf}.
+ */
 export function recordEndings({ done }: AxisNames, endings: string): string {
   return `with e as materialized (select ${endings}::jsonb as by_seq)
     update ${done} d set (result, moved_to, result_version) = (

@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto'
 import type { Axis } from '@litebus/core/adapter'
 
-/** Quoted, schema-qualified names of everything that one axis owns. */
+/**
+ * The quoted, schema-qualified names of the database objects of one axis, that is, of the inbox or the
+ * outbox.
+ */
 export interface AxisNames {
   readonly axis: Axis
-  /** Whether its tables can move between servers. */
+  /** Whether the tables can move between servers. */
   readonly isMovable: boolean
   /** Messages as they were written. */
   readonly message: string
@@ -16,21 +19,24 @@ export interface AxisNames {
   readonly dead: string
   /** Dead letters that were redriven or purged. */
   readonly failure: string
-  /** For the inbox, the steps of its messages. */
+  /** The steps and signals of workflows. Undefined for the outbox. */
   readonly step: string | undefined
   /** Scan positions and current runs of busy ordering keys. */
   readonly lane: string
   /** Token buckets and concurrency slots of tenants. */
   readonly tenant: string
-  /** Feeds `seq`; cache 1, because happens-before depends on it. */
+  /**
+   * The sequence for the column `seq`. It has a cache of 1, so that a message that is written later always
+   * gets a higher number, even in another session.
+   */
   readonly sequence: string
-  /** Feeds lease generations. */
+  /** The sequence for the generations of leases. */
   readonly generation: string
   /** Records which contracts idle processors are waiting for. */
   readonly sought: string
   /** Class of the advisory locks that serialise the leasing of one ordering key. */
   readonly laneLockClass: number
-  /** Seed of the locks that an append takes; tells installations and axes apart. */
+  /** The hash seed for the advisory locks that an append takes. It differs for each installation and axis. */
   readonly lockSeed: string
   /** Qualifies a function of this axis. */
   fn(name: string): string
@@ -40,15 +46,15 @@ export interface AxisNames {
 
 /** Quoted names of one installation: a schema and a table prefix. */
 export interface Names {
-  /** Unquoted, for messages and catalog queries. */
+  /** The unquoted name of the schema, for error messages and catalog queries. */
   readonly schemaName: string
-  /** Unquoted. */
+  /** The unquoted table prefix. */
   readonly prefix: string
-  /** Quoted. */
+  /** The quoted name of the schema. */
   readonly schema: string
-  /** Whether its tables can move between servers. */
+  /** Whether the tables can move between servers. */
   readonly isMovable: boolean
-  /** Qualifies a table by its name without prefix. */
+  /** Returns the qualified name of a table, given its name without the prefix. */
   table(name: string): string
   /** Applied migrations and their manifests. */
   readonly migration: string
@@ -56,13 +62,16 @@ export interface Names {
   readonly sleeper: string
   /** Periodic work that one instance does for all. */
   readonly chore: string
-  /** Owners of leases that have a connection of their own. */
+  /** The session of each lease owner, by which other processes detect its crash. */
   readonly owner: string
   /** Pending and recently fired timers. */
   readonly timer: string
   /** Fired timers for which no handler has started. */
   readonly timerFiring: string
-  /** The outcomes of handlers' calls for timers. */
+  /**
+   * The outcomes of the `schedule` and `cancel` calls of handlers, which keep a retry from applying a call
+   * twice.
+   */
   readonly timerCall: string
   /** Qualifies a function that belongs to no axis. */
   fn(name: string): string
@@ -70,23 +79,26 @@ export interface Names {
   readonly schedule: string
   /** Instances of sagas. */
   readonly saga: string
-  /** Jobs that will report to one. */
+  /** Jobs that will report their outcome to a saga instance. */
   readonly sagaJob: string
-  /** Their deferred trigger. */
+  /** The deferred trigger that reports the outcomes of jobs to their saga instances. */
   readonly sagaReportTrigger: string
   /** The steps and signals of workflows. */
   readonly step: string
-  /** The workflows that may be able to continue. */
+  /** Wake-ups: notes that a waiting workflow may be able to continue. */
   readonly wakeUp: string
-  /** The owning service. */
+  /** The name of the service that owns these tables. */
   readonly service: string
-  /** The place of the store among the partitions of that service. */
+  /** Which partition of its service this store is. */
   readonly partition: string
   /** The tenants of the partition. */
   readonly partitionTenant: string
   /** Contracts by handler group. */
   readonly subscription: string
-  /** The lineage of each subscription that there has been. */
+  /**
+   * The lineage of each current or former subscription: the name from which the ids of its inbox rows are
+   * derived.
+   */
   readonly lineage: string
   /** What the service has seen of its streams. */
   readonly streamNote: string
@@ -100,7 +112,7 @@ export interface Names {
   readonly action: string
   /** Counts by minute and group. */
   readonly history: string
-  /** The time up to which they are complete. */
+  /** The time up to which the counts in `history` are complete. */
   readonly historyMark: string
   /** Token buckets and concurrency slots of groups. */
   readonly groupLimit: string
@@ -112,7 +124,7 @@ export interface Names {
   readonly citusMarker: string
   /** Keys of consumers without an inbox. */
   readonly dedup: string
-  /** Feeds generations of their claims. */
+  /** The sequence for the generations of the claims in `dedup`. */
   readonly dedupGeneration: string
   /** Quotes the unqualified name of an index that belongs to no axis. */
   index(name: string): string

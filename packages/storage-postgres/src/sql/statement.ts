@@ -1,7 +1,7 @@
 /* Sends one statement, and formats the values that the driver does not. */
 import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
 
-/** One row; every value is text or null. Bodies are text too, see {@link statement}. */
+/** One row of a result. Every value is text or null, including message bodies; see {@link statement}. */
 export type Row = readonly (string | null)[]
 
 /** Runs a statement and returns its rows. */
@@ -9,17 +9,18 @@ export type Run = (text: string, values: readonly unknown[]) => Promise<readonly
 
 /** The result of a statement. */
 export interface StatementResult {
-  /** The rows. */
+  /** The rows that the statement has returned. */
   readonly rows: readonly Row[]
-  /** Command tag. */
+  /** The command tag, such as `COMMIT`. */
   readonly command: string
 }
 
 const asReceived = { getTypeParser: () => (value: unknown) => value }
 
 /**
- * Runs one statement on a client, or several without values, for which it returns the last command tag and the rows of
- * the last query. Values are never parsed by the driver: applications change its parsers.
+ * Runs one statement on a client. Without values, `text` may have several statements; the result then has the
+ * last command tag, and the rows of the last `select`. The driver's type parsers are bypassed, because
+ * applications can change them.
  */
 export async function statement(
   client: PostgresTransaction,
@@ -42,8 +43,9 @@ export async function statement(
 }
 
 /**
- * SQL for a text in a query that cannot have parameters. Neither form needs escaping under any session setting, and the first
- * is cheaper to plan.
+ * Returns SQL for a text value in a query that cannot have parameters. A simple text becomes a literal, which
+ * is cheaper to plan, and any other text is encoded in hexadecimal. Neither form needs escaping under any
+ * session setting.
  */
 export function inlineText(text: string): string {
   if (/^[\w-]*$/u.test(text)) return `'${text}'`
@@ -56,7 +58,8 @@ export function plainArray(values: readonly (string | number | boolean)[]): stri
 }
 
 /**
- * Formats a PostgreSQL text array literal. The driver scans each string twice, which is a large part of a batch's cost.
+ * Formats a PostgreSQL array literal of texts. The driver could do this, but scans each string twice, which
+ * is a large part of a batch's cost.
  */
 export function textArray(values: readonly (string | null)[]): string {
   let literal = ''
@@ -66,8 +69,9 @@ export function textArray(values: readonly (string | null)[]): string {
 }
 
 /**
- * `JSON.stringify` escapes the same two characters several times faster. It is safe unless the text has control
- * characters or lone surrogates, and no store accepts the latter.
+ * Quotes an element of an array literal, which means escaping `"` and `\`. `JSON.stringify` does that several
+ * times faster than a replacement. It cannot be used for control characters, which it escapes differently.
+ * The same applies to lone surrogates, but no store accepts those.
  */
 function quoted(text: string): string {
   if (!special.test(text)) return `"${text}"`

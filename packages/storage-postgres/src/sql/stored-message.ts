@@ -16,8 +16,9 @@ export function storedGroup(group: string = defaultGroup): string {
 }
 
 /**
- * Builds the lane id of an ordering key, scoped to its group and tenant. The length prefix prevents collisions from
- * concatenation, and sorts before `:`.
+ * Builds the lane id, which identifies an ordering key within its group and tenant. The length of the tenant
+ * is included, so that different pairs of tenant and key cannot give the same text. Its digits sort before
+ * `:`, which queries use as the upper bound of a group's lanes.
  */
 export function laneIdOf(tenantId: string | undefined, orderingKey: string, group?: string): string {
   const tenant = tenantId ?? ''
@@ -40,18 +41,24 @@ function prefixOf(group: string | undefined): string {
   return name === '' ? '' : `@${name}|`
 }
 
-/** The values of the column `priority`. They do not rank: one index probe above zero finds any row that is not normal. */
+/**
+ * The values of the column `priority`. They do not express a ranking: `normal` is 0, so that one index probe
+ * for values above 0 finds any row with another priority.
+ */
 export const priorityCodes: Readonly<Record<Priority, number>> = { normal: 0, high: 1, low: 2 }
 
 /** A `from` item with a row `p_priority` for each priority. */
 export const eachPriority: string = `unnest(array[${Object.values(priorityCodes).join(', ')}]) p(p_priority)`
 
-/** The value of an id's column. */
+/**
+ * Returns the column value for a correlation, causation or source id: null if the id is absent, or has
+ * characters that PostgreSQL cannot store.
+ */
 export function storedId(id: string | undefined): string | null {
   return id !== undefined && isStorableText(id) ? id : null
 }
 
-/** Fields stored in one text column. */
+/** The fields of a message that are stored together as JSON in the column `metadata`. */
 type Metadata = Pick<
   NewMessage,
   | 'group'
@@ -142,7 +149,10 @@ export function createMetadataReader(): (text: string) => Metadata {
   }
 }
 
-/** Writes the trace context, which is kept apart because it outlives the rest of the metadata. */
+/**
+ * Encodes the trace context. It has its own column, because it is kept after the rest of the metadata has
+ * been deleted.
+ */
 export function encodeTrace({ trace }: MessageMetadata): string | null {
   return trace === undefined ? null : JSON.stringify(trace)
 }
@@ -180,7 +190,8 @@ export function decodeMessage(
   const idempotencyKey = row[offset + 6]
   const metadata = row[offset + 7]
   const trace = decodeTrace(row[offset + 8])
-  // Assigned one by one: most messages have none of them, and copying what is absent would cost as much as the rest.
+  // The optional fields are assigned one by one. Most messages have none of them, and spreading absent fields
+  // would double the cost of this function.
   const message = withBody(
     {
       id: String(row[offset]),

@@ -11,14 +11,20 @@ import type { OwnConnection } from '../pool/own-connection.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 
-/** Application work may be idle for long. With the usual nine probes, the server notices a vanished host within a minute. */
+/**
+ * TCP keepalive settings, used because the application's work may be idle for too long to set an idle
+ * timeout. With the usual nine probes, the server notices a vanished host within a minute.
+ */
 const keepAliveSettings = Object.entries({ tcp_keepalives_idle: '20', tcp_keepalives_interval: '4' })
 const forTransaction = keepAliveSettings.map(([name, value]) => `set local ${name} = ${value}; `).join('')
-/** A pooler greets its clients with a process id of its own making, so this leaves its sessions alone. */
+/**
+ * Applies the settings to the whole session, but only on a direct connection. A pooler reports a made-up
+ * process id to its clients, so the condition is false there, and its shared sessions stay unchanged.
+ */
 const forSession = `select ${keepAliveSettings.map(([name, value]) => `set_config('${name}', '${value}', false)`).join(', ')}
   where pg_backend_pid()::text = $1`
 
-/** By client, whether its session has `keepAliveSettings`. */
+/** For each client, whether its session has the `keepAliveSettings`. */
 const hasKeepAlive = new WeakMap<object, boolean>()
 
 /** Sets the keepalive of a direct connection once, which saves two statements per transaction. */
@@ -28,7 +34,10 @@ export async function keepSessionAlive({ client, run }: OwnConnection): Promise<
   hasKeepAlive.set(client, (await run(forSession, [String(processID)])).rows.length > 0)
 }
 
-/** The statements that a transaction of this client still needs, each with its semicolon. */
+/**
+ * Returns the statements that set the keepalive for one transaction, each with its semicolon. The result is
+ * empty if the client's session already has the settings.
+ */
 export function keepAliveSql(client: object): string {
   return hasKeepAlive.get(client) === true ? '' : forTransaction
 }
@@ -45,8 +54,12 @@ interface Orphans {
 }
 
 /**
- * The activity of a session, or of all for `null`, as the login sees it. After `SET ROLE`, even the login's own sessions are hidden,
- * and cannot be ended. The role returns at the end of the statement, whose permissions were checked at its start.
+ * SQL for the activity of one session, or of all sessions if `pid` is `null`, with the rights of the login
+ * role.
+ *
+ * After `SET ROLE`, even the sessions of the same login are hidden, and cannot be ended. So the expression
+ * resets the role until the end of the statement. The statement's table permissions are not affected, because
+ * they were checked at its start.
  */
 export const activityAsLogin = (pid: string): string =>
   `pg_stat_get_activity(case when set_config('role', 'none', true) is not null then ${pid} end)`
@@ -55,12 +68,18 @@ const activityAsRole = (pid: string): string => `pg_stat_get_activity(${pid})`
 const maxOrphans = 1000
 /** Process ids are reused, so a session is identified by its start too. */
 const sessionStart = 'extract(epoch from backend_start)::text'
-/** Undefined behind a pooler, which gives the session to other clients, and reports a process id of its own making. */
+/**
+ * For each client, the process id and start time of its session. The entry is undefined behind a pooler,
+ * which reports a made-up process id, and gives the session to other clients.
+ */
 const sessions = new WeakMap<object, Row | undefined>()
 
 export function createOrphans(logger: Logger): Orphans {
   const orphans: Row[] = []
-  /** A role may lack the privileges for this, which must not fail the work that the connection was taken for. */
+  /**
+   * Runs a statement, and only warns if the server refuses it. The role may lack the privileges, and that
+   * must not fail the work for which the connection was taken.
+   */
   const tryRun = async (connection: OwnConnection, text: string, values: Row): Promise<Row | undefined> => {
     try {
       return (await connection.run(text, values)).rows[0]
@@ -76,7 +95,8 @@ export function createOrphans(logger: Logger): Orphans {
   const endAll = async (connection: OwnConnection): Promise<void> => {
     for (let session = orphans.pop(); session !== undefined; session = orphans.pop()) {
       try {
-        // Interrupting the wait for a standby would expose a commit that is not replicated.
+        // A session that waits for a synchronous standby is not ended, because that would make its commit
+        // visible before it is replicated.
         await tryRun(
           connection,
           `select pg_terminate_backend(pid)::text from ${activityAsLogin('$1::integer')}
@@ -93,7 +113,8 @@ export function createOrphans(logger: Logger): Orphans {
     async watch(connection, transaction) {
       const { client } = connection
       const { processID } = client as { readonly processID?: unknown }
-      // Not within the transaction: after a query, the application could no longer set its isolation level.
+      // The session is identified before the transaction begins. After a query inside the transaction, the
+      // application could no longer set its isolation level.
       if (typeof processID === 'number' && !sessions.has(client)) {
         const text = `select pid::text, ${sessionStart} from ${activityAsLogin('pg_backend_pid()')} where pid::text = $1`
         sessions.set(client, await tryRun(connection, text, [String(processID)]))
@@ -109,13 +130,23 @@ export function createOrphans(logger: Logger): Orphans {
 }
 
 /**
- * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A process that runs
- * ends its own. The mark names the owner and not the lease, which is unknown when a commit begins the next transaction.
+ * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A
+ * healthy process ends such transactions itself.
+ *
+ * Each handler transaction is recognized by a mark in its `application_name`. The mark names the lease owner
+ * and not the lease, because a commit can begin the next transaction before its lease is known.
  */
 export interface StaleTransactions {
-  /** What a transaction under a lease records: `lb:`, then the queue, this store and the owner. */
+  /**
+   * Returns the mark for a transaction of this owner: `lb:`, followed by short ids of the queue table, this
+   * store and the owner.
+   */
   markOf(owner: string): string
-  /** Searches in the background. That can read the whole queue, so without a takeover it considers only `blocking` ones. */
+  /**
+   * Starts a search for stale transactions in the background. The search can read the whole queue, so pass
+   * `all` only after lost leases were ended. With `blocking`, only transactions that block another session
+   * are considered.
+   */
   end(which: 'all' | 'blocking'): void
 }
 
@@ -124,12 +155,19 @@ const digestOf = (text: string): string =>
   createHash('sha256').update(text).digest('hex').slice(0, digestLength)
 
 const transactionStart = 'extract(epoch from a.xact_start)::text'
-/** Leaves out a commit in progress, whose lease is gone already. */
+/**
+ * True for a session that waits for its client or for a lock. This excludes a transaction that is committing,
+ * whose lease is rightly gone already.
+ */
 const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 
 type Activity = typeof activityAsRole
 
-/** A younger transaction may have begun before its lease was taken. The start of a hidden one is null. */
+/**
+ * SQL that finds the marked transactions whose owner has no live lease. Transactions younger than a second
+ * are left out, because they may have begun before their lease was taken. For a session that this role may
+ * not see, the start time is null.
+ */
 function findSql({ queue }: AxisNames, activity: Activity): string {
   return `with a as materialized (
       select a.pid, ${transactionStart} as started_at, right(a.application_name, ${String(digestLength)}) as owner
@@ -146,7 +184,10 @@ function findSql({ queue }: AxisNames, activity: Activity): string {
     ) select a.pid::text, a.started_at from a join stale using (owner)`
 }
 
-/** Checks the transaction again, since a pooler may have given its session to another client. */
+/**
+ * SQL that ends one session. It checks the start of the transaction again, since a pooler may have given the
+ * session to another client.
+ */
 function endSql(activity: Activity): string {
   return `select pg_terminate_backend(a.pid)::text from ${activity('$1::integer')} a
   where ${transactionStart} = $2::text and ${isWaiting}`
@@ -166,10 +207,14 @@ export function createStaleTransactions(
   const wanted = new Set<'all' | 'blocking'>()
   let isSearching = false
 
-  /** Ends what `activity` shows. Returns the log fields of a session that is hidden or may not be ended, if there is one. */
+  /**
+   * Ends the stale transactions that are visible through `activity`. If a session is hidden or may not be
+   * ended, returns log fields that describe it.
+   */
   const endAll = async (activity: Activity, isAll: boolean): Promise<LogFields | undefined> => {
     let obstacle: LogFields | undefined
-    // After any other failure, the next renewal searches again.
+    // Only a missing privilege is reported. Any other failure is ignored, since the next renewal searches
+    // again.
     const noteRefusal = (error: unknown): [] => {
       if (sqlStateOf((error as Error).cause) === '42501') obstacle = errorFields(error)
       return []
@@ -208,8 +253,9 @@ export function createStaleTransactions(
 const maxNameBytes = 63
 
 /**
- * SQL that appends a mark to the `application_name` of a client until its transaction ends. Other sessions can read it, also
- * behind a pooler. A lock would need a query, after which the application could no longer set its isolation level.
+ * SQL that appends a mark to the `application_name` of a client until its transaction ends. Other sessions
+ * can read that name, even behind a pooler. An advisory lock cannot serve as the mark: taking it needs a
+ * query, after which the application could no longer set its isolation level.
  */
 export function setMark(client: object, mark: string): string {
   const { connectionParameters } = client as {
@@ -217,6 +263,6 @@ export function setMark(client: object, mark: string): string {
   }
   const given = connectionParameters?.application_name
   const name = typeof given === 'string' ? `${given.slice(0, maxNameBytes - mark.length - 1)} ${mark}` : mark
-  // `SET` takes no parameters.
+  // `SET` takes no parameters, so all characters that would need escaping are replaced.
   return `set local application_name = '${name.replaceAll(/[^ -~]|['\\]/gu, '_')}'`
 }

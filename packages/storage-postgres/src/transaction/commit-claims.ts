@@ -1,14 +1,20 @@
-/* Adds claims to the statement that commits their rows. A claim that fails must not fail that write. */
+/*
+ * Sends claims together with the commit of their rows, so that a failed claim does not fail the commit.
+ * `lease/claim.ts` explains claims.
+ */
 import type { NewMessage } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { endsConnection, sqlStateOf } from '../errors/translate-error.ts'
 import { inlineText, type Row, type Run } from '../sql/statement.ts'
 
-/** A call of the function `claim`, for which a processor keeps slots. */
+/** One call of the SQL function `claim`. A processor reserves slots for its rows until it has ended. */
 export interface Claim {
-  /** The SQL expression. `bind` returns the SQL of a value of type `text`. */
+  /** Returns the SQL expression of the call. `bind` turns a value into an SQL expression of type `text`. */
   sql(bind: (value: string | null) => string): string
-  /** Has to be called once, after the transaction has ended. `refused`: the transaction has committed without the claim. */
+  /**
+   * Has to be called exactly once, after the transaction has ended. The outcome `refused` means that the
+   * claim has failed, and the transaction has committed without it.
+   */
   end(outcome: { readonly answer: string } | 'refused' | 'rolledBack' | 'unknown'): void
 }
 
@@ -21,10 +27,16 @@ interface Claimer {
 
 /** The messages that one transaction of the store writes without a notification, because its commit is to claim them. */
 export class WrittenMessages {
-  /** Undefined once a message of the group was declined: one poll then takes them all. */
+  /**
+   * The messages to claim for each group. An entry becomes undefined once a message of its group was
+   * declined, since one poll then takes all of them.
+   */
   readonly #groups = new Map<Claimer, readonly NewMessage[] | undefined>()
 
-  /** Adds all messages of one statement, or returns false. `claimers` has the groups that this process polls. */
+  /**
+   * Adds the messages of one statement if all of them can be claimed, and otherwise returns false. `claimers`
+   * has an entry for each group that makes claims in this process.
+   */
   add(messages: readonly NewMessage[], claimers: ReadonlyMap<string, Claimer>): boolean {
     const groups = [...Map.groupBy(messages, ({ group = defaultGroup }) => claimers.get(group))]
     const accepted = groups.flatMap(([claimer, added]) => {
@@ -50,7 +62,10 @@ export class WrittenMessages {
     })
   }
 
-  /** Notifies the groups without a claim. Call it after any end of the transaction, since its user may have committed it. */
+  /**
+   * Notifies the groups for which no claim has started. Call this however the transaction has ended, since
+   * the application may have committed it on its own.
+   */
   end(): void {
     for (const claimer of this.#groups.keys()) claimer.notify()
     this.#groups.clear()
@@ -68,7 +83,8 @@ export function runWithClaims(
   const all = [...values]
   const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
   return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
-    // The write itself has failed. Repeating it would double a timeout, or undo a cancellation.
+    // If the error comes from the append and not from a claim, the statement is not repeated. A repeat would
+    // double a timeout, or defeat a cancellation.
     const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
     if (where.includes('box_append')) throw error
     return run(text, values)
@@ -88,7 +104,8 @@ export async function commitWithClaims(
   const columns = claims.map((claim) => claim.sql((value) => (value === null ? 'null' : inlineText(value))))
   const sent = run(`${before}savepoint litebus_claim; select null, ${columns.join(', ')}; ${commit}`, [])
   await conclude(claims, sent, async (error) => {
-    // The savepoint exists only if the claim has failed, and not a statement before it or the commit.
+    // The rollback to the savepoint succeeds only if the claim has failed. If an earlier statement or the
+    // commit has failed, there is no savepoint, and the original error is thrown.
     await run('rollback to litebus_claim', []).catch(() => {
       throw error
     })

@@ -13,7 +13,7 @@ import { statement, type Run } from '../sql/statement.ts'
 import { commitWithClaims } from './commit-claims.ts'
 import { isMarked, type LentTransaction } from './lent-transaction.ts'
 
-/** Rolls back a transaction whose lease was lost. Internal only. */
+/** Thrown to roll back a transaction whose lease was lost. It never leaves this file. */
 class LeaseLost extends Error {}
 
 /** Commits, in one round trip with the statements `before`, each of which ends with a semicolon. */
@@ -23,20 +23,27 @@ export type Commit = (before: string, how: Parameters<CommitSql>[0]) => Promise<
 export interface CompletedWork extends WorkOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
-  /** The work. If it is shared, it gets {@link SharedTransaction.beforeNext}. */
+  /**
+   * The application's work. If `isShared` is set, it gets {@link SharedTransaction.beforeNext} to call
+   * between messages.
+   */
   readonly work: (transaction: PostgresTransaction, beforeNext?: () => Promise<void>) => Promise<void>
   /**
-   * The fenced completion. It runs only in the original transaction (`isMarked`): if the handler ended that
-   * transaction, the completion would commit independently of the handler's work. It sends `resetSql` first.
+   * Completes the message if its lease is still held, and commits. It has to send `resetSql` first. It also
+   * has to check `isMarked`: if the handler has ended the original transaction, the completion would
+   * otherwise commit independently of the handler's work.
    */
   readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
-  /** Whether the work handles several messages, which run separately if it fails. */
+  /**
+   * Whether the work handles several messages in this one transaction. If it fails, the messages run again
+   * separately.
+   */
   readonly isShared?: boolean
 }
 
 /**
- * Runs work and completion in one transaction. The fenced completion comes last, so that the row is not locked while
- * the work runs and a lost lease rolls everything back.
+ * Runs the work and the completion in one transaction. The completion comes last, so that the message's row
+ * is not locked while the work runs. It checks the lease, and rolls everything back if the lease is lost.
  */
 export async function completeWith(
   database: Database,
@@ -52,7 +59,9 @@ export async function completeWith(
       async (run, lent, commitSql) => {
         firstErrorOf = (error) =>
           isInFailedTransaction(error) ? (lent.failure() ?? causeOf(error) ?? error) : error
-        // A request gets the error of its own statement. A message has a mark, and its dead letter has to name the cause.
+        // Only the work for a message has a mark. If the server ends its transaction as idle, the error has
+        // to name that cause, since it may end up in a dead letter. A `bus.transaction` keeps the error of
+        // its own statement.
         if (options.mark !== undefined) wasLeftIdle = () => serverErrorsOf(lent.client).wasIdleTooLong
         const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
@@ -62,13 +71,15 @@ export async function completeWith(
         } catch (error) {
           handler.failed = true
           await lent.takeBack('failed')
-          // The caller has to know of a lock conflict of a shared transaction, even if the handler has caught it.
+          // For a shared transaction, a lock conflict is reported as the cause even if the handler has caught
+          // it, because the caller needs to know of it.
           const cause = (shared && lent.lockConflict()) ?? firstErrorOf(error)
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
         }
         const commit: Commit = (before, how) => {
-          // From here on, only the store can leave the transaction idle.
+          // The handler has returned, so an idle timeout from now on is not its fault, and is not reported as
+          // such.
           if (!wasLeftIdle()) wasLeftIdle = () => false
           return commitWithClaims(run, lent.written.claim(), { before, commit: commitSql(how) })
         }
@@ -87,7 +98,10 @@ export async function completeWith(
   }
 }
 
-/** Reading this undefined setting raises an error without a function of the schema, which may not exist yet. */
+/**
+ * The name of a setting that does not exist. Reading it raises an error, without needing a function of the
+ * schema, which may not be installed yet.
+ */
 const endedEarly = 'litebus.transaction_was_ended_by_the_application'
 
 /** Runs application work in a transaction on a pooled connection, under the same rules as a transactional handler. */
@@ -107,10 +121,14 @@ export async function runTransaction<T>(
   return result as T
 }
 
-/** Takes one round trip: if the check fails, the server skips the commit. */
+/**
+ * Checks that the application has not ended the transaction, and commits, in one round trip. If the check
+ * fails, the server skips the commit.
+ */
 async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
   try {
-    // Not chained, so that `now()` never precedes the application's call.
+    // This commit does not begin the next transaction, so that `now()` in a `bus.transaction` is never
+    // earlier than the application's call.
     await commit(
       `select case when ${isMarked} then null else current_setting('${endedEarly}') end; `,
       'alone',
@@ -122,7 +140,9 @@ async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
   }
 }
 
-/** An aborted transaction rejects the query but still counts as open. */
+/**
+ * Whether the lent transaction is still open. An aborted transaction rejects the query, but counts as open.
+ */
 async function isOpen(run: Run): Promise<boolean> {
   try {
     const [row] = await run(`select ${isMarked}`, [])
@@ -133,7 +153,8 @@ async function isOpen(run: Run): Promise<boolean> {
 }
 
 /**
- * True if a statement failed because an earlier error aborted the transaction. That earlier error decides on a retry.
+ * Whether a statement has failed only because an earlier error had aborted the transaction. In that case, the
+ * earlier error decides whether the message is retried.
  */
 function isInFailedTransaction(error: unknown): boolean {
   return sqlStateOf(error) === '25P02' || sqlStateOf(causeOf(error)) === '25P02'
@@ -144,8 +165,9 @@ function causeOf(error: unknown): unknown {
 }
 
 /**
- * Constraint violations and conflicts at commit count as the handler's failure, as does a role it left set that lacks
- * the privilege to complete. After any other error the outcome is unknown.
+ * Returns the error to report for a failed commit. Three kinds are the handler's failure, and are unwrapped:
+ * a constraint violation, a conflict with another transaction, and a missing privilege of a role that the
+ * handler has left set. After any other error, the outcome of the commit is unknown.
  */
 function commitFailure(error: unknown): unknown {
   const cause = causeOf(error)
@@ -154,8 +176,9 @@ function commitFailure(error: unknown): unknown {
 }
 
 /**
- * Well below the default `deadlock_timeout`. Handlers that see one message each cannot order their locks, so their shared
- * transaction gives way before the server would choose a request as the victim.
+ * The lock timeout of a transaction that several messages share. Its handlers each see only one message, so
+ * they cannot take their locks in a fixed order. The timeout is well below the default `deadlock_timeout`, so
+ * that this transaction gives way before the server could abort another transaction of the application.
  */
 const lockTimeoutMs = 100
 
@@ -168,7 +191,11 @@ class SharedTransaction {
     this.#lent = lent
   }
 
-  /** Prepares for a further message. The first may wait for locks, since it holds only those that it would hold alone. */
+  /**
+   * Prepares the transaction for each message after the first, and sets the short lock timeout. The first
+   * message needs no such timeout, since the transaction then holds only the locks that this message would
+   * hold alone.
+   */
   readonly beforeNext = async (): Promise<void> => {
     if (this.#lent.hasEnded()) throw new TransactionEndedByHandlerError()
     this.check()
@@ -177,14 +204,18 @@ class SharedTransaction {
     await statement(this.#lent.client, `set local lock_timeout = ${String(lockTimeoutMs)}`)
   }
 
-  /** Throws an error that a handler has caught, and that it would not have met alone. */
+  /** Throws if a handler has caught an error that it met only because the transaction is shared. */
   check(): void {
-    // A message that starts in an aborted transaction can recover only by undoing the writes of an earlier one.
+    // A handler that has met an aborted transaction can only have recovered by undoing the writes of an
+    // earlier message, so the transaction must not commit.
     const error = this.#lent.refusal() ?? (this.#hasLockTimeout ? this.#lent.lockConflict() : undefined)
     if (error !== undefined) throw error
   }
 
-  /** Statements to send ahead of the completion, which has to outwait a renewal of its leases. */
+  /**
+   * The SQL that restores the lock timeout before the completion. The completion may have to wait longer, for
+   * a renewal that has locked its rows.
+   */
   get resetSql(): string {
     return this.#hasLockTimeout ? 'set local lock_timeout to default; ' : ''
   }

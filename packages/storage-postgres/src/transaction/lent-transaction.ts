@@ -17,7 +17,8 @@ export const isMarked = "current_setting('litebus.work', true) = 'open'"
 /** Thrown for a statement sent in a handler's transaction after the handler has ended. */
 export class LentTransactionOver extends InvalidOperationError {
   /**
-   * Runs a query in the transaction's session after its end; undefined if the handler failed, or the session is lost.
+   * Runs a query in the transaction's session after the transaction has ended. Resolves with undefined if the
+   * handler has failed, or the session is lost.
    */
   readonly readAfterwards: (text: string) => Promise<Row | undefined>
 
@@ -29,7 +30,10 @@ export class LentTransactionOver extends InvalidOperationError {
     this.readAfterwards = readAfterwards
   }
 
-  /** A handler may pass its transaction to a storage from another copy of this package. */
+  /**
+   * Recognizes the error by its shape, because a handler may pass its transaction to a storage from another
+   * copy of this package.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     return 'readAfterwards' in Object(value)
   }
@@ -39,7 +43,7 @@ export class LentTransactionOver extends InvalidOperationError {
 export interface LentTransaction {
   /** The client given to the handler; usable until `takeBack`. */
   readonly client: PostgresTransaction
-  /** The messages that its commit is to claim. */
+  /** The messages that were written in this transaction, and that its commit is to claim. */
   readonly written: WrittenMessages
   /** The last statement error, ignoring "transaction is aborted" errors (25P02). */
   readonly failure: () => unknown
@@ -52,17 +56,17 @@ export interface LentTransaction {
   /** Runs a nested transaction. */
   savepoint<T>(work: () => Promise<T>): Promise<T>
   /**
-   * Revokes the client after waiting for its running statements. If the handler succeeded, statements chained to those
-   * still run, as part of the transaction about to commit.
+   * Revokes the client after waiting for its running statements. If the handler has succeeded, statements
+   * that are sent in reaction to those running statements are still allowed, and commit with the transaction.
    */
   takeBack(handler: 'succeeded' | 'failed'): Promise<void>
-  /** The transaction was committed or rolled back. */
+  /** Has to be called after the transaction has committed or rolled back. */
   settled(): void
 }
 
 /**
- * Lends a pooled client to a handler. Without revocation, work that outlives the handler would write outside the
- * transaction, or into that of the client's next user.
+ * Lends a pooled client to a handler, through a proxy that can be revoked. Otherwise code that outlives the
+ * handler could write outside the transaction, or into the transaction of the client's next user.
  */
 export function lendTransaction(
   client: PostgresTransaction,
@@ -80,7 +84,8 @@ export function lendTransaction(
   const queue = new QueryQueue(client.query.bind(client) as (...values: unknown[]) => unknown)
   const readAfterwards = async (text: string): Promise<Row | undefined> => {
     await settled
-    // A rollback decides for all calls, whose queries would only queue up on a client that is back in the pool.
+    // If the handler has failed, the transaction was rolled back, and no query is needed to learn that. Such
+    // queries would only pile up on a client that is back in the pool.
     if (hasFailed) return undefined
     return statement(client, text).then(
       ({ rows }) => rows[0],
@@ -208,7 +213,10 @@ class QueryQueue {
     return promise
   }
 
-  /** A statement with a callback, or a cursor, keeps its place in the order, but its end is not awaited. */
+  /**
+   * Sends a statement. The queue does not wait for the end of a statement with a callback or of a cursor,
+   * because these return no promise.
+   */
   #start(values: readonly unknown[]): unknown {
     const answer = this.#send(...values)
     if (isPromise(answer)) this.#running = answer.then(this.#next, this.#next)

@@ -3,7 +3,10 @@ import { setImmediate } from 'node:timers'
 import type { ConnectionSource, OwnConnection } from '../pool/own-connection.ts'
 import { PoolGate } from '../pool/pool-gate.ts'
 
-/** The place of a transaction among those that follow each other on one connection. */
+/**
+ * What a transaction needs to know about its chain: the series of transactions that follow each other on one
+ * connection.
+ */
 export interface Link {
   /** Whether the previous commit has already begun this transaction. */
   readonly isBegun: boolean
@@ -13,7 +16,9 @@ export interface Link {
   readonly extend: () => boolean
 }
 
-/** Runs a transaction on a connection. Only those with equal `doing`, `group` and `mark` follow each other. */
+/**
+ * Runs a transaction on a connection. Only transactions with equal `doing`, `group` and `mark` are chained.
+ */
 export type RunInChain = <T>(
   doing: string,
   kind: { readonly group: string | undefined; readonly mark: string | undefined },
@@ -26,20 +31,29 @@ interface Job extends PromiseWithResolvers<unknown> {
 }
 
 interface Lane {
-  /** How many commits in a row were followed by another transaction at once. */
+  /** How many commits in a row were followed by another transaction in the same turn of the event loop. */
   streak: number
-  /** Set from a commit until the end of that turn of the event loop. Returns whether it has taken the job. */
+  /**
+   * Set from a commit until the end of that turn of the event loop. Offers the next transaction to the chain,
+   * and returns whether the chain has accepted it.
+   */
   offer?: ((job: Job) => boolean) | undefined
 }
 
-/** The age at which a chain ends. Clients that wait in a pooler are not visible here, and get their turn then. */
+/**
+ * How long a chain may keep its connection. Other clients may be waiting in a pooler, which is not visible
+ * here, and get the connection when the chain ends.
+ */
 const longestChainMs = 100
-/** The streak that indicates a backlog. After a shorter one, unused transactions cost more round trips than chains save. */
+/**
+ * The streak from which commits begin the next transaction, since it indicates a backlog. With a shorter
+ * streak, rolling back unused transactions would cost more round trips than chaining saves.
+ */
 const backlogStreak = 4
 
 /**
- * Saves the round trip of `BEGIN` under load, by sending it with the previous commit. A transaction that nothing takes in
- * the same turn of the event loop is rolled back.
+ * Saves the round trip of `BEGIN` under load, by sending it with the previous commit. If no work takes the
+ * new transaction in the same turn of the event loop, it is rolled back.
  */
 export function createTransactionChains(
   { pool, clock }: ConnectionSource,
@@ -68,7 +82,9 @@ export function createTransactionChains(
         })
         lastCommitted = Math.max(lastCommitted, own.number)
         const { extendedAfter } = own
-        // `now()` is the time at which the commit was sent. It must not precede that of a transaction that has ended.
+        // In a chained transaction, `now()` is the time at which the previous commit was sent. So the
+        // transaction is not used if a transaction that began later has committed in the meantime: `now()`
+        // would go backwards.
         const following = nextJob(
           lane,
           ({ mark }) => mark === first.mark && lastCommitted <= (extendedAfter ?? -1) && mayContinue(),
@@ -99,7 +115,10 @@ export function createTransactionChains(
   }
 }
 
-/** Records whether a job arrives in this turn of the event loop, and resolves with it if it is accepted. */
+/**
+ * Waits until the end of this turn of the event loop for another transaction, and updates the streak.
+ * Resolves with that transaction if `accepts` allows it.
+ */
 function nextJob(lane: Lane, accepts: (job: Job) => boolean): Promise<Job | undefined> {
   return new Promise((resolve) => {
     const offer = (job?: Job): boolean => {
