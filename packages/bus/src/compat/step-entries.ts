@@ -23,7 +23,11 @@ export function earlierStepEntries<TTransaction>(
   const callOf = (
     ...[, handle, open, hasBusSends, errors]: Parameters<Entry<TTransaction>>
   ): WorkflowCall<TTransaction> => ({
-    ...{ message: undefined, open, hasBusSends, errors, terms: {} },
+    message: undefined,
+    open,
+    hasBusSends,
+    errors,
+    terms: {},
     handle: (_, own) => handle(own),
   })
   return {

@@ -31,7 +31,7 @@ export function withRunOnce<TTransaction>(
   { methods, isStarted, lend }: Lifecycle,
 ): BusLifecycle {
   const { clock } = blueprint.options
-  let current: Run | undefined
+  let current: TimedDrain | undefined
   /** Resolves when all calls so far have ended. */
   let calls: Promise<unknown> = Promise.resolve()
   let pending = 0
@@ -47,11 +47,11 @@ export function withRunOnce<TTransaction>(
       { clock, limitMs: timeoutMs - reserveMs },
       false,
     )
-    let left: Awaited<Run['ended']> = { unfinished: [] }
+    let left: Awaited<TimedDrain['ended']> = { unfinished: [] }
     if (hasTurn && !isStopped) {
       const waitedMs = clock.monotonic() - queuedAt
       current = inFreshContext(() =>
-        startRun(blueprint, {
+        startTimedDrain(blueprint, {
           deadline: endsAt - reserveMs,
           workMs: timeoutMs - reserveMs,
           reserveMs,
@@ -133,12 +133,12 @@ export function withRunOnce<TTransaction>(
   }
 }
 
-interface Run {
+interface TimedDrain {
   readonly ended: Promise<Pick<RunOnceReport, 'unfinished' | 'unreceived'>>
   readonly stop: () => Promise<BusStopReport>
 }
 
-interface RunTimes {
+interface DrainTimes {
   /** Monotonic time at which the stop begins, `workMs` after the call. */
   readonly deadline: number
   readonly workMs: number
@@ -148,10 +148,10 @@ interface RunTimes {
 }
 
 /** Drains until its deadline, and then stops within `reserveMs`. */
-function startRun<TTransaction>(
+function startTimedDrain<TTransaction>(
   blueprint: Blueprint<TTransaction>,
-  { deadline, workMs, reserveMs, waitedMs }: RunTimes,
-): Run {
+  { deadline, workMs, reserveMs, waitedMs }: DrainTimes,
+): TimedDrain {
   const { clock } = blueprint.options
   const options = {
     ...blueprint.options,
@@ -181,7 +181,7 @@ function startRun<TTransaction>(
     { isBorrower: true, maxPatienceMs: workMs / 4 },
   )
   const { stop } = lifecycle.methods
-  const run = async (): Run['ended'] => {
+  const run = async (): TimedDrain['ended'] => {
     const limitMs = deadline - clock.monotonic() + reserveMs * reserveShares.broker
     const [drained] = await withTimeoutOr(
       Promise.allSettled([lifecycle.drainUntil(deadline)]),

@@ -3,7 +3,7 @@ import { InvalidOperationError, reject, type HandlerContext, type HandlerResult 
 import { sqlRequests } from '@litebus/core/adapter'
 import type { HandlerPartition } from '../handle/run-handler.ts'
 import type { Outgoing } from '../send/outgoing.ts'
-import type { Place } from '../send/send.ts'
+import type { SetPartition } from '../send/send.ts'
 import { entryOf, tenantLabel } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'
 import { createMappingWait } from './unplaced.ts'
@@ -14,7 +14,7 @@ export function placeSends<TTransaction>({
   directory,
   layout,
   transactions,
-}: PartitionPlan<TTransaction>): Place<TTransaction> {
+}: PartitionPlan<TTransaction>): SetPartition<TTransaction> {
   const place = (outgoing: Outgoing<TTransaction>, tenantId: string | undefined): Outgoing<TTransaction> => {
     const { options, contract } = outgoing
     const from = options.from as Partial<HandlerContext<TTransaction>> | undefined

@@ -100,7 +100,14 @@ export function unwrap(
 ): WriteItem {
   const { sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers } = row
   const options = definedOptions<WriteOptions>({
-    ...{ sourceId, tenantId, orderingKey, correlationId, causationId, replayId, trace, headers },
+    sourceId,
+    tenantId,
+    orderingKey,
+    correlationId,
+    causationId,
+    replayId,
+    trace,
+    headers,
     messageId: 'messageId' in row ? row.messageId : row.id,
     ...identity,
     body: Buffer.from(body, 'base64'),

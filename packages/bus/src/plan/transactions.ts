@@ -132,13 +132,14 @@ export function createTransactions<TTransaction>(
     const site = siteOf(options, (options?.independent === true ? scope.origin() : outer)?.site)
     const opener = site.storage.transactions()
     const { promise: committed, resolve } = Promise.withResolvers<boolean>()
-    const enter = (transaction: TTransaction, isNested: boolean): Promise<T> => {
+    const enter = (transaction: TTransaction, { isNested }: { readonly isNested: boolean }): Promise<T> => {
       const value = { transaction, site, isOfHandler: false, nested: [] }
       return scope.run({ value, committed, isNested, handle: transaction }, () =>
         withNested(value.nested, work(transaction)),
       )
     }
-    const nested = outer && opener.savepoint(outer.transaction, () => enter(outer.transaction, true))
+    const nested =
+      outer && opener.savepoint(outer.transaction, () => enter(outer.transaction, { isNested: true }))
     if (outer !== undefined && nested === undefined && once('savepoint') > 0)
       logger.warn(
         'a nested bus.transaction commits on its own, because the storage has no savepoints: update the storage package',
@@ -151,7 +152,9 @@ export function createTransactions<TTransaction>(
     if (nested !== undefined) outer?.nested.push(committed)
     const running =
       nested ??
-      reportingLoss(site.storage, lossListener.getStore(), (transaction) => enter(transaction, false))
+      reportingLoss(site.storage, lossListener.getStore(), (transaction) =>
+        enter(transaction, { isNested: false }),
+      )
     running.then(resolve.bind(undefined, true), resolve.bind(undefined, false))
     return running
   }

@@ -39,7 +39,7 @@ import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handl
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
 import { createSenders, type Senders } from '../send/methods.ts'
 import { createRoute } from '../send/route.ts'
-import { createSend, type Destination, type Intercept, type Place } from '../send/send.ts'
+import { createSend, type Destination, type Intercept, type SetPartition } from '../send/send.ts'
 import { createSubscriptions, type Subscriptions } from '../subscriptions/subscriptions.ts'
 
 /** The components of a bus on one storage. They are connected to each other, but not started. */
@@ -70,7 +70,7 @@ export interface Assembly<TTransaction> extends Pick<Runtime<TTransaction>, 'api
   /** One for each store, home first. All have the same ingresses and watch. */
   readonly runtimes: readonly [Runtime<TTransaction>, ...Runtime<TTransaction>[]]
   /** With several stores, chooses that of a message. */
-  readonly place: Place<TTransaction> | undefined
+  readonly place: SetPartition<TTransaction> | undefined
 }
 
 /** What connects the runtime of a partition with the others. */
@@ -82,7 +82,7 @@ interface Siblings<TTransaction> {
   readonly withholds: () => Promise<boolean>
   readonly runtimeOf: (partition: string | undefined) => Runtime<TTransaction>
   readonly all: () => readonly Runtime<TTransaction>[]
-  readonly place: Place<TTransaction>
+  readonly place: SetPartition<TTransaction>
   readonly partition: HandlerPartition<TTransaction>
   /** Attached before the built-in features. */
   readonly feature: Feature<TTransaction>

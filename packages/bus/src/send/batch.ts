@@ -15,11 +15,11 @@ import {
 import { definedOptions, type Timer } from '@litebus/core/adapter'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 import {
-  batchSlot,
+  joinBatchKey,
   inheritedBy,
-  type BatchSlot,
+  type JoinBatch,
   type RoundWriter,
-  type Slotted,
+  type MaybeInBatch,
   type Written,
 } from './outgoing.ts'
 
@@ -35,16 +35,16 @@ export async function sendAll(
   const fault = faultOf(entries, common)
   if (fault !== undefined) throw new ArgumentError(`${fault}. Nothing was written`)
   return writeInRounds(
-    entries.map(({ message, options = {} }) => (slot) => {
+    entries.map(({ message, options = {} }) => (joinBatch) => {
       const headers = common.headers && { headers: { ...common.headers, ...options.headers } }
       // An entry's option that is explicitly `undefined` takes the value of the batch. If the batch has none,
       // the `undefined` is passed on, so that `send` can check it.
-      const own: Slotted<WriteOptions> = {
+      const own: MaybeInBatch<WriteOptions> = {
         ...options,
         ...inheritedBy(options, common),
         ...definedOptions<WriteOptions>(options),
         ...headers,
-        [batchSlot]: slot,
+        [joinBatchKey]: joinBatch,
       }
       return send(contract, message, own)
     }),
@@ -92,7 +92,7 @@ const middlewareWaitMs = 30_000
  * batch or ended. Middleware that retries a message thus causes another round. Once a call has failed,
  * nothing more is written.
  */
-async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>)[]): Promise<T[]> {
+async function writeInRounds<T>(calls: readonly ((joinBatch: JoinBatch) => Promise<T>)[]): Promise<T[]> {
   const unfinished = new Set(calls.keys())
   const waiting: Waiting[] = []
   let awaited = new Set(unfinished)
@@ -115,8 +115,8 @@ async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>
     awaited = new Set(unfinished)
     for (const [writer, round] of Map.groupBy(takeRound(), (one) => one.writer)) void write(writer, round)
   }
-  const slotOf =
-    (index: number): BatchSlot =>
+  const joinBatchAt =
+    (index: number): JoinBatch =>
     async (writer, outgoing, clock) => {
       const fault = mismatchOf(outgoing.options, (waiting[0]?.outgoing ?? outgoing).options)
       if (fault !== undefined) fail(new ArgumentError(`${fault}. Nothing was written`))
@@ -136,7 +136,7 @@ async function writeInRounds<T>(calls: readonly ((slot: BatchSlot) => Promise<T>
     }
   const results = calls.map(async (call, index) => {
     try {
-      return await call(slotOf(index))
+      return await call(joinBatchAt(index))
     } catch (error) {
       fail(error)
       throw error
@@ -172,7 +172,7 @@ async function write(writer: RoundWriter, round: readonly Waiting[]): Promise<vo
       throw new InvalidOperationError(
         `expected ${String(round.length)} results from the store, found ${String(results.length)}`,
       )
-    for (const [place, result] of results.entries()) round[place]?.resolve(result)
+    for (const [index, result] of results.entries()) round[index]?.resolve(result)
   } catch (error) {
     for (const { reject } of round) reject(error)
   }

@@ -11,7 +11,7 @@ import {
 } from '@litebus/core'
 import { toCaller } from '@litebus/core/adapter'
 import { sendAll } from './batch.ts'
-import { batchSlot, type Slotted } from './outgoing.ts'
+import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
 import type { Send } from './send.ts'
 
 /**
@@ -80,11 +80,11 @@ export function createSenders<TTransaction>({
     (contract, message, given) => {
       // The function that joins a batch is taken out of the options, because middleware may reuse those
       // options for a message of its own.
-      const { [batchSlot]: slot, ...options }: Slotted<SendOptions<TTransaction>> = {
+      const { [joinBatchKey]: joinBatch, ...options }: MaybeInBatch<SendOptions<TTransaction>> = {
         ...(from && { from }),
         ...given,
       }
-      const outgoing = { kind, contract, message, options, ...(slot && { [batchSlot]: slot }) }
+      const outgoing = { kind, contract, message, options, ...(joinBatch && { [joinBatchKey]: joinBatch }) }
       return toCaller(send.message(outgoing).then(count, explain))
     }
   const methodsOf = (from?: HandlerContext<TTransaction>): MessageSender<TTransaction> => {

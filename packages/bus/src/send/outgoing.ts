@@ -6,7 +6,7 @@ import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 
 /** A message between the call and its write. */
-export type Outgoing<TTransaction> = Slotted<OutgoingMessage<TTransaction>> & {
+export type Outgoing<TTransaction> = MaybeInBatch<OutgoingMessage<TTransaction>> & {
   /**
    * The partition in which the message is stored. Set after the middleware, and only with a partitioned
    * storage.
@@ -26,7 +26,7 @@ export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<
  * The key of the option in which a call of `send` carries the {@link JoinBatch} of its batch. As an option,
  * it also passes through an application's wrappers of `send`.
  */
-export const batchSlot: unique symbol = Symbol.for('litebus.batchSlot')
+export const joinBatchKey: unique symbol = Symbol.for('litebus.batchSlot')
 
 /** The part of an `AppendResult` from which a `SendReceipt` is built. */
 export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
@@ -37,10 +37,10 @@ export interface RoundWriter {
 }
 
 /** Adds one message to the write of its batch, and resolves with the result for that message. */
-export type BatchSlot = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
+export type JoinBatch = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
 
 /** Options or a message that may belong to a batch. */
-export type Slotted<T> = T & { readonly [batchSlot]?: BatchSlot | undefined }
+export type MaybeInBatch<T> = T & { readonly [joinBatchKey]?: JoinBatch | undefined }
 
 const delayForms = ['afterMs', 'at', 'visibility'] as const
 

@@ -28,7 +28,7 @@ import {
 import { pick, type OutgoingMessage, type ResolvedBusOptions } from '../plan/bus-options.ts'
 import { distinct, type BusPlan } from '../plan/plan.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
-import { batchSlot, type Outgoing, type RoundWriter, type Write, type Written } from './outgoing.ts'
+import { joinBatchKey, type Outgoing, type RoundWriter, type Write, type Written } from './outgoing.ts'
 
 /** Chooses the write of a message by its contract. */
 export type Route<TTransaction> = (outgoing: Outgoing<TTransaction>) => Write<TTransaction>
@@ -265,14 +265,14 @@ export function writeThrough<TTransaction>(
 ): Write<TTransaction> {
   const telemetry = bus.telemetry && isolateTelemetry(bus.telemetry)
   return async function append(outgoing) {
-    const { contract, message, options, [batchSlot]: slot } = outgoing
+    const { contract, message, options, [joinBatchKey]: joinBatch } = outgoing
     refuseMisspelt(outgoing.kind, options, optionNames)
     // The trace is captured here, because the batch is written later, outside the span that middleware has
     // started for this message.
-    const trace = slot && (options.trace ?? telemetry?.currentTrace?.())
-    const { receipt, status } = await (slot === undefined
+    const trace = joinBatch && (options.trace ?? telemetry?.currentTrace?.())
+    const { receipt, status } = await (joinBatch === undefined
       ? writer.writeOne(contract, message, options)
-      : slot(writer, { ...outgoing, options: { ...options, ...(trace && { trace }) } }, bus.clock))
+      : joinBatch(writer, { ...outgoing, options: { ...options, ...(trace && { trace }) } }, bus.clock))
     return { id: receipt.id, outcome: status === 'inserted' ? 'sent' : 'alreadySent' }
   }
 }

@@ -24,7 +24,7 @@ export interface Destination<TTransaction> {
  * Sets the partition of a message. It returns a promise only while the message's tenant is moving between
  * partitions.
  */
-export type Place<TTransaction> = (
+export type SetPartition<TTransaction> = (
   outgoing: Outgoing<TTransaction>,
 ) => Outgoing<TTransaction> | Promise<Outgoing<TTransaction>>
 
@@ -39,7 +39,7 @@ interface SendParts<TTransaction> {
   /** Set only with a partitioned storage. */
   readonly partitions:
     | {
-        readonly place: Place<TTransaction>
+        readonly place: SetPartition<TTransaction>
         readonly destinationOf: (partition: string | undefined) => Destination<TTransaction>
       }
     | undefined

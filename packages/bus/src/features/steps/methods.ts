@@ -108,7 +108,8 @@ export function runFunction<TTransaction>(
 function stepMethods<TTransaction>(parts: RunParts<TTransaction>, rules: StepRules<TTransaction>): object {
   const named = namedCalls(parts, rules)
   const stepMethod =
-    (isTransactional: boolean) => (name: string, work: Work<TTransaction>, options?: unknown) =>
+    ({ isTransactional }: { readonly isTransactional: boolean }) =>
+    (name: string, work: Work<TTransaction>, options?: unknown) =>
       named(
         name,
         'step',
@@ -135,8 +136,8 @@ function stepMethods<TTransaction>(parts: RunParts<TTransaction>, rules: StepRul
       given.options,
     )
   return {
-    step: stepMethod(false),
-    transactionalStep: stepMethod(true),
+    step: stepMethod({ isTransactional: false }),
+    transactionalStep: stepMethod({ isTransactional: true }),
     sleep: (name: string, until: number | Date, options?: unknown) =>
       named(name, 'sleep', (step, call) => sleep(parts, step, until, call), options),
     run: (name: string, job: ChildrenCall['job'], message: unknown, options: object = {}) =>

@@ -4,7 +4,7 @@ import type { Cipher, StepAttempts, StepHost } from '@litebus/core/internal'
 import type { Call, StepOutcome } from './call.ts'
 import type { ErrorClass } from './error-classes.ts'
 import type { RunEnd } from './run-end.ts'
-import type { Run } from './run.ts'
+import type { WorkflowRun } from './run.ts'
 import type { NewStep, StepLog } from './step-log.ts'
 import type { StepTelemetry } from './step-telemetry.ts'
 import type { OpenTransaction, StepContext } from './types.ts'
@@ -58,7 +58,7 @@ export interface RunParts<TTransaction> {
   /** Id of the message's inbox row. */
   readonly id: string
   readonly context: MessageBusContext<TTransaction>
-  readonly run: Run
+  readonly run: WorkflowRun
   readonly log: StepLog<TTransaction>
   readonly clock: Clock
   readonly telemetry: StepTelemetry

@@ -97,7 +97,7 @@ interface RunOptions {
    * False for a deprecated resumable handler. Only in a workflow can a wait end while a step is running, and
    * can other branches continue with their steps after the function has ended.
    */
-  readonly isConcurrent: boolean
+  readonly isWorkflow: boolean
   /** Whether earlier runs have stored steps. */
   readonly hasSteps: boolean
   readonly changes: ChangeCheck
@@ -115,7 +115,7 @@ interface RunOptions {
  * One run of a workflow or resumable handler. It ends when no step is running, and the function has either
  * ended or awaits a call that has to wait.
  */
-export class Run {
+export class WorkflowRun {
   readonly outcomes: Outcomes = new Outcomes()
   /** The abort signal that the function and its steps get in their contexts. */
   readonly signal: AbortSignal
@@ -132,7 +132,7 @@ export class Run {
    */
   readonly #activity: { calls: number; calledAt: number; deliveredAt: number }
   #phase: Phase = { name: 'running' }
-  #isPlanned = false
+  #isTurnScheduled = false
   #timer: Timer | undefined
   #afterReplay: (() => void) | undefined
   /** Names of the calls that were still waiting when the run ended. */
@@ -153,7 +153,7 @@ export class Run {
     const now = options.clock.now()
     this.#options = options
     this.signal = AbortSignal.any([options.context.signal, options.halted])
-    this.#replay = new Replay(this.outcomes, options.isConcurrent && options.hasSteps, options.changes.steps)
+    this.#replay = new Replay(this.outcomes, options.isWorkflow && options.hasSteps, options.changes.steps)
     this.#activity = { calls: 0, calledAt: now, deliveredAt: now }
   }
 
@@ -178,10 +178,10 @@ export class Run {
   /** Calls the workflow's function, and returns or throws the result of the run for the inbox processor. */
   async handle(handle: () => unknown): Promise<unknown> {
     this.#options.onBusy(false)
-    this.#plan()
+    this.#scheduleTurn()
     void this.#callFunction(handle)
     const { end } = await this.#over.promise
-    for (const signal of this.#signals) signal.removeEventListener('abort', this.#plan)
+    for (const signal of this.#signals) signal.removeEventListener('abort', this.#scheduleTurn)
     return end.outcome()
   }
 
@@ -190,7 +190,7 @@ export class Run {
    */
   afterReplay(action: () => void): void {
     this.#afterReplay = action
-    this.#plan()
+    this.#scheduleTurn()
   }
 
   /**
@@ -203,8 +203,8 @@ export class Run {
     this.#cancellation.at = at
     this.#cancellation.controller.abort()
     for (const wait of [...this.#waiting])
-      if (wait.polls === true && isOpen(this.#phase)) this.#resume(wait, false)
-    this.#plan()
+      if (wait.polls === true && isOpen(this.#phase)) this.#resume(wait, 'poll')
+    this.#scheduleTurn()
   }
 
   /**
@@ -221,7 +221,7 @@ export class Run {
     const call = this.#callOf(terms, result.promise)
     const finish = (outcome: StepOutcome<T>): void => {
       this.outcomes.add(call, outcome, result)
-      this.#leave(call)
+      this.#markNotRunning(call)
     }
     const interrupt = (error: unknown): void => {
       // During a stop of the bus, the function gets no chance to catch this error. Reporting the stop instead
@@ -230,14 +230,14 @@ export class Run {
       this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
       this.#interrupt(end)
-      this.#leave(call)
+      this.#markNotRunning(call)
     }
     if (isOpen(this.#phase)) {
       if (terms.signal !== undefined) this.#signals.add(terms.signal)
-      terms.signal?.addEventListener('abort', this.#plan)
-      this.#enter(call)
+      terms.signal?.addEventListener('abort', this.#scheduleTurn)
+      this.#markRunning(call)
       work(call).then(finish, interrupt)
-    } else this.#plan()
+    } else this.#scheduleTurn()
     return call.promise as Promise<T>
   }
 
@@ -247,10 +247,10 @@ export class Run {
    */
   holdForReplay(call: Call): Promise<void> | undefined {
     if (!this.#replay.isActive) return undefined
-    this.#leave(call)
+    this.#markNotRunning(call)
     return new Promise((resolve) => {
       this.#replay.hold(call, () => {
-        this.#enter(call)
+        this.#markRunning(call)
         resolve()
       })
     })
@@ -258,7 +258,7 @@ export class Run {
 
   async #callFunction(handle: () => unknown): Promise<void> {
     let outcome: RunOutcome
-    let lingers = this.#options.isConcurrent
+    let lingers = this.#options.isWorkflow
     try {
       const returned = await handle()
       const end = new RunEnd(() => {
@@ -275,7 +275,7 @@ export class Run {
     }
     this.outcomes.noteEndOfFunction()
     this.#noteCall({ type: 'functionEnded', outcome, lingers })
-    this.#plan()
+    this.#scheduleTurn()
   }
 
   #callOf(terms: CallTerms, result: Promise<unknown>): Call {
@@ -289,9 +289,9 @@ export class Run {
     const waitFor = (wait: Wait): Promise<boolean> =>
       new Promise((resolve, reject) => {
         call.isReplay = false
-        promise.onAwait = this.#plan
+        promise.onAwait = this.#scheduleTurn
         this.#waiting.add({ ...wait, call, resolve, reject, since: this.#options.clock.now() })
-        this.#leave(call)
+        this.#markNotRunning(call)
       })
     const call: Call = {
       ...terms,
@@ -327,23 +327,23 @@ export class Run {
     this.#dispatch(event)
   }
 
-  #enter(call: Call): void {
+  #markRunning(call: Call): void {
     if (this.#running.add(call).size === 1) this.#options.onBusy(true)
   }
 
-  #leave(call: Call): void {
+  #markNotRunning(call: Call): void {
     this.#running.delete(call)
     this.outcomes.forget(call.name)
     if (this.#running.size === 0) this.#options.onBusy(false)
-    this.#plan()
+    this.#scheduleTurn()
   }
 
   /** Schedules the next turn. Until that turn, the function can react to outcomes and make its next calls. */
-  readonly #plan = (): void => {
-    if (this.#isPlanned) return
-    this.#isPlanned = true
+  readonly #scheduleTurn = (): void => {
+    if (this.#isTurnScheduled) return
+    this.#isTurnScheduled = true
     onNextTurn(() => {
-      this.#isPlanned = false
+      this.#isTurnScheduled = false
       this.#timer?.cancel()
       this.#takeTurn()
     })
@@ -356,13 +356,13 @@ export class Run {
     if (isOpen(this.#phase) && this.outcomes.hasUndelivered) {
       if (!this.outcomes.deliverNext()) return
       this.#activity.deliveredAt = this.#options.clock.now()
-      this.#plan()
+      this.#scheduleTurn()
       return
     }
     this.#afterReplay?.()
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
-    if (this.#endReplay()) this.#plan()
+    if (this.#endReplay()) this.#scheduleTurn()
     // Waits end only while all running calls are steps. Any other running call is just reading or writing the
     // store, and may find an event there that has to come first.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
@@ -387,7 +387,7 @@ export class Run {
       return true
     const { calledAt, deliveredAt } = this.#activity
     const leftMs = Math.max(calledAt, deliveredAt) + (grace?.forMs ?? changeGraceMs) - clock.now()
-    if (leftMs > 0) this.#timer = clock.schedule(leftMs, this.#plan)
+    if (leftMs > 0) this.#timer = clock.schedule(leftMs, this.#scheduleTurn)
     else if (this.#running.size === 0) this.#dispatch({ type: 'waiting', end: changes.hold(change) })
     return true
   }
@@ -414,7 +414,7 @@ export class Run {
   #serveAbort(): boolean {
     if (this.isInterrupted || !isOpen(this.#phase)) return false
     const next = nextAborted(this.#waiting, this.#running, this.#cancellation.at)
-    if (next !== undefined) this.#resume(next.wait, next.error ?? false)
+    if (next !== undefined) this.#resume(next.wait, next.error ?? 'poll')
     return next !== undefined
   }
 
@@ -423,7 +423,7 @@ export class Run {
    * grace lasts, and otherwise ends the run.
    */
   #serveWaits(): void {
-    const { clock, isConcurrent, grace } = this.#options
+    const { clock, isWorkflow, grace } = this.#options
     const { name: phase } = this.#phase
     const now = clock.now()
     const waits = isOpen(this.#phase)
@@ -434,11 +434,11 @@ export class Run {
       grace !== undefined && this.#activity.calls <= grace.calls && phase === 'running' && !this.isInterrupted
     const graceMs = hasGrace ? this.#activity.calledAt + grace.forMs - now : 0
     const staysAlive = this.#running.size > 0 || graceMs > 0
-    const isDue = first !== undefined && this.#dueAtOf(first) <= (isConcurrent ? now : first.since)
+    const isDue = first !== undefined && this.#dueAtOf(first) <= (isWorkflow ? now : first.since)
     if (isDue && !this.isInterrupted && (staysAlive || first.yields !== true)) {
-      if (isConcurrent) keepHeadStart(first, waits, now)
-      this.#resume(first, true)
-    } else if (staysAlive) this.#watch(isConcurrent && !this.isInterrupted ? waits : [], graceMs)
+      if (isWorkflow) keepHeadStart(first, waits, now)
+      this.#resume(first, 'due')
+    } else if (staysAlive) this.#watchWaits(isWorkflow && !this.isInterrupted ? waits : [], graceMs)
     else if (phase !== 'running' || [...this.#waiting].some(({ call }) => call.promise.isAwaited))
       this.#end(waits)
   }
@@ -468,7 +468,7 @@ export class Run {
    * While the run stays alive, lets waiting calls look for signals and children, or sets a timer for the next
    * turn.
    */
-  #watch(waits: readonly Waiting[], graceMs: number): void {
+  #watchWaits(waits: readonly Waiting[], graceMs: number): void {
     const { clock } = this.#options
     const now = clock.now()
     const polling = waits.filter(({ polls }) => polls)
@@ -478,24 +478,21 @@ export class Run {
       (waits[0] ? this.#dueAtOf(waits[0]) : Infinity) - now,
       graceMs > 0 ? graceMs : Infinity,
     )
-    if (pollAt <= now) for (const wait of polling) this.#resume(wait, false)
+    if (pollAt <= now) for (const wait of polling) this.#resume(wait, 'poll')
     // The timer lasts at most a second, so that no long timer remains if a step hangs while the bus stops.
-    else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#plan)
+    else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#scheduleTurn)
   }
 
   #dueAtOf({ dueAt, laterDueAt = dueAt }: Waiting): number {
     return this.#running.size > 0 ? laterDueAt : dueAt
   }
 
-  /**
-   * Continues a waiting call. `answer` is true if its wait is due, false if the call should only poll, or
-   * else the error that aborts the call.
-   */
-  #resume(wait: Waiting, answer: boolean | Aborted): void {
+  /** Continues a waiting call: because its wait is due, to let it poll, or with the error that aborts it. */
+  #resume(wait: Waiting, answer: 'due' | 'poll' | Aborted): void {
     this.#waiting.delete(wait)
-    this.#enter(wait.call)
-    if (typeof answer === 'boolean') wait.resolve(answer)
+    this.#markRunning(wait.call)
+    if (typeof answer === 'string') wait.resolve(answer === 'due')
     else wait.reject(answer)
-    this.#plan()
+    this.#scheduleTurn()
   }
 }

@@ -126,7 +126,7 @@ function signalSenderOf<TTransaction>(sender: object): SendSignal<TTransaction> 
 }
 
 /** One store of the bus, with its jobs. A partitioned storage has one such store per partition. */
-interface Site<TTransaction> {
+interface StoreWithJobs<TTransaction> {
   readonly plan: BusPlan<TTransaction>
   readonly jobs: ChildJobs & {
     readonly keys: {
@@ -135,11 +135,11 @@ interface Site<TTransaction> {
   }
 }
 
-/** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `sites` lists all stores of the bus. */
+/** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `stores` lists all stores of the bus. */
 export function createSignalSender<TTransaction>(
-  own: Site<TTransaction>,
+  own: StoreWithJobs<TTransaction>,
   send: Send<TTransaction>,
-  sites: () => readonly Site<TTransaction>[],
+  stores: () => readonly StoreWithJobs<TTransaction>[],
 ): (
   from: HandlerContext<TTransaction> | undefined,
   ...given: Parameters<SendSignal<TTransaction>>
@@ -149,7 +149,7 @@ export function createSignalSender<TTransaction>(
     outgoing: Outgoing<TTransaction>,
     address: Address<TTransaction>,
   ): Promise<SignalOutcome> => {
-    const { plan, jobs } = sites().find((site) => site.plan.partition === outgoing.partition) ?? own
+    const { plan, jobs } = stores().find((one) => one.plan.partition === outgoing.partition) ?? own
     const store = plan.storage.steps?.workflows
     const transaction = plan.storage.transactionOf(outgoing.options)
     if (store === undefined)
@@ -179,14 +179,14 @@ export function createSignalSender<TTransaction>(
     let outcome = await store.signal(signal, transaction)
     if (outcome === 'notFound' && address.id !== undefined) {
       // If the job was sent as a timer or with a `uniqueKey`, its inbox row has another id than its receipt.
-      const job = await findJob(sites(), address)
+      const job = await findJob(stores(), address)
       if (job === undefined) return outcome
       outcome = await store.signal(
         signal.then((one) => ({ ...one, jobId: job.id })),
         transaction,
       )
       if (outcome === 'notFound' && isUnfinished(job))
-        throw await unreachable(sites(), job.id, (await signal).tenantId)
+        throw await unreachable(stores(), job.id, (await signal).tenantId)
       if (outcome === 'notFound') return 'alreadyEnded'
     }
     if (outcome !== 'full') return outcome
@@ -222,10 +222,10 @@ export function createSignalSender<TTransaction>(
 }
 
 async function findJob<TTransaction>(
-  sites: readonly Site<TTransaction>[],
+  stores: readonly StoreWithJobs<TTransaction>[],
   { job, id }: SignalOptions<TTransaction>,
 ): Promise<JobRecord | undefined> {
-  const found = await Promise.all(sites.map(async ({ jobs }) => (await jobs.read([id])).get(id)))
+  const found = await Promise.all(stores.map(async ({ jobs }) => (await jobs.read([id])).get(id)))
   return found.find((record) => record?.contractName === job.name)
 }
 
@@ -234,11 +234,11 @@ async function findJob<TTransaction>(
  * has not fired yet.
  */
 async function unreachable<TTransaction>(
-  sites: readonly Site<TTransaction>[],
+  stores: readonly StoreWithJobs<TTransaction>[],
   id: string,
   tenantId: string | undefined,
 ): Promise<Error> {
-  const rows = await Promise.all(sites.map(({ plan }) => plan.storage.inbox.get(id)))
+  const rows = await Promise.all(stores.map(({ plan }) => plan.storage.inbox.get(id)))
   return rows.some((row) => row !== undefined && row.message.tenantId !== tenantId)
     ? new ArgumentError(
         `expected the tenant of the job ${id}, found another or none; pass its tenantId. Nothing was written`,

@@ -33,7 +33,7 @@ import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
-import { Run } from './run.ts'
+import { WorkflowRun } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { createStepTelemetry } from './step-telemetry.ts'
 import type { StepContext } from './types.ts'
@@ -135,9 +135,13 @@ export function createSteps<TTransaction>(
   ): RunParts<TTransaction> {
     const { unavailable, grace, onLate, reach } = obstacles
     const attempts = writer === 'workflow' ? host?.attempts : undefined
-    const run = new Run({
-      ...{ clock, context, halted, grace, onLate },
-      isConcurrent: writer === 'workflow',
+    const run = new WorkflowRun({
+      clock,
+      context,
+      halted,
+      grace,
+      onLate,
+      isWorkflow: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
         // After an operator's repair, the function may rightly take another path, so no step is checked.
@@ -151,7 +155,14 @@ export function createSteps<TTransaction>(
     })
     const log = new StepLog(
       {
-        ...{ store, lease, clock, group, context, key: job.key, open, unavailable },
+        store,
+        lease,
+        clock,
+        group,
+        context,
+        key: job.key,
+        open,
+        unavailable,
         lendsTransactions: storage.supports.lentTransactions,
         // The recorded writer reserves the message for handlers with `acceptsSteps`. If a wrapper of the
         // handler has dropped that option, recording a writer would keep the handler from leasing its own
@@ -165,19 +176,18 @@ export function createSteps<TTransaction>(
     )
     const mayBeCancelled = terms.onCancel === 'throw' && job.cancelledAt === undefined
     const parts: RunParts<TTransaction> = {
-      ...{
-        id: lease.id,
-        context,
-        run,
-        log,
-        clock,
-        jobs,
-        holdsTimeout,
-        recordSender,
-        cipher,
-        host,
-        ...obstacles,
-      },
+      id: lease.id,
+      context,
+      run,
+      log,
+      clock,
+      jobs,
+      holdsTimeout,
+      recordSender,
+      cipher,
+      host,
+      ...obstacles,
+
       telemetry: telemetryOf(context),
       workflows: store.workflows,
       setCurrent: (step) => store.setCurrent(lease, step),
@@ -240,7 +250,9 @@ function withWorkflowParts<TTransaction>(
   const lifetime = (): WorkflowLifetime => store.lifetime ?? refuseOutdated()
   return {
     ...parts,
-    ...{ workflows, attempts, errors },
+    workflows,
+    attempts,
+    errors,
     closeSignals: (step, names) => parts.reach((store.closeSignals ?? refuseOutdated)(lease, step, names)),
     async releaseKey() {
       if (terms.onWait === 'releaseKey' && context.orderingKey !== undefined)
