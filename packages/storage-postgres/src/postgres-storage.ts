@@ -129,7 +129,9 @@ interface Savepoints {
  */
 export function postgresStorage(options: PostgresStorageOptions): Required<PostgresStorage> {
   const resolved = resolvePostgresOptions(options)
-  return openStorage(resolved, (options.schema ?? options.tablePrefix ?? undefined) !== undefined)
+  return openStorage(resolved, {
+    hasChosenNames: (options.schema ?? options.tablePrefix ?? undefined) !== undefined,
+  })
 }
 
 /**
@@ -150,17 +152,16 @@ export function movableStorage(
   options: PostgresStorageOptions,
   placement: Placement,
 ): Required<PostgresStorage> {
-  return openStorage(resolvePostgresOptions(options), true, placement)
+  return openStorage(resolvePostgresOptions(options), { hasChosenNames: true, placement })
 }
 
 /**
- * Builds a storage. `isPlaced` tells whether the application has chosen the schema or the table prefix, which
+ * Builds a storage. `hasChosenNames` tells whether the application has chosen the schema or the table prefix, which
  * a named service then keeps.
  */
 function openStorage(
   resolved: ResolvedOptions & { readonly ownsPool?: boolean },
-  isPlaced: boolean,
-  placement?: Placement,
+  { hasChosenNames, placement }: { readonly hasChosenNames: boolean; readonly placement?: Placement },
 ): Required<PostgresStorage> {
   const { clock, logger } = resolved
   const names = namesOf(resolved.schema, resolved.tablePrefix, placement?.relocations)
@@ -382,8 +383,10 @@ function openStorage(
   }
   shareAbsence(pool, [...Object.values(stores), schema])
   const forService: Required<PostgresStorage>['forService'] = (profile) => {
-    const ownNames = isPlaced ? names : namesOf(schemaOfService(profile.service), '')
-    const own = isPlaced ? storage : openStorage({ ...source, schema: ownNames.schemaName }, true)
+    const ownNames = hasChosenNames ? names : namesOf(schemaOfService(profile.service), '')
+    const own = hasChosenNames
+      ? storage
+      : openStorage({ ...source, schema: ownNames.schemaName }, { hasChosenNames: true })
     // Until `locate` has run, calls go to the service's own schema. If the service really uses the unnamed
     // schema, its own does not exist, so nothing is written to the wrong place.
     let current = own
@@ -398,7 +401,7 @@ function openStorage(
     const closeBoth = (): Promise<void> => own.close().finally(close)
     const claim: ServiceClaim = {
       async locate() {
-        if (!isPlaced && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile)))
+        if (!hasChosenNames && (await usesUnnamed(database, { unnamed: names, own: ownNames }, profile)))
           current = storage
         if (bound !== undefined) bind(...bound)
       },

@@ -1,4 +1,4 @@
-import { laneLockSlots } from '../schema/current/examine-key.ts'
+import { laneMutexCount } from '../schema/current/examine-key.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 
@@ -6,7 +6,7 @@ import type { Run } from '../sql/statement.ts'
 export async function lockLanes(run: Run, axis: AxisNames, lanes: string): Promise<void> {
   await run(
     `select count(pg_advisory_xact_lock(${String(axis.laneLockClass)}, s.slot))::text from (
-      select distinct hashtext(u.lane) & ${String(laneLockSlots - 1)} as slot from unnest($1::text[]) u(lane)
+      select distinct hashtext(u.lane) & ${String(laneMutexCount - 1)} as slot from unnest($1::text[]) u(lane)
       where u.lane is not null order by 1) s`,
     [lanes],
   )

@@ -38,11 +38,26 @@ const parameters = {
   full: parametersOf([
     ...oneTypes,
     ...repeat('text', 3),
-    ...['bigint', 'float8', 'boolean', 'boolean', 'text', 'text', 'smallint'],
+    'bigint',
+    'float8',
+    'boolean',
+    'boolean',
+    'text',
+    'text',
+    'smallint',
   ]),
   batch: parametersOf([
-    ...['uuid[]', 'integer[]', ...repeat('text[]', 10)],
-    ...['smallint[]', 'text[]', 'bigint[]', 'float8[]', 'integer[]', 'integer[]', 'bytea', 'boolean[]'],
+    'uuid[]',
+    'integer[]',
+    ...repeat('text[]', 10),
+    'smallint[]',
+    'text[]',
+    'bigint[]',
+    'float8[]',
+    'integer[]',
+    'integer[]',
+    'bytea',
+    'boolean[]',
     ...repeat('boolean', 3),
   ]),
 }
@@ -80,34 +95,36 @@ export function appendCall(
   let offset = 1
   const offsetOf = new Map(bodies.map((body) => [body, (offset += body.byteLength) - body.byteLength]))
   const offsets = messages.map(({ body }) => offsetOf.get(body) ?? 1)
+  // The values are passed by position, so their order is that of the SQL function's parameters.
+  const named = {
+    ids: plainArray(messages.map((message) => message.id)),
+    versions: plainArray(messages.map((message) => message.contractVersion)),
+    tenants: sparse(messages, ({ tenantId = '' }) => (tenantId === '' ? null : tenantId)),
+    contracts: textArray(messages.map((message) => message.contractName)),
+    orderingKeys: sparse(messages, (message) => message.orderingKey ?? null),
+    idempotencyKeys: sparse(messages, (message) => message.idempotency?.key ?? null),
+    metadata: sparse(messages, encodeMetadata),
+    traces: sparse(messages, encodeTrace),
+    groups: textArray(messages.map(({ group }) => storedGroup(group))),
+    correlationIds: sparse(messages, ({ correlationId }) => storedId(correlationId)),
+    causationIds: sparse(messages, ({ causationId }) => storedId(causationId)),
+    sourceIds: sparse(messages, ({ sourceId }) => storedId(sourceId)),
+    priorities: sparse(messages, priorityOf),
+    lanes: sparse(messages, laneOf),
+    dueAtMicros: sparse(messages, (message) => atMicros(message)?.toString() ?? null),
+    dueAfterMs: sparse(messages, (message) => afterMs(message)?.toString() ?? null),
+    bodyOffsets: plainArray(offsets),
+    bodyLengths: plainArray(lengths),
+    bodies: Buffer.concat(bodies),
+    idsMayRepeat: messages.some(idMayRepeat) ? plainArray(messages.map(idMayRepeat)) : null,
+    takesLocks: messages.some((message) => locksOf(message) > 0) && !isLarge(messages),
+    waits,
+    inCommitOrder,
+  }
   return {
     name: waits ? 'append_waiting' : 'append',
     parameters: parameters.batch,
-    values: [
-      plainArray(messages.map((message) => message.id)),
-      plainArray(messages.map((message) => message.contractVersion)),
-      sparse(messages, ({ tenantId = '' }) => (tenantId === '' ? null : tenantId)),
-      textArray(messages.map((message) => message.contractName)),
-      sparse(messages, (message) => message.orderingKey ?? null),
-      sparse(messages, (message) => message.idempotency?.key ?? null),
-      sparse(messages, encodeMetadata),
-      sparse(messages, encodeTrace),
-      textArray(messages.map(({ group }) => storedGroup(group))),
-      sparse(messages, ({ correlationId }) => storedId(correlationId)),
-      sparse(messages, ({ causationId }) => storedId(causationId)),
-      sparse(messages, ({ sourceId }) => storedId(sourceId)),
-      sparse(messages, priorityOf),
-      sparse(messages, laneOf),
-      sparse(messages, (message) => atMicros(message)?.toString() ?? null),
-      sparse(messages, (message) => afterMs(message)?.toString() ?? null),
-      plainArray(offsets),
-      plainArray(lengths),
-      Buffer.concat(bodies),
-      messages.some(isGiven) ? plainArray(messages.map(isGiven)) : null,
-      messages.some((message) => locksOf(message) > 0) && !isLarge(messages),
-      waits,
-      inCommitOrder,
-    ],
+    values: Object.values(named),
   }
 }
 
@@ -145,8 +162,16 @@ export function appendOneCall(
   }
   const lane = laneOf(message)
   const key = idempotency?.key ?? null
-  const turn = inCommitOrder && lane !== null
-  const rest = [orderingKey, lane, key, atMicros(message), afterMs(message), isGiven(message), turn]
+  const needsCommitOrder = inCommitOrder && lane !== null
+  const rest = [
+    orderingKey,
+    lane,
+    key,
+    atMicros(message),
+    afterMs(message),
+    idMayRepeat(message),
+    needsCommitOrder,
+  ]
   return {
     name: 'append_one_full',
     parameters: parameters.full,
@@ -161,14 +186,14 @@ export function isLarge(messages: readonly NewMessage[]): boolean {
 
 /** How many locks a message takes: one if its id may repeat, and one if it has an idempotency key. */
 export function locksOf(message: NewMessage): number {
-  return (isGiven(message) ? 1 : 0) + (message.idempotency === undefined ? 0 : 1)
+  return (idMayRepeat(message) ? 1 : 0) + (message.idempotency === undefined ? 0 : 1)
 }
 
 /**
  * Whether an id may repeat. Freshly generated ids do not; derived and caller-supplied ones may, whatever their UUID
  * version.
  */
-function isGiven({ idIsNew }: NewMessage): boolean {
+function idMayRepeat({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true
 }
 

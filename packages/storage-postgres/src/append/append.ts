@@ -68,7 +68,7 @@ export async function append(
 ): Promise<readonly AppendResult[]> {
   options.signal?.throwIfAborted()
   const results = await untilAborted(writeMessages(target, messages, options), options.signal)
-  wakeProcessors(target, await messages, options.transaction === undefined)
+  wakeProcessors(target, await messages, { isCommitted: options.transaction === undefined })
   return results
 }
 
@@ -119,7 +119,7 @@ async function appendInCallersTransaction(
     if (error instanceof HeldTransactionUnknown)
       throw inFlight(
         batch,
-        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
+        [...batch.keys()].filter((index) => takesLock(batch[index])),
       )
     if (!(error instanceof HeldTransactionEnded)) throw error
     return await target.lateCalls.finish(error, {
@@ -143,7 +143,7 @@ async function appendInOwnTransaction(
   await ready(read)
   await pending?.admit(read, messages.length)
   const inSteps = (run: Run): Promise<readonly AppendResult[]> =>
-    writeBatch(ownContext(target, run, messages, ordering === 'commit'), messages)
+    writeBatch(ownContext(target, run, messages, { inCommitOrder: ordering === 'commit' }), messages)
   const ordered =
     ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
   if (ordered !== undefined) {
@@ -161,7 +161,7 @@ async function appendInOwnTransaction(
 function wakeProcessors(
   { signals, groups }: AppendTarget,
   messages: readonly NewMessage[],
-  isCommitted: boolean,
+  { isCommitted }: { readonly isCommitted: boolean },
 ): void {
   for (const message of messages) {
     const { group = defaultGroup, visibility } = message
@@ -255,7 +255,7 @@ export function ownContext(
   target: CheckedServer & Pick<AppendTarget, 'binding'>,
   run: Run,
   messages: readonly NewMessage[],
-  inCommitOrder = false,
+  { inCommitOrder = false }: { readonly inCommitOrder?: boolean } = {},
 ): AppendContext {
   return {
     axis: target.axis,

@@ -6,6 +6,7 @@
 import {
   DuplicateInFlightError,
   IdempotencyConflictError,
+  InvalidOperationError,
   StoreUnavailableError,
   type ConflictingSlot,
 } from '@litebus/core'
@@ -22,6 +23,7 @@ import { refuseSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import type { WriteHow } from '../transaction/callers-transaction.ts'
+import { readAppendAnswer } from './append-answer.ts'
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
 import { compareWithStored, keyScopeOf, readKnown, type KnownMessages } from './known-messages.ts'
 
@@ -45,22 +47,6 @@ export interface AppendContext {
   readonly undo: (ids: readonly string[]) => Promise<void>
 }
 
-/** The signs that the SQL functions return instead of the time of the write, if they have written nothing. */
-const answers = {
-  /** One statement is not enough, for example because a message conflicts with another. */
-  needsTransaction: '?',
-  /**
-   * The messages can only be written by the function that waits for locks, for example while a large batch is
-   * being written.
-   */
-  mustWait: '~',
-  /**
-   * Other transactions hold the locks of some messages. The sign is followed by the positions of those
-   * messages.
-   */
-  lockedByOthers: '!',
-}
-
 /** Chooses how to write a batch outside a transaction of the caller. */
 export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneStatementIfNew' | 'steps' {
   if (messages.length <= 1) return 'oneStatement'
@@ -77,9 +63,9 @@ export async function writeIfAllNew(
 ): Promise<readonly AppendResult[] | undefined> {
   assertStorable(messages)
   const call = appendCall(messages, { inCommitOrder })
-  const answer = await write(...sqlOf(axis, { ...call, name: 'append_new' }))
-  if (Object.values(answers).some((sign) => answer.startsWith(sign))) return undefined
-  const createdAt = new Date(Number(answer))
+  const answer = readAppendAnswer(await write(...sqlOf(axis, { ...call, name: 'append_new' })))
+  if (answer.kind !== 'written') return undefined
+  const { createdAt } = answer
   return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
 }
 
@@ -97,7 +83,7 @@ export async function writeBatch(
   const written = new UndoableWrites(context.axis)
   const progress = { context, messages, results, written }
   try {
-    for (const slots of independentRuns(messages)) await writeSlots(progress, slots)
+    for (const indexes of independentParts(messages)) await writePart(progress, indexes)
   } catch (error) {
     if (written.ids.length > 0 && isRefusal(error)) await context.undo(written.ids)
     throw error
@@ -108,13 +94,13 @@ export async function writeBatch(
 }
 
 /** Inserts the messages at these indexes, or resolves them as duplicates. */
-async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
+async function writePart(progress: Progress, indexes: readonly number[]): Promise<void> {
   const { context, messages, results, written } = progress
-  let open = slots
+  let open = indexes
   for (let round = 1, roundsWithoutProgress = 0; open.length > 0; round += 1) {
     const before = open.length
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
-    open = open.filter((slot) => results[slot] === undefined)
+    open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
     // A message without a conflict is skipped a second time only if its sequence number is already in use.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
@@ -134,20 +120,20 @@ async function writeSlots(progress: Progress, slots: readonly number[]): Promise
  * earlier message turns out to be a duplicate by its key, the id stays free. The later message is then
  * inserted, and must get its sequence number before the messages that follow it.
  */
-function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
-  let run: number[] = []
-  const runs = [run]
+function independentParts(messages: readonly NewMessage[]): readonly (readonly number[])[] {
+  let part: number[] = []
+  const parts = [part]
   const keyOfId = new Map<string, string>()
-  for (const [slot, { id, tenantId, idempotency }] of messages.entries()) {
+  for (const [index, { id, tenantId, idempotency }] of messages.entries()) {
     const key = idempotency === undefined ? undefined : keyScopeOf(tenantId, idempotency.key)
     if ((keyOfId.get(id) ?? key) !== key) {
-      runs.push((run = []))
+      parts.push((part = []))
       keyOfId.clear()
     }
     if (key !== undefined) keyOfId.set(id, key)
-    run.push(slot)
+    part.push(index)
   }
-  return runs
+  return parts
 }
 
 /**
@@ -175,11 +161,11 @@ function isRefusal(error: unknown): boolean {
  * Returns the indexes of the messages that share no id or key with an earlier message in `indexes`. The other
  * messages are resolved after these have been written.
  */
-function firstOfEachIdentity(messages: readonly NewMessage[], slots: readonly number[]): readonly number[] {
-  if (slots.length === 1) return slots
+function firstOfEachIdentity(messages: readonly NewMessage[], indexes: readonly number[]): readonly number[] {
+  if (indexes.length === 1) return indexes
   const seen = new Set<string>()
-  return slots.filter((slot) => {
-    const identities = identitiesOf(messages[slot])
+  return indexes.filter((index) => {
+    const identities = identitiesOf(messages[index])
     const isFirst = !identities.some((identity) => seen.has(identity))
     for (const identity of identities) seen.add(identity)
     return isFirst
@@ -201,25 +187,24 @@ interface Progress {
 }
 
 /** Inserts those of the messages at `indexes` that are new, and returns their ids. */
-async function insert(progress: Progress, slots: readonly number[]): Promise<string[]> {
+async function insert(progress: Progress, indexes: readonly number[]): Promise<string[]> {
   const { context, messages, results } = progress
   const { axis, write } = context
-  const batch = slots.map((slot) => messages[slot]).filter((message) => message !== undefined)
+  const batch = indexes.map((index) => messages[index]).filter((message) => message !== undefined)
   const [only] = batch
   const first =
     only !== undefined && batch.length === 1 ? appendOneCall(only, context) : appendCall(batch, context)
-  let answer = await write(...sqlOf(axis, first))
-  if (answer === answers.mustWait)
-    answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
-  if (answer.startsWith(answers.lockedByOthers)) return insertUnlocked(progress, slots, answer.slice(1))
-  const [created, list] = answer.split(':')
-  const createdAt = new Date(Number(created))
-  const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
+  let answer = readAppendAnswer(await write(...sqlOf(axis, first)))
+  if (answer.kind === 'mustWait')
+    answer = readAppendAnswer(await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true }))))
+  if (answer.kind === 'lockedByOthers') return insertUnlocked(progress, indexes, answer.lockedOffsets)
+  if (answer.kind !== 'written')
+    throw new InvalidOperationError(`expected the result of an insert, found the answer ${answer.kind}`)
   const written: string[] = []
-  for (const [place, message] of batch.entries()) {
-    const slot = slots[place]
-    if (slot === undefined || places?.has(place) === false) continue
-    results[slot] = { status: 'inserted', receipt: receiptOf(message, createdAt) }
+  for (const [offset, message] of batch.entries()) {
+    const index = indexes[offset]
+    if (index === undefined || answer.insertedOffsets?.has(offset) === false) continue
+    results[index] = { status: 'inserted', receipt: receiptOf(message, answer.createdAt) }
     written.push(message.id)
   }
   return written
@@ -235,19 +220,19 @@ async function insert(progress: Progress, slots: readonly number[]): Promise<str
  */
 async function insertUnlocked(
   progress: Progress,
-  slots: readonly number[],
-  positions: string,
+  indexes: readonly number[],
+  lockedOffsets: readonly number[],
 ): Promise<string[]> {
   const { messages, results } = progress
-  const locking = slots.filter((slot) => takesLock(messages[slot]))
+  const locking = indexes.filter((index) => takesLock(messages[index]))
   const locked = new Set(
-    positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
+    lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
   // All messages that take a lock are looked up, and not only the locked ones. Otherwise each further try
   // could run into the lock of another duplicate.
-  const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
+  const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
-  const rest = slots.filter((slot) => results[slot] === undefined)
+  const rest = indexes.filter((index) => results[index] === undefined)
   return rest.length === 0 ? [] : insert(progress, rest)
 }
 
@@ -271,12 +256,12 @@ async function resolveTaken(
   { context, messages, results, written }: Progress,
   open: readonly number[],
 ): Promise<number[]> {
-  const batch = open.map((slot) => messages[slot]).filter((message) => message !== undefined)
+  const batch = open.map((index) => messages[index]).filter((message) => message !== undefined)
   const known = await readKnown(context.run, context.axis, batch)
   const conflicts: ConflictingSlot[] = []
   const free: number[] = []
-  for (const slot of open) {
-    const message = messages[slot]
+  for (const index of open) {
+    const message = messages[index]
     if (message === undefined) continue
     const decision = decideSlot(
       message,
@@ -285,12 +270,12 @@ async function resolveTaken(
     )
     if (decision.kind === 'existing') {
       const dependency = written.dependencyOn(decision.receipt.id)
-      if (dependency === 'later') throw inFlight(messages, [slot])
+      if (dependency === 'later') throw inFlight(messages, [index])
       if (dependency !== undefined)
         return dependency.then(() => open.filter((one) => results[one] === undefined))
-      results[slot] = { status: 'existing', receipt: decision.receipt }
-    } else if (decision.kind === 'conflict') conflicts.push({ index: slot, id: message.id, on: decision.on })
-    else free.push(slot)
+      results[index] = { status: 'existing', receipt: decision.receipt }
+    } else if (decision.kind === 'conflict') conflicts.push({ index, id: message.id, on: decision.on })
+    else free.push(index)
   }
   if (conflicts.length > 0) {
     throw new IdempotencyConflictError(
@@ -308,8 +293,11 @@ function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof com
 }
 
 /** The error for messages that another transaction may be writing right now. */
-export function inFlight(messages: readonly NewMessage[], slots: readonly number[]): DuplicateInFlightError {
-  const conflicting = slots.flatMap((index): ConflictingSlot[] => {
+export function inFlight(
+  messages: readonly NewMessage[],
+  indexes: readonly number[],
+): DuplicateInFlightError {
+  const conflicting = indexes.flatMap((index): ConflictingSlot[] => {
     const message = messages[index]
     if (message === undefined) return []
     return [{ index, id: message.id, on: message.idempotency === undefined ? 'id' : 'key' }]

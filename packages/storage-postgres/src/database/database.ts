@@ -137,7 +137,7 @@ export function createDatabase(source: ConnectionSource): Database {
   const shareOf = (group: string = defaultGroup): string =>
     group === requestsGroup ? group : ownGroups + group
   const locks = createLockMonitor(source.clock, (text, values) => read('read lock waits', text, values))
-  const slotWaitLimit = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
+  const permitWaitLimit = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
   const watched: ConnectionSource = {
     ...source,
     locks,
@@ -254,10 +254,10 @@ export function createDatabase(source: ConnectionSource): Database {
           })
       }
       // The permit is released once the caller stops waiting, even if the work never ends.
-      const inSlot = async (limitMs: number): ReturnType<typeof work> => {
-        const slot = await budget.forTransaction(shareOf(group), { ...slotWaitLimit, limitMs })
-        if (slot === undefined) {
-          const { limitMs: waitedMs } = slotWaitLimit
+      const withPermit = async (limitMs: number): ReturnType<typeof work> => {
+        const permit = await budget.forTransaction(shareOf(group), { ...permitWaitLimit, limitMs })
+        if (permit === undefined) {
+          const { limitMs: waitedMs } = permitWaitLimit
           const { remedy, ...options } = shortageOf(source.pool)
           throw new StoreUnavailableError(
             `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs) || remedy}`,
@@ -265,11 +265,11 @@ export function createDatabase(source: ConnectionSource): Database {
           )
         }
         try {
-          if (slot.recalled !== undefined)
-            signal = AbortSignal.any([slot.recalled, ...(given ? [given] : [])])
+          if (permit.recalled !== undefined)
+            signal = AbortSignal.any([permit.recalled, ...(given ? [given] : [])])
           signal?.throwIfAborted()
           return await untilAborted(
-            slot.run(() => inChain(doing, { group, mark }, inConnection)),
+            permit.run(() => inChain(doing, { group, mark }, inConnection)),
             signal,
           )
         } catch (error) {
@@ -277,14 +277,14 @@ export function createDatabase(source: ConnectionSource): Database {
             !isConnected && error instanceof StoreUnavailableError && isServerFull(error.cause)
           if (!isRefused || source.clock.monotonic() >= deadline) throw error
         } finally {
-          slot.release()
+          permit.release()
         }
         // The server has refused a connection, and the budget has shrunk to the number that the server
         // grants. So the transaction waits for a permit again.
         signal = given
-        return inSlot(deadline - source.clock.monotonic())
+        return withPermit(deadline - source.clock.monotonic())
       }
-      return untilAborted(inSlot(source.connectTimeoutMs), given)
+      return untilAborted(withPermit(source.connectTimeoutMs), given)
     },
     expectGroup(group) {
       budget.expectGroup(requestsGroup)

@@ -63,13 +63,13 @@ interface LeaseSource {
  */
 export function withinLimits(axis: AxisNames, request: LeaseRequest, source: LeaseSource): LeaseSource {
   const added = limitArguments(request)
-  const places = added.map((_, index) => `$${String(source.values.length + index + 1)}`).join(', ')
+  const placeholders = added.map((_, index) => `$${String(source.values.length + index + 1)}`).join(', ')
   const values = [...source.values, ...added, request.limit]
   // PostgreSQL evaluates each of these `where` subqueries once, before it produces the rows that they filter.
   // So `admit` runs before the lease, and `charge` after it.
   const text = `(with r as materialized (
-      select * from ${source.text} where (select ${axis.fn('admit')}(${places}, $${String(values.length)})))
-    select r.* from r where (select ${axis.fn('charge')}(${places},
+      select * from ${source.text} where (select ${axis.fn('admit')}(${placeholders}, $${String(values.length)})))
+    select r.* from r where (select ${axis.fn('charge')}(${placeholders},
       array(select r.o_seq::bigint from r where r.o_seq is not null))::text) is not null)`
   return { text, values }
 }

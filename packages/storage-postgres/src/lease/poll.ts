@@ -171,32 +171,34 @@ async function scan(
 ): Promise<LineLease> {
   const tickets = state.begin()
   const [priority, limits] = lineArguments(request)
-  const values = [
-    ...filterArguments(request),
-    request.owner,
-    request.leaseMs,
-    request.maxAttempts,
-    request.limit,
-    maxPerKeyOf(request),
-    request.maxBytes ?? null,
-    tickets.line,
+  // The values are passed by position, so their order is that of the SQL function's parameters.
+  const named = {
+    owner: request.owner,
+    leaseMs: request.leaseMs,
+    maxAttempts: request.maxAttempts,
+    limit: request.limit,
+    maxPerKey: maxPerKeyOf(request),
+    maxBytes: request.maxBytes ?? null,
+    lineStart: tickets.line,
     // A position advances only after a scan with a transaction id, and a scan that leases nothing gets no id
     // by itself. With tenant limits, the position has to pass waiting rows even then.
-    tickets.needsXid || limits !== null,
-    suspects ?? null,
-    request.fairTenants === true ? state.lastTenant : null,
-    tickets.unscoped,
-    request.priority === undefined ? null : priority,
-    limits,
-    turns?.map(({ tenant }) => tenant) ?? null,
-    turns?.map(({ start }) => start) ?? null,
-    request.runsPerTurn ?? 1,
-    request.passesSuspects === true,
-    true,
-    tickets.wakeUps,
-    request.lookAheadMs ?? null,
-  ]
-  const leased = await callLease(context, request, values, suspects !== undefined)
+    needsXid: tickets.needsXid || limits !== null,
+    suspects: suspects ?? null,
+    lastTenant: request.fairTenants === true ? state.lastTenant : null,
+    unscopedStart: tickets.unscoped,
+    priority: request.priority === undefined ? null : priority,
+    tenantLimits: limits,
+    visitedTenants: turns?.map(({ tenant }) => tenant) ?? null,
+    tenantStarts: turns?.map(({ start }) => start) ?? null,
+    runsPerTurn: request.runsPerTurn ?? 1,
+    passesSuspects: request.passesSuspects === true,
+    // Earlier versions of this package expect only the number of attempts in the column `o_attempts`.
+    reportsAbortedRuns: true,
+    wakeUpsStart: tickets.wakeUps,
+    lookAheadMs: request.lookAheadMs ?? null,
+  }
+  const values = [...filterArguments(request), ...Object.values(named)]
+  const leased = await callLease(context, request, values, { suspect: suspects !== undefined })
   if (!state.learn(tickets, leased)) context.distrust()
   return { ...leased, more: leased.header.more }
 }
@@ -206,7 +208,7 @@ async function callLease(
   context: LeaseContext,
   request: LeaseRequest,
   given: readonly unknown[],
-  suspect: boolean,
+  { suspect }: { readonly suspect: boolean },
 ): Promise<DecodedLease> {
   const { database, axis, lostResponses } = context
   const { list, values } = callArguments(given)

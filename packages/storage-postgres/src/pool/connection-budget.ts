@@ -6,7 +6,7 @@ import { startTimeout, type WaitLimit } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'
 
 /** The right to keep one connection of the pool for a time that depends on the application. */
-interface Slot {
+interface Permit {
   /**
    * Runs `work` under this permit. Transactions that `work` starts while the permit is held count as inner
    * transactions.
@@ -128,7 +128,7 @@ export class ConnectionBudget {
    * time. Once an inner transaction has occurred, a permit is reserved for its depth, because outer
    * transactions wait for inner ones and could otherwise deadlock.
    */
-  forTransaction(group: string, waitLimit: WaitLimit): Promise<Slot | undefined> {
+  forTransaction(group: string, waitLimit: WaitLimit): Promise<Permit | undefined> {
     const outer = surrounding.getStore()?.findLast(({ budget }) => budget === this)
     const depth = outer === undefined ? 0 : Math.min(outer.depth + 1, maxDepth)
     const share =
@@ -140,11 +140,11 @@ export class ConnectionBudget {
    * Acquires a permit for a call that may wait for a lock of the application, or resolves with undefined if
    * none is free in time.
    */
-  forLockWait(waitLimit: WaitLimit): Promise<Slot | undefined> {
+  forLockWait(waitLimit: WaitLimit): Promise<Permit | undefined> {
     return this.#acquire(this.#share('(locks)', 'locks'), waitLimit)
   }
 
-  get #slots(): number {
+  get #permits(): number {
     return Math.max(1, Math.min(this.#size, this.#gate.limit) - leftFree)
   }
 
@@ -154,12 +154,12 @@ export class ConnectionBudget {
     return share
   }
 
-  async #acquire(share: Share, waitLimit: WaitLimit): Promise<Slot | undefined> {
+  async #acquire(share: Share, waitLimit: WaitLimit): Promise<Permit | undefined> {
     if (share.waiters.size === 0 && this.#mayTake(share)) this.#take(share)
     else if (!(await this.#wait(share, waitLimit))) return undefined
-    const slot = this.#slot(share)
+    const permit = this.#permit(share)
     const mayBorrow = share.kind === 'inner' || share.name === requestsGroup
-    return mayBorrow && this.#held > this.#slots ? this.#borrowed(slot, waitLimit) : slot
+    return mayBorrow && this.#held > this.#permits ? this.#borrowed(permit, waitLimit) : permit
   }
 
   /**
@@ -196,7 +196,7 @@ export class ConnectionBudget {
     if (share.kind === 'locks' && share.held >= this.#maxLockWaits) return false
     if (share.kind === 'inner' && this.#isTakenByOuter(share.depth)) return true
     if (share.name === requestsGroup && share.held === 0 && this.#lendsToRequests) return true
-    return this.#held + this.#keptFrom(share) < this.#slots
+    return this.#held + this.#keptFrom(share) < this.#permits
   }
 
   /** How many permits a share has to leave free for idle groups, requests and inner transactions. */
@@ -210,24 +210,24 @@ export class ConnectionBudget {
     }
     // The reserve for inner transactions is capped, so that a pool that is too small for every depth still
     // serves the outer transactions.
-    const forInner = Math.min(idleDepths, Math.max(0, this.#slots - 1 - depth))
+    const forInner = Math.min(idleDepths, Math.max(0, this.#permits - 1 - depth))
     // Handler groups leave one permit free for requests, unless that would leave only one permit for all
     // groups.
-    const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#slots - forInner > 2
+    const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
     // A group without any permit may use the reserve, so that it does not wait for the long handlers of other
     // groups. It may even take one permit that is reserved for inner transactions, since one of those can
     // borrow the store's connection.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
-    const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#slots * part))) + forInner
+    const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
     // Requests always leave one permit free. Otherwise a burst of requests could take every permit before the
     // first of them opens an inner transaction.
-    return name === requestsGroup && this.#slots * part >= 1 ? Math.max(1, kept) : kept
+    return name === requestsGroup && this.#permits * part >= 1 ? Math.max(1, kept) : kept
   }
 
   get #maxLockWaits(): number {
     if (this.takesAll) return 0
-    return this.#slots === Infinity ? 2 : Math.max(1, Math.floor(this.#slots * part))
+    return this.#permits === Infinity ? 2 : Math.max(1, Math.floor(this.#permits * part))
   }
 
   /**
@@ -235,7 +235,7 @@ export class ConnectionBudget {
    * transaction has caused a reserve, or if many groups are busy.
    */
   #isTakenByOuter(depth: number): boolean {
-    if (this.takesAll || this.#held !== this.#slots) return false
+    if (this.takesAll || this.#held !== this.#permits) return false
     return ![...this.#shares.values()].some((other) => other.depth >= depth && other.held > 0)
   }
 
@@ -245,7 +245,7 @@ export class ConnectionBudget {
    */
   get #lendsToRequests(): boolean {
     return (
-      this.#held === this.#slots &&
+      this.#held === this.#permits &&
       (this.#starvesRequests || [...this.#shares.values()].some(({ depth, held }) => depth > 0 && held > 0))
     )
   }
@@ -254,21 +254,21 @@ export class ConnectionBudget {
    * Lends the connection that is left to the store to one transaction. The loan is recalled after `loanMs` if
    * other callers are waiting for the pool.
    */
-  #borrowed(slot: Slot, { clock }: WaitLimit): Slot {
+  #borrowed(permit: Permit, { clock }: WaitLimit): Permit {
     const recall = new AbortController()
     const check = (): void => {
-      if (this.#held <= this.#slots) return
+      if (this.#held <= this.#permits) return
       const fault = `expected a connection for a transaction, found only that for lease renewals, which it may keep for ${String(loanMs)} ms: raise max of the pool`
       if (this.#gate.isUncontended) timer = clock.schedule(loanMs, check)
       else recall.abort(new StoreUnavailableError(fault))
     }
     let timer = clock.schedule(loanMs, check)
     return {
-      ...slot,
+      ...permit,
       recalled: recall.signal,
       release() {
         timer.cancel()
-        slot.release()
+        permit.release()
       },
     }
   }
@@ -279,7 +279,7 @@ export class ConnectionBudget {
     share.turns += 1
   }
 
-  #slot(share: Share): Slot {
+  #permit(share: Share): Permit {
     const own: Holding = { budget: this, depth: share.depth }
     return {
       run(work) {
@@ -295,7 +295,7 @@ export class ConnectionBudget {
         this.#shares.delete(share.name)
         this.#shares.set(share.name, share)
         this.#admit()
-        if (this.#held < this.#slots) this.#starvesRequests = false
+        if (this.#held < this.#permits) this.#starvesRequests = false
       },
     }
   }

@@ -46,8 +46,8 @@ export async function withLockTimeout<T>(
   waitMs: number,
   work: (lockTimeoutMs: number) => Promise<T>,
 ): Promise<T> {
-  const slot = await ConnectionBudget.of(pool).forLockWait({ clock, limitMs: 0 })
-  return work(slot === undefined ? briefMs : waitMs).finally(() => slot?.release())
+  const permit = await ConnectionBudget.of(pool).forLockWait({ clock, limitMs: 0 })
+  return work(permit === undefined ? briefMs : waitMs).finally(() => permit?.release())
 }
 
 /**
@@ -85,16 +85,16 @@ export function createContended(
     const repeat = async (): ReturnType<typeof attempt> => {
       let turnMs = firstTurnMs
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(2 * pauseMs, firstPauseMs), longestPauseMs)) {
-        const slot = await budget.forLockWait({ clock, limitMs: Math.min(pauseMs, remaining().limitMs) })
+        const permit = await budget.forLockWait({ clock, limitMs: Math.min(pauseMs, remaining().limitMs) })
         let done
-        if (slot === undefined)
+        if (permit === undefined)
           done = await (pauseMs === 0 ? firstTries : laterTries)('', remaining(), () => attempt(briefMs))
         else {
           // The lock timeout has to expire before the statement timeout, which would close the connection.
           const waitMs = Math.min(turnMs, remaining().limitMs, 0.9 * statementTimeoutMs)
           turnMs *= 2
           done = await attempt(Math.max(briefMs, waitMs)).finally(() => {
-            slot.release()
+            permit.release()
           })
         }
         if (done !== undefined || remaining().limitMs <= 0) return done

@@ -93,7 +93,7 @@ function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease
     : undefined
 }
 
-/** If two slots share a lease, only the first counts as applied: it removes the key from the set. */
+/** If two outcomes share a lease, only the first counts as applied: it removes the key from the set. */
 function answers(outcomes: readonly SettleOutcome[], stood: Set<string>): readonly SettleResult[] {
   return outcomes.map(({ lease }) => (stood.delete(leaseKey(lease)) ? 'applied' : 'leaseLost'))
 }

@@ -25,19 +25,19 @@ export type RunInChain = <T>(
   transaction: (connection: OwnConnection, link: Link) => Promise<T>,
 ) => Promise<T>
 
-interface Job extends PromiseWithResolvers<unknown> {
+interface PendingTransaction extends PromiseWithResolvers<unknown> {
   readonly mark: string | undefined
   readonly run: (connection: OwnConnection, link: Link) => Promise<unknown>
 }
 
-interface Lane {
+interface ChainState {
   /** How many commits in a row were followed by another transaction in the same turn of the event loop. */
   streak: number
   /**
    * Set from a commit until the end of that turn of the event loop. Offers the next transaction to the chain,
    * and returns whether the chain has accepted it.
    */
-  offer?: ((job: Job) => boolean) | undefined
+  offer?: ((pending: PendingTransaction) => boolean) | undefined
 }
 
 /**
@@ -59,23 +59,23 @@ export function createTransactionChains(
   { pool, clock }: ConnectionSource,
   connected: <T>(doing: string, work: (connection: OwnConnection) => Promise<T>) => Promise<T>,
 ): RunInChain {
-  const lanes = new Map<string, Lane>()
+  const states = new Map<string, ChainState>()
   /** Transactions are numbered as they begin. */
   let lastBegun = 0
   let lastCommitted = 0
 
-  const startChain = (doing: string, lane: Lane, first: Job): void => {
-    let job = first
+  const startChain = (doing: string, state: ChainState, first: PendingTransaction): void => {
+    let pending = first
     const serve = async (connection: OwnConnection): Promise<unknown> => {
       const endsAt = clock.monotonic() + longestChainMs
       const mayContinue = (): boolean => clock.monotonic() < endsAt && !connection.isBroken()
       for (;;) {
         const own: { number: number; extendedAfter?: number } = { number: 0 }
-        const result = await job.run(connection, {
-          isBegun: job !== first,
+        const result = await pending.run(connection, {
+          isBegun: pending !== first,
           onBegun: () => void (own.number = lastBegun += 1),
           extend() {
-            if (lane.streak >= backlogStreak && PoolGate.of(pool).isUncontended && mayContinue())
+            if (state.streak >= backlogStreak && PoolGate.of(pool).isUncontended && mayContinue())
               own.extendedAfter = lastBegun
             return own.extendedAfter !== undefined
           },
@@ -85,33 +85,37 @@ export function createTransactionChains(
         // In a chained transaction, `now()` is the time at which the previous commit was sent. So the
         // transaction is not used if a transaction that began later has committed in the meantime: `now()`
         // would go backwards.
-        const following = nextJob(
-          lane,
+        const following = nextTransaction(
+          state,
           ({ mark }) => mark === first.mark && lastCommitted <= (extendedAfter ?? -1) && mayContinue(),
         )
         if (extendedAfter === undefined) return result
-        job.resolve(result)
+        pending.resolve(result)
         const next = await following
         if (next === undefined) return rollBack(connection)
-        job = next
+        pending = next
       }
     }
     connected(doing, serve).then(
       (result) => {
-        job.resolve(result)
+        pending.resolve(result)
       },
       (error: unknown) => {
-        job.reject(error)
+        pending.reject(error)
       },
     )
   }
   return (doing, { group, mark }, transaction) => {
     const name = `${doing}/${group ?? ''}`
-    const lane = lanes.get(name) ?? { streak: 0 }
-    lanes.set(name, lane)
-    const job: Job = { ...Promise.withResolvers(), mark, run: AsyncLocalStorage.bind(transaction) }
-    if (lane.offer?.(job) !== true) startChain(doing, lane, job)
-    return job.promise as ReturnType<typeof transaction>
+    const state = states.get(name) ?? { streak: 0 }
+    states.set(name, state)
+    const pending: PendingTransaction = {
+      ...Promise.withResolvers(),
+      mark,
+      run: AsyncLocalStorage.bind(transaction),
+    }
+    if (state.offer?.(pending) !== true) startChain(doing, state, pending)
+    return pending.promise as ReturnType<typeof transaction>
   }
 }
 
@@ -119,18 +123,21 @@ export function createTransactionChains(
  * Waits until the end of this turn of the event loop for another transaction, and updates the streak.
  * Resolves with that transaction if `accepts` allows it.
  */
-function nextJob(lane: Lane, accepts: (job: Job) => boolean): Promise<Job | undefined> {
+function nextTransaction(
+  state: ChainState,
+  accepts: (pending: PendingTransaction) => boolean,
+): Promise<PendingTransaction | undefined> {
   return new Promise((resolve) => {
-    const offer = (job?: Job): boolean => {
-      lane.offer = undefined
-      lane.streak = job === undefined ? 0 : lane.streak + 1
-      const isTaken = job !== undefined && accepts(job)
-      resolve(isTaken ? job : undefined)
+    const offer = (pending?: PendingTransaction): boolean => {
+      state.offer = undefined
+      state.streak = pending === undefined ? 0 : state.streak + 1
+      const isTaken = pending !== undefined && accepts(pending)
+      resolve(isTaken ? pending : undefined)
       return isTaken
     }
-    lane.offer = offer
+    state.offer = offer
     setImmediate(() => {
-      if (lane.offer === offer) offer()
+      if (state.offer === offer) offer()
       else resolve(undefined)
     })
   })

@@ -40,11 +40,11 @@ import { leasedRowsOfLane } from './lost-leases.ts'
 import { causingInstanceOf } from './sagas.ts'
 
 /** Lanes share this many mutexes, so that a lease cannot fill the lock table of the server. */
-export const laneLockSlots = 1024
+export const laneMutexCount = 1024
 
 /** Takes the mutex of a lane without waiting. */
 export function laneMutex({ laneLockClass }: AxisNames, lane: string): string {
-  return `pg_try_advisory_xact_lock(${String(laneLockClass)}, hashtext(${lane}) & ${String(laneLockSlots - 1)})`
+  return `pg_try_advisory_xact_lock(${String(laneLockClass)}, hashtext(${lane}) & ${String(laneMutexCount - 1)})`
 }
 
 /**

@@ -1,12 +1,12 @@
 import { literal, type AxisNames } from '../../sql/names.ts'
-import { laneLockSlots } from './examine-key.ts'
+import { laneMutexCount } from './examine-key.ts'
 import { tokens } from './group-limits.ts'
 import { isOver } from './line.ts'
 
 /** Takes the mutex of a tenant `u.tenant` without waiting. Its counter must be read by a later statement. */
 export function tenantMutex({ lockSeed }: AxisNames): string {
   return `pg_try_advisory_xact_lock(
-      hashtextextended('tenants ' || p_group, ${literal(lockSeed)}::bigint) # (hashtext(u.tenant) & ${String(laneLockSlots - 1)}))`
+      hashtextextended('tenants ' || p_group, ${literal(lockSeed)}::bigint) # (hashtext(u.tenant) & ${String(laneMutexCount - 1)}))`
 }
 
 /** Joins the limits of `u.tenant`, named as for groups, and its counter `t`. */

@@ -1,0 +1,39 @@
+/* Reads the text that the SQL functions of `schema/current/append*.ts` return. */
+
+/** What an append function has done. An offset is the 0-based index of a message in that call. */
+type AppendAnswer =
+  /** The call has inserted the messages at `insertedOffsets`, or all messages if that is undefined. */
+  | {
+      readonly kind: 'written'
+      readonly createdAt: Date
+      readonly insertedOffsets: ReadonlySet<number> | undefined
+    }
+  /** Other transactions hold the locks of the messages at `lockedOffsets`. The list is empty if they are unknown. */
+  | { readonly kind: 'lockedByOthers'; readonly lockedOffsets: readonly number[] }
+  /** Only the function that waits for locks can write the messages, for example beside a large batch. */
+  | { readonly kind: 'mustWait' }
+  /** One statement is not enough, for example because a message conflicts with another. */
+  | { readonly kind: 'needsTransaction' }
+
+/**
+ * Parses the result of an append function. If the function has written nothing, the text begins with a sign.
+ * Otherwise it is the time of the write in milliseconds. If some messages were skipped, that time is followed
+ * by a colon and the offsets of the inserted messages, as in `1700000000000:0,2`.
+ */
+export function readAppendAnswer(text: string): AppendAnswer {
+  if (text.startsWith('?')) return { kind: 'needsTransaction' }
+  if (text.startsWith('~')) return { kind: 'mustWait' }
+  // In this list, the SQL functions count from 1.
+  if (text.startsWith('!'))
+    return { kind: 'lockedByOthers', lockedOffsets: numbersIn(text.slice(1)).map((number) => number - 1) }
+  const [time, inserted] = text.split(':')
+  return {
+    kind: 'written',
+    createdAt: new Date(Number(time)),
+    insertedOffsets: inserted === undefined ? undefined : new Set(numbersIn(inserted)),
+  }
+}
+
+function numbersIn(list: string): number[] {
+  return list.split(',').filter(Boolean).map(Number)
+}
