@@ -60,7 +60,9 @@ export interface Bus<TTransaction> extends Host {
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
   /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
-  /** Like `send`, for an event: every subscriber gets it, and having none is no error. */
+  /**
+   * Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber.
+   */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,

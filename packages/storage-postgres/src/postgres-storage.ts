@@ -198,7 +198,8 @@ function openStorage(
   const ownerSession = new OwnerSession({
     database: housekeeping.database,
     names,
-    // Other processes measure the timeout in real time, whatever clock the application has injected.
+    // Other processes measure the owner timeout in real time, so the clock that the application has injected
+    // is not used here.
     clock: systemClock,
     logger,
     timeoutMs: resolved.ownerTimeoutMs,

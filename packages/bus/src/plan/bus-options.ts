@@ -298,7 +298,7 @@ const shape: OptionShape<BusOptions<never>> = {
   sends: optional.kind('list?', []),
   routing: 'object?',
   shutdownBudgetMs: optional.duration(25_000),
-  // The parts that use these options check them.
+  // These options are checked by the components that use them.
   ignore: 'any?',
   ignoreVersions: 'list?',
   exitAfterMs: 'any?',
@@ -400,7 +400,10 @@ function warnOfInheritedOptions<TTransaction>({
         )
 }
 
-/** Drops options given as `undefined`, which would hide inherited ones. */
+/**
+ * Removes the options that are `undefined`, because they would override the options that a group inherits
+ * from `worker`.
+ */
 export function withoutUndefined<T extends object>(options: T): T {
   return Object.fromEntries(
     Object.entries(options).filter(([name, value]) => value !== undefined || keptIfUndefined.includes(name)),

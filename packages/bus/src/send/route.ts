@@ -62,7 +62,7 @@ export function createRoute<TTransaction>(
   }
   return (outgoing) => {
     const name = (outgoing.contract as Partial<MessageContract<unknown>> | null | undefined)?.name
-    // The writer reports a value that is not a contract.
+    // If the value is not a contract, the writer throws the error that says so.
     if (typeof name !== 'string') return toInbox.send
     const write = (outgoing.kind === 'publish' ? events : sends).get(name)
     if (write === undefined) throw notSendable(outgoing, publishes)

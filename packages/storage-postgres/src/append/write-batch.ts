@@ -137,8 +137,8 @@ function independentParts(messages: readonly NewMessage[]): readonly (readonly n
 }
 
 /**
- * Rounds without progress before giving up. Retention may delete a conflicting row before its lookup, but not
- * repeatedly.
+ * How many rounds without progress are tried before an append fails. Retention may delete a conflicting row
+ * between the insert and the lookup, but not again and again.
  */
 const maxRoundsWithoutProgress = 10
 
@@ -321,8 +321,9 @@ const writersOfStores = new WeakMap<AxisNames, Map<string, UndoableWrites>>()
 let started = 0
 
 /**
- * What an append has inserted, and deletes again if the rest of its batch is refused. A concurrent append in the same
- * transaction sees these rows, and must not report its messages as duplicates of them.
+ * Tracks the rows that an append has inserted, and will delete again if the rest of its batch is refused. A
+ * concurrent append in the same transaction sees these rows, and must not report its messages as duplicates
+ * of them.
  */
 class UndoableWrites {
   /** The ids that were inserted. */

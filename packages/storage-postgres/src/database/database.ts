@@ -83,7 +83,10 @@ export interface Database {
    * them.
    */
   forgetGroups(): void
-  /** The transaction for which {@link Database.transactionOf} has lent this client, unless it has committed. */
+  /**
+   * Returns the transaction for which {@link Database.transactionOf} has lent this client. Undefined for any
+   * other client, and after the commit.
+   */
   lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
   read(doing: string, text: string, values: readonly unknown[]): Promise<readonly Row[]>
@@ -183,7 +186,8 @@ export function createDatabase(source: ConnectionSource): Database {
     transaction,
     withLockTimeout: (waitMs, work) => withLockTimeout(source, waitMs, work),
     contended: createContended(source, locks, transaction),
-    // Uses the transaction timestamp: the statement timestamp resets after parsing, which can wait for table locks.
+    // Uses the start of the transaction, because `statement_timestamp()` is reset after parsing, which can
+    // itself wait for table locks.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,

@@ -1,4 +1,7 @@
-/* Applies `globalConcurrency` and `rateLimit` to the polls of a group. */
+/*
+ * Applies `globalConcurrency` and `rateLimit` to the polls of a group. A group has a number of slots, of
+ * which each leased row takes one, and a bucket of tokens, of which each lease of a row uses one.
+ */
 import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
 import { allowedCount, limitedBatch } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
@@ -7,7 +10,10 @@ import { limitValues } from './lease-context.ts'
 import type { Leasing } from './scan-state.ts'
 import { sweepWhenDue } from './sweep.ts'
 
-/** Reduces a request to what the group's limits allow. Each lease statement checks them again under a lock. */
+/**
+ * Reduces the row limit of a request to what the group's limits allow, and leases. Each lease statement
+ * checks those limits again under a lock.
+ */
 export async function leaseLimited(
   { context, states }: Leasing,
   request: LeaseRequest,

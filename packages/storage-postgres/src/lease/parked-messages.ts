@@ -34,7 +34,8 @@ export class ParkedMessages {
   #lookedMs = Number.NEGATIVE_INFINITY
 
   /**
-   * Looks up some of the messages that a call parked at `atMicros`. If the lookup fails, only their ids go unreported.
+   * Looks up some of the messages that a lease call has dead-lettered at the server time `atMicros`. If the
+   * lookup fails, the messages are still counted, but their ids are not reported.
    */
   async find({ database, axis, monotonic }: Parts, owner: string, atMicros: number): Promise<void> {
     const nowMs = monotonic()

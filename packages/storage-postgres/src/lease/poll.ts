@@ -103,7 +103,7 @@ function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineReque
  * failed call has dead-lettered.
  */
 function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
-  // `flatMap` copies element by element, which is slow.
+  // `concat` is used because `flatMap` copies element by element, which is slow.
   const envelopes = new Array<LeasedEnvelope>().concat(...lines.map((line) => line.envelopes))
   if (lines.some(({ header }) => header.hasWaiting))
     leasing.hasWaitingUntilMs = leasing.context.monotonic() + waitingMemoryMs

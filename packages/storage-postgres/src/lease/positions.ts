@@ -114,7 +114,8 @@ export interface ScanReport {
    */
   readonly leased: number
   /**
-   * The scan's transaction id, if it had one. Every transaction that began writing before the scan has a smaller id.
+   * The transaction id of the scan, or undefined if it got none. Every transaction that began writing before
+   * the scan has a smaller id.
    */
   readonly xid: number | undefined
   /** The snapshot of the scan's statement. */

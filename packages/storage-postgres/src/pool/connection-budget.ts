@@ -42,7 +42,10 @@ interface Share {
  */
 export const requestsGroup = '(application)'
 
-/** Connections that are left to the store, whose own statements take milliseconds and can share one. */
+/**
+ * The number of connections that are left to the store. Its own statements take milliseconds, so a single
+ * connection is enough.
+ */
 const leftFree = 1
 
 /**
@@ -92,7 +95,10 @@ export class ConnectionBudget {
    */
   #starvesRequests = false
 
-  /** There is no limit if the pool does not report its size. `pg` also accepts a numeric string. */
+  /**
+   * Reads the size of the pool, which `pg` also accepts as a numeric string. If the pool does not report a
+   * size, the budget is unlimited.
+   */
   private constructor(pool: PostgresPool) {
     const size = Number((pool as { readonly options?: { readonly max?: unknown } }).options?.max)
     this.#gate = PoolGate.of(pool)

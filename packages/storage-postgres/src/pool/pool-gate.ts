@@ -132,8 +132,9 @@ export class PoolGate {
   }
 
   /**
-   * Releases a client; with an error it is closed instead. The pool runs the next waiter's callback synchronously, so this
-   * leaves the async context to keep that work out of the store's trace.
+   * Returns a client to the pool, or closes it if `error` is given. The pool runs the next waiter's callback
+   * synchronously, so the release happens outside the current async context, to keep that waiter out of the
+   * store's trace.
    */
   giveBack(client: PostgresPoolClient, error?: Error): void {
     outside(() => {

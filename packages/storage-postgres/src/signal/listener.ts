@@ -56,7 +56,9 @@ export interface ListenerOptions {
   readonly notify: (payload: string) => Promise<unknown>
   /** Called once for each connection that is known to be direct. If it rejects, the connection is replaced. */
   readonly onDirect?: (connection: DirectConnection) => Promise<void>
-  /** Called with the payload, and without one when notifications may have been missed. */
+  /**
+   * Called with the payload of each notification, and with undefined when notifications may have been missed.
+   */
   readonly onWork: (payload: string | undefined) => void
 }
 

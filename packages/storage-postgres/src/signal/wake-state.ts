@@ -107,7 +107,10 @@ export type WakeAction =
 
 type Transition = readonly [next: WakeState, ...actions: WakeAction[]]
 
-/** How long an announcement holds, which is the longest delay that a dead or frozen leader causes. */
+/**
+ * How long the announcement of a leader holds. This is the longest delay that a dead or frozen leader can
+ * cause.
+ */
 export const leadMs = 500
 const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
@@ -148,14 +151,16 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
   switch (event.type) {
     case 'pollStarted':
       if (state.activity !== 'signalled') return [state]
-      // This poll consumes the signal, which may have been meant for another processor.
+      // This poll clears the signal, which may have been meant for another processor of the group. In that
+      // case, rechecks make up for it.
       return [{ ...state, activity: 'unknown', recheckMs: event.isAlone ? state.recheckMs : recheck.firstMs }]
     case 'polled':
       return onPolled(state, event, now)
     case 'timedOut':
       return [onTimedOut({ ...state, activity: 'quiet' }, event.waitedMs, event.isAlone, now)]
     case 'subscribed':
-      // A transaction that wrote before the subscription commits without a notification.
+      // A transaction that wrote before the subscription commits without a notification, so rechecks have to
+      // find its rows.
       return [{ ...state, recheckMs: recheck.firstMs }]
     case 'notified':
       return onNotified(state, event.sequence)
@@ -211,7 +216,10 @@ function onNotified(before: WakeState, sequence: string | undefined): Transition
   return mayClaim ? [state, { type: 'claim', sequence }] : poll(nextEpoch(state))
 }
 
-/** All processes receive announcements in the same order, so the last one decides. */
+/**
+ * Applies the announcement of a peer. All processes receive announcements in the same order, so they agree
+ * that the last announced leader leads.
+ */
 function onPeerAnnounced(state: WakeState, peer: string, announcement: Announcement): Transition {
   if (announcement === 'left') return peer === state.leader ? endStandby(state) : [state]
   const standby: Transition = [{ ...state, leader: peer, notifications: 0 }, { type: 'restartLeaderTimer' }]

@@ -1,6 +1,10 @@
 /*
- * Ends the transactions of clients that are gone, so that they do not keep their locks. TCP keepalive covers a host that
- * has vanished, `Orphans` a broken connection of this process, and `StaleTransactions` another process that is frozen.
+ * Ends the transactions of clients that are gone, so that they do not keep their locks. There are three
+ * cases:
+ *
+ * - The client's host has vanished. TCP keepalive lets the server notice that.
+ * - A connection of this process has broken. `Orphans` ends its session through another connection.
+ * - Another process is frozen. `StaleTransactions` ends its transactions once it has lost its leases.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import type { Clock, LogFields, Logger } from '@litebus/core'
@@ -193,7 +197,7 @@ function endSql(activity: Activity): string {
   where ${transactionStart} = $2::text and ${isWaiting}`
 }
 
-/** Creates the search of one store. `run` has to work while the pool is exhausted. */
+/** Creates the {@link StaleTransactions} of one store. `run` has to work even while the pool is exhausted. */
 export function createStaleTransactions(
   run: (doing: string, ...statement: Parameters<Run>) => ReturnType<Run>,
   axis: AxisNames,

@@ -19,7 +19,7 @@ class LeaseLost extends Error {}
 /** Commits, in one round trip with the statements `before`, each of which ends with a semicolon. */
 export type Commit = (before: string, how: Parameters<CommitSql>[0]) => Promise<void>
 
-/** Work of the application that is completed in its own transaction. */
+/** The application's work, and the completion that commits with it. */
 export interface CompletedWork extends WorkOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string

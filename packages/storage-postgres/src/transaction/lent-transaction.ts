@@ -166,7 +166,7 @@ export function lendTransaction(
       else if (nested !== undefined) await nested.finish()
       while (underWay.size > 0 || queue.running !== undefined) {
         await Promise.allSettled([...underWay, queue.running])
-        // Let code that awaited those statements send its next one.
+        // Gives code that was awaiting those statements the chance to send its next statement.
         await new Promise(setImmediate)
       }
       isOver = true
@@ -198,7 +198,8 @@ class QueryQueue {
   query(values: readonly unknown[]): unknown {
     if (this.#running === undefined) return this.#start(values)
     const [first, ...rest] = values
-    // `pg` reads a query object during the call, so callers may change it afterwards.
+    // A queued query object is copied, because callers may change it after the call: `pg` itself would have
+    // read it at once.
     const copy = [isPlainQuery(first) ? { ...first } : first, ...rest]
     const { promise, resolve, reject } = Promise.withResolvers()
     this.#waiting.push(

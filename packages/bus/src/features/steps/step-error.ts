@@ -17,7 +17,10 @@ export interface StepError extends Error {
   readonly name: string
   /** The name of the step. */
   readonly step: string
-  /** The `code` of the original error, or that of `reject` or `retry`. An aborted call has `STEP_ABORTED` or `JOB_CANCELLED`. */
+  /**
+   * The `code` of the original error, or of the `reject` or `retry` that the step has returned. An aborted
+   * call has the code `STEP_ABORTED` or `JOB_CANCELLED`.
+   */
   readonly code?: string | number
   /** The `status` of the original error, or else its `statusCode`, or else the status of its `response`. */
   readonly status?: string | number

@@ -26,7 +26,7 @@ const outage = { retries: 30, pauseMs: 1000 }
 /** A step before it is written, with its value in clear text. */
 export type NewStep = Omit<StepRecord, 'position'>
 
-/** How the transaction of a step ends. */
+/** Options for the transaction of a transactional step. */
 export interface TransactionTerms {
   /**
    * Rolls the transaction back when it aborts.

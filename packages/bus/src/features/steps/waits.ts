@@ -1,4 +1,4 @@
-/* The calls of a run that wait, and which of them continues next. */
+/* Decides which waiting call of a run continues next. */
 import { abortCodes } from '@litebus/core/internal'
 import { isAborted, type Call, type Wait } from './call.ts'
 import { Aborted } from './run-end.ts'
@@ -15,7 +15,7 @@ const pollMs = { min: 250, perWait: 25 }
  */
 const maxHeadStartMs = 60_000
 
-/** A wait that has begun. */
+/** A wait that has begun, with the functions that continue its call. */
 export interface Waiting extends Wait {
   readonly call: Call
   readonly since: number
