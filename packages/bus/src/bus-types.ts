@@ -19,21 +19,13 @@ import type { Backlog } from './lifecycle/backlog.ts'
 
 /** The result of stopping a bus. */
 export interface BusStopReport extends ShutdownReport {
-  /**
-   * The messages that are left for the next instance. They are counted only if this bus has sent a message,
-   * and the database responds in time.
-   */
+  /** The messages left for the next instance. Counted only if this bus has sent a message, and the database responds in time. */
   readonly left?: Backlog
 }
 
 /** Options of {@link MessageBus.runOnce}. */
 export interface RunOnceOptions {
-  /**
-   * Time for the whole call in milliseconds, at least 2000. The last quarter of this time, but between 1 and
-   * 30 seconds, is reserved for stopping.
-   *
-   * @defaultValue 30 000
-   */
+  /** Time for the whole call in milliseconds, at least 2000. The last quarter (1 to 30 seconds) is reserved for stopping. @defaultValue 30 000 */
   readonly timeoutMs?: number
 }
 
@@ -45,10 +37,7 @@ export interface RunOnceReport extends Backlog {
 
 /** The part of a {@link LiteBus} that sends, starts and stops. */
 export interface Bus<TTransaction> extends Host {
-  /**
-   * Stores a command or job in your transaction, or else in a transaction of its own. The receiver gets the
-   * message after the commit.
-   */
+  /** Stores a command or job in your transaction, or else in a new transaction. The receiver gets the message after the commit. */
   send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
@@ -60,35 +49,28 @@ export interface Bus<TTransaction> extends Host {
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
   /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
-  /**
-   * Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber.
-   */
+  /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
     options?: SendOptions<TTransaction>,
   ): Promise<SendReceipt>
   /**
-   * Runs `work` in a transaction, and commits unless `work` throws. The messages and timers that `work`
-   * writes join the transaction. Inside another transaction or a transactional handler, the call creates a
-   * savepoint instead.
+   * Runs `work` in a transaction, and commits unless `work` throws. The messages and timers that `work` writes join the
+   * transaction. Inside another transaction or a transactional handler, the call creates a savepoint instead.
    */
   transaction<T>(
     work: (transaction: TTransaction) => Promise<T>,
-    // `toFixed` lets TypeScript accept the index that `map` passes as the second argument. A union with
-    // `number` would break wrappers that read the options.
+    // `toFixed` lets TypeScript accept the index that `map` passes. A union with `number` would break wrappers that read the options.
     options?: TransactionOptions & { readonly toFixed?: unknown },
   ): Promise<T>
   /**
-   * Works off everything that is due, and returns what is left. The call starts the bus if necessary,
-   * receives until the sources are idle, handles and publishes all due messages, and runs retention. It does
-   * not wait for retries, or for longer than `timeoutMs` (30 000 by default). The bus keeps running
-   * afterwards.
+   * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
+   * runs retention, and returns what is left. The call does not wait for retries, or for longer than `timeoutMs`
+   * (30 000 by default). The bus keeps running afterwards.
    */
   drain(timeoutMs?: number): Promise<Backlog>
-  /**
-   * Returns the objects that `service` needs on the broker, for use in infrastructure code. Does not connect.
-   */
+  /** Returns the objects that `service` needs on the broker, for use in infrastructure code. Does not connect. */
   topology(): readonly TopologyResource[]
   /** Runs only the first step of `start`, which prepares the storage, so that messages can be sent before handlers run. */
   prepare(): Promise<void>
@@ -102,26 +84,23 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
 }
 
 /**
- * A bus, which sends and handles messages, and starts and stops all the components needed for that. Without a
- * type argument, this type accepts a bus on any storage. Minor releases add members, so type a fake as
- * {@link LiteBus}, or as a `Pick` of this type.
+ * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, this type
+ * accepts a bus on any storage. Minor releases add members, so type a fake as {@link LiteBus}, or as a `Pick` of this type.
  */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
 export interface MessageBus<TTransaction = any>
   extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
   /**
-   * Like `drain`, for serverless functions: afterwards, the bus stops handling and receiving until the next
-   * call, but keeps its connections. Overlapping calls run one after another.
+   * Like `drain`, for serverless functions: afterwards, the bus stops handling and receiving until the next call, but keeps
+   * its connections. Overlapping calls run one after another.
    *
    * @throws InvalidOperationError if the bus was started or stopped.
    */
   readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
   /**
-   * Returns a handle for a job, given the `id` that `send` or `schedule` returned, or its idempotency key.
-   * This works on any bus of the service.
+   * Finds a job by the `id` that `send` or `schedule` returned, or by its idempotency key. Works on any bus of this service.
    *
-   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own
-   * service.
+   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
    */
   // Declared through a method, so that TypeScript also accepts an implementation that takes only a string id.
   readonly jobOf: {
