@@ -8,7 +8,6 @@ import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
 import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import { MikroORM, TransactionPropagation, type EntityManager } from '@mikro-orm/postgresql'
-import { Module } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { drizzle, NodePgSession, NodePgTransaction } from 'drizzle-orm/node-postgres'
 import { PgDatabase, withReplicas } from 'drizzle-orm/pg-core'
@@ -104,11 +103,23 @@ describe('trackTransactions', () => {
     expect(Reflect.get(db, 'transaction')).toBe(wrapped)
   })
 
-  it('tracks a database of Drizzle with replicas', async () => {
+  it('ends a transaction of untracked Drizzle with the checkout from a tracked pool, and still warns', async () => {
     await using app = await start(drizzleStorage)
-    const db = trackTransactions(withReplicas(drizzle(pool), [drizzle(pool)]))
+    const tracked = trackTransactions(new pg.Pool({ connectionString: url, max: 1 }))
+    const db = drizzle(tracked)
     const first = await db.transaction((transaction) => Promise.resolve(transaction))
     await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
+    await tracked.end()
+    expect(app.warnings).toEqual([expect.stringContaining('are not tracked'), 'message dropped'])
+  })
+
+  it('tracks a database of Drizzle with replicas, and its primary', async () => {
+    await using app = await start(drizzleStorage)
+    const db = trackTransactions(withReplicas(drizzle(pool), [drizzle(pool)]))
+    for (const opener of [db, db.$primary]) {
+      const first = await opener.transaction((transaction) => Promise.resolve(transaction))
+      await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
+    }
     expect(await app.shipped()).toEqual([])
   })
 
@@ -193,17 +204,18 @@ describe('trackTransactions', () => {
       const adapter = isDrizzle
         ? new TransactionalAdapterDrizzleOrm({ drizzleInstanceToken: 'db' })
         : new TransactionalAdapterTypeOrm({ dataSourceToken: 'db' })
-      @Module({ providers: [provider], exports: ['db'] })
-      class Database {}
+      const module = { module: Object, providers: [provider], exports: ['db'] }
       const plugin = new ClsPluginTransactional({
-        imports: [Database],
+        imports: [module],
         adapter,
         enableTransactionProxy: true,
       })
+      /* eslint-disable @typescript-eslint/no-unsafe-class-instance-assignment -- Nest and nestjs-cls declare their options as classes. */
       const nest = await NestFactory.createApplicationContext(
         ClsModule.forRoot({ global: true, plugins: [plugin] }),
         { logger: false },
       )
+      /* eslint-enable @typescript-eslint/no-unsafe-class-instance-assignment */
       const host = nest.get(TransactionHost)
       const proxy = nest.get<unknown>(getTransactionToken())
       await host.withTransaction(async () => {
@@ -223,6 +235,33 @@ describe('trackTransactions', () => {
   )
 })
 
+// The other libraries have no tracked callback for a savepoint.
+it.each(testedLibraries.filter(({ name }) => !/Prisma|Kysely/u.test(name)))(
+  '$name rejects the write of a savepoint that outlives the rollback of the savepoint around it',
+  async ({ open }) => {
+    const library = await open(url)
+    await using app = await start(library.storage)
+    const hasBegun = Promise.withResolvers<undefined>()
+    let late = (): Promise<unknown> => Promise.resolve()
+    await library.transaction(async (transaction) => {
+      const outer = library.nested?.(transaction, async (within) => {
+        // It never ends, since the release of its savepoint would abort the whole transaction.
+        void library.nested?.(within, (innermost) => {
+          late = AsyncLocalStorage.bind(() => app.send('late', innermost))
+          hasBegun.resolve(undefined)
+          return new Promise(() => undefined)
+        })
+        await hasBegun.promise
+        throw undone
+      })
+      await expect(outer).rejects.toBe(undone)
+      await expect(late()).rejects.toMatchObject(ended)
+    })
+    await library.close()
+    expect(await app.shipped()).toEqual([])
+  },
+)
+
 describe('the log', () => {
   it.each(testedLibraries)(
     'shows the line that tracks $name once, if that is missing and needed',
@@ -231,13 +270,15 @@ describe('the log', () => {
         const library = await open(url, { isTracked })
         await using app = await start(library.storage)
         for (const id of ['a', 'b'])
-          await library.transaction(async (transaction) => void (await app.send(id, transaction)))
+          await library.transaction(async (transaction) => {
+            await app.send(id, transaction)
+          })
         await library.close()
         const line = name.startsWith('Drizzle')
           ? 'trackTransactions(drizzle(…))'
           : 'trackTransactions(postgres(…))'
         const isNeeded = !isTracked && /Drizzle|postgres\.js/u.test(name)
-        expect(app.warnings).toEqual(isNeeded ? [expect.stringContaining(line)] : [])
+        expect(app.warnings.map((warning) => warning.includes(line))).toEqual(isNeeded ? [true] : [])
       }
     },
   )
@@ -266,10 +307,8 @@ describe('the log', () => {
   )
 })
 
-describe.each([
-  ['tracked', trackTransactions],
-  ['untracked', (<T>(db: T): T => db) as typeof trackTransactions],
-] as const)('an unawaited send through %s Drizzle', (_, track) => {
+describe.each(['tracked', 'untracked'])('an unawaited send through %s Drizzle', (how) => {
+  const track = <T extends object>(db: T): T => (how === 'tracked' ? trackTransactions(db) : db)
   it('is stored if it begins a few microtasks after the callback has returned', async () => {
     await using app = await start(drizzleStorage)
     const db = track(drizzle(pool))
@@ -305,7 +344,7 @@ describe.each([
         )
       },
     })
-    await using app = await start<never>(wrap as never, [handler as never])
+    await using app = await start<never>(wrap as never, [handler])
     await app.bus.send(order, '')
     expect(await sent.promise).toMatchObject([{ reason: ended }, { status: 'fulfilled' }])
     await app.bus.drain()
