@@ -47,7 +47,7 @@ import {
 /** Where messages are written. */
 export interface AppendTarget extends CheckedServer, SchemaCheck {
   readonly database: Database
-  /** Absent: any number of rows may wait. */
+  /** Enforces `maxPendingRows`. Undefined if any number of rows may wait. */
   readonly pending: PendingLimit | undefined
   readonly lateCalls: LateCalls
   readonly binding: PartitionBinding
@@ -57,7 +57,10 @@ export interface AppendTarget extends CheckedServer, SchemaCheck {
 
 const doing = 'append messages'
 
-/** `MessageStore.append`. It awaits nothing before it has pinned the caller's transaction. */
+/**
+ * Implements `MessageStore.append`. It takes hold of the caller's transaction before it awaits anything, so
+ * that the write cannot end up in a later transaction on the same client.
+ */
 export async function append(
   target: AppendTarget,
   messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
@@ -65,13 +68,16 @@ export async function append(
 ): Promise<readonly AppendResult[]> {
   options.signal?.throwIfAborted()
   const results = await untilAborted(writeMessages(target, messages, options), options.signal)
-  wakeProcessors(target, await messages, options.transaction === undefined)
+  wakeProcessors(target, await messages, { isCommitted: options.transaction === undefined })
   return results
 }
 
 /**
- * Chooses the transaction. If the sequence is behind, forces a new schema check, so that later calls are refused before they
- * write in their transactions, and succeed again once it is repaired.
+ * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
+ *
+ * If the message sequence turns out to be behind its table, a new schema check is forced. That check refuses
+ * later calls before their writes can abort their callers' transactions, and lets them pass again once the
+ * sequence is repaired.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -113,7 +119,7 @@ async function appendInCallersTransaction(
     if (error instanceof HeldTransactionUnknown)
       throw inFlight(
         batch,
-        [...batch.keys()].filter((slot) => takesLock(batch[slot])),
+        [...batch.keys()].filter((index) => takesLock(batch[index])),
       )
     if (!(error instanceof HeldTransactionEnded)) throw error
     return await target.lateCalls.finish(error, {
@@ -126,7 +132,7 @@ async function appendInCallersTransaction(
   }
 }
 
-/** Appends in a transaction of the store's own: a single statement where that is enough. */
+/** Appends in a transaction of the store, which is a single statement if possible. */
 async function appendInOwnTransaction(
   target: AppendTarget,
   messages: readonly NewMessage[],
@@ -137,7 +143,7 @@ async function appendInOwnTransaction(
   await ready(read)
   await pending?.admit(read, messages.length)
   const inSteps = (run: Run): Promise<readonly AppendResult[]> =>
-    writeBatch(ownContext(target, run, messages, ordering === 'commit'), messages)
+    writeBatch(ownContext(target, run, messages, { inCommitOrder: ordering === 'commit' }), messages)
   const ordered =
     ordering === 'commit' ? messages.find(({ orderingKey }) => orderingKey !== undefined) : undefined
   if (ordered !== undefined) {
@@ -155,7 +161,7 @@ async function appendInOwnTransaction(
 function wakeProcessors(
   { signals, groups }: AppendTarget,
   messages: readonly NewMessage[],
-  isCommitted: boolean,
+  { isCommitted }: { readonly isCommitted: boolean },
 ): void {
   for (const message of messages) {
     const { group = defaultGroup, visibility } = message
@@ -164,7 +170,8 @@ function wakeProcessors(
     if (visibility === undefined) {
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
-    // A delayed message notifies nobody, so a leading process would not learn when it is due.
+    // The SQL function sends no notification for a delayed message, so the leader of the group would not
+    // learn when it is due. This process polls instead.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -173,7 +180,10 @@ function wakeProcessors(
   }
 }
 
-/** The context in which each statement commits on its own. A write also claims its rows, if it can. */
+/**
+ * The context of an append whose statements each commit on their own. The statement that writes the rows also
+ * claims them, if possible.
+ */
 function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
   const run: Run = (text, values) => target.database.run(doing, text, values)
   const plain = ownContext(target, run, messages)
@@ -200,7 +210,10 @@ function withoutNotification(write: Write, [first]: readonly NewMessage[]): Writ
   }
 }
 
-/** The context of an append in the caller's transaction. If the store has begun that one, its commit may claim the rows. */
+/**
+ * The context of an append in the caller's transaction. If the store itself has begun that transaction, its
+ * commit may claim the rows.
+ */
 function callersContext(
   target: AppendTarget,
   held: HeldTransaction,
@@ -242,7 +255,7 @@ export function ownContext(
   target: CheckedServer & Pick<AppendTarget, 'binding'>,
   run: Run,
   messages: readonly NewMessage[],
-  inCommitOrder = false,
+  { inCommitOrder = false }: { readonly inCommitOrder?: boolean } = {},
 ): AppendContext {
   return {
     axis: target.axis,
@@ -267,8 +280,11 @@ interface CheckedServer {
 }
 
 /**
- * Keeps messages with an ordering key from overtaking older ones after a switch-over, which leaves the sequence behind.
- * The check is part of the write, so a caller who does not await it loses nothing when the server has only restarted.
+ * Wraps a write so that it checks the message sequence if the server has changed. After a switch-over, the
+ * sequence can be behind its table, and a new message would then overtake older messages of its ordering key.
+ *
+ * The check is part of the writing statement. A separate statement would delay the write after a mere restart
+ * of the server, and a caller that does not await the write could commit without it.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,

@@ -1,7 +1,12 @@
-/* Inserts a batch with the SQL functions of `schema/current/append*.ts`, and resolves the ids and keys that are taken. */
+/*
+ * Inserts a batch with the SQL functions of `schema/current/append*.ts`. If the id or idempotency key of a
+ * message is already taken, decides whether the message is a duplicate or a conflict. Messages are referred
+ * to by their index in the batch.
+ */
 import {
   DuplicateInFlightError,
   IdempotencyConflictError,
+  InvalidOperationError,
   StoreUnavailableError,
   type ConflictingSlot,
 } from '@litebus/core'
@@ -18,6 +23,7 @@ import { refuseSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 import type { WriteHow } from '../transaction/callers-transaction.ts'
+import { readAppendAnswer } from './append-answer.ts'
 import { appendCall, appendOneCall, isLarge, locksOf, type AppendCall } from './append-arguments.ts'
 import { compareWithStored, keyScopeOf, readKnown, type KnownMessages } from './known-messages.ts'
 
@@ -32,20 +38,13 @@ export interface AppendContext {
   /** Evaluates an expression that writes; see {@link WriteHow}. */
   readonly write: Write
   readonly inCommitOrder: boolean
-  /** True in a caller's transaction, where a write of unknown outcome is never retried. */
+  /**
+   * Whether the duplicate check is skipped for newly generated ids. True in a caller's transaction, where a
+   * write with an unknown outcome is never retried, so such an id cannot have been stored before.
+   */
   readonly trustsNewIds: boolean
   /** Undoes what this append has written, without ending the transaction. */
   readonly undo: (ids: readonly string[]) => Promise<void>
-}
-
-/** What the SQL functions return instead of the time of the write. */
-const answers = {
-  /** One statement is not enough, for example because a message conflicts with another. */
-  needsTransaction: '?',
-  /** Only the function that waits for locks can write them, for example beside a large batch. */
-  mustWait: '~',
-  /** Followed by the positions of the messages that other transactions are writing. */
-  lockedByOthers: '!',
 }
 
 /** Chooses how to write a batch outside a transaction of the caller. */
@@ -64,15 +63,15 @@ export async function writeIfAllNew(
 ): Promise<readonly AppendResult[] | undefined> {
   assertStorable(messages)
   const call = appendCall(messages, { inCommitOrder })
-  const answer = await write(...sqlOf(axis, { ...call, name: 'append_new' }))
-  if (Object.values(answers).some((sign) => answer.startsWith(sign))) return undefined
-  const createdAt = new Date(Number(answer))
+  const answer = readAppendAnswer(await write(...sqlOf(axis, { ...call, name: 'append_new' })))
+  if (answer.kind !== 'written') return undefined
+  const { createdAt } = answer
   return messages.map((message) => ({ status: 'inserted', receipt: receiptOf(message, createdAt) }))
 }
 
 /**
- * Writes all messages or none. The first statement inserts the new ones; only slots skipped because their id or key is
- * taken are looked up, with a snapshot that sees the conflicting rows.
+ * Writes all messages or none. The first statement inserts the new messages, and skips those whose id or key
+ * is taken. Only the skipped messages are then looked up, in a new snapshot that sees the conflicting rows.
  */
 export async function writeBatch(
   context: AppendContext,
@@ -84,7 +83,7 @@ export async function writeBatch(
   const written = new UndoableWrites(context.axis)
   const progress = { context, messages, results, written }
   try {
-    for (const slots of independentRuns(messages)) await writeSlots(progress, slots)
+    for (const indexes of independentParts(messages)) await writePart(progress, indexes)
   } catch (error) {
     if (written.ids.length > 0 && isRefusal(error)) await context.undo(written.ids)
     throw error
@@ -94,16 +93,16 @@ export async function writeBatch(
   return results.filter((result) => result !== undefined)
 }
 
-/** Inserts the given slots or resolves them as duplicates. */
-async function writeSlots(progress: Progress, slots: readonly number[]): Promise<void> {
+/** Inserts the messages at these indexes, or resolves them as duplicates. */
+async function writePart(progress: Progress, indexes: readonly number[]): Promise<void> {
   const { context, messages, results, written } = progress
-  let open = slots
+  let open = indexes
   for (let round = 1, roundsWithoutProgress = 0; open.length > 0; round += 1) {
     const before = open.length
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
-    open = open.filter((slot) => results[slot] === undefined)
+    open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // A slot with no conflict is skipped a second time only if its sequence number is already in use.
+    // A message without a conflict is skipped a second time only if its sequence number is already in use.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -115,32 +114,38 @@ async function writeSlots(progress: Progress, slots: readonly number[]): Promise
 }
 
 /**
- * Splits a batch before each slot that has the id of an earlier one and another key. If the earlier one is a duplicate
- * by its key, that id is free, and the slot must be written before those behind it. Nearly every batch is one run.
+ * Splits a batch into parts that are written one after another. Nearly every batch has a single part.
+ *
+ * A new part begins at a message that has the id of an earlier message, but another idempotency key. If the
+ * earlier message turns out to be a duplicate by its key, the id stays free. The later message is then
+ * inserted, and must get its sequence number before the messages that follow it.
  */
-function independentRuns(messages: readonly NewMessage[]): readonly (readonly number[])[] {
-  let run: number[] = []
-  const runs = [run]
+function independentParts(messages: readonly NewMessage[]): readonly (readonly number[])[] {
+  let part: number[] = []
+  const parts = [part]
   const keyOfId = new Map<string, string>()
-  for (const [slot, { id, tenantId, idempotency }] of messages.entries()) {
+  for (const [index, { id, tenantId, idempotency }] of messages.entries()) {
     const key = idempotency === undefined ? undefined : keyScopeOf(tenantId, idempotency.key)
     if ((keyOfId.get(id) ?? key) !== key) {
-      runs.push((run = []))
+      parts.push((part = []))
       keyOfId.clear()
     }
     if (key !== undefined) keyOfId.set(id, key)
-    run.push(slot)
+    part.push(index)
   }
-  return runs
+  return parts
 }
 
 /**
- * Rounds without progress before giving up. Retention may delete a conflicting row before its lookup, but not
- * repeatedly.
+ * How many rounds without progress are tried before an append fails. Retention may delete a conflicting row
+ * between the insert and the lookup, but not again and again.
  */
 const maxRoundsWithoutProgress = 10
 
-/** Messages could be neither inserted nor found. They are not at fault, so an ingress holds them. */
+/**
+ * Thrown if messages could be neither inserted nor found. The messages are not at fault, so this is a
+ * `StoreUnavailableError`, for which an ingress keeps the deliveries instead of discarding them.
+ */
 class HiddenConflictError extends StoreUnavailableError {}
 
 function isRefusal(error: unknown): boolean {
@@ -152,12 +157,15 @@ function isRefusal(error: unknown): boolean {
   )
 }
 
-/** Slots that share no id or key with an earlier slot. The rest are resolved after those have been written. */
-function firstOfEachIdentity(messages: readonly NewMessage[], slots: readonly number[]): readonly number[] {
-  if (slots.length === 1) return slots
+/**
+ * Returns the indexes of the messages that share no id or key with an earlier message in `indexes`. The other
+ * messages are resolved after these have been written.
+ */
+function firstOfEachIdentity(messages: readonly NewMessage[], indexes: readonly number[]): readonly number[] {
+  if (indexes.length === 1) return indexes
   const seen = new Set<string>()
-  return slots.filter((slot) => {
-    const identities = identitiesOf(messages[slot])
+  return indexes.filter((index) => {
+    const identities = identitiesOf(messages[index])
     const isFirst = !identities.some((identity) => seen.has(identity))
     for (const identity of identities) seen.add(identity)
     return isFirst
@@ -170,7 +178,7 @@ function identitiesOf(message: NewMessage | undefined): readonly string[] {
   return idempotency === undefined ? [id] : [id, `\0${keyScopeOf(tenantId, idempotency.key)}`]
 }
 
-/** What one append works on. */
+/** The state of one append: its messages, their results so far, and the rows that it has inserted. */
 interface Progress {
   readonly context: AppendContext
   readonly messages: readonly NewMessage[]
@@ -178,49 +186,53 @@ interface Progress {
   readonly written: UndoableWrites
 }
 
-/** Inserts the new messages among the given slots, and returns their ids. */
-async function insert(progress: Progress, slots: readonly number[]): Promise<string[]> {
+/** Inserts those of the messages at `indexes` that are new, and returns their ids. */
+async function insert(progress: Progress, indexes: readonly number[]): Promise<string[]> {
   const { context, messages, results } = progress
   const { axis, write } = context
-  const batch = slots.map((slot) => messages[slot]).filter((message) => message !== undefined)
+  const batch = indexes.map((index) => messages[index]).filter((message) => message !== undefined)
   const [only] = batch
   const first =
     only !== undefined && batch.length === 1 ? appendOneCall(only, context) : appendCall(batch, context)
-  let answer = await write(...sqlOf(axis, first))
-  if (answer === answers.mustWait)
-    answer = await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true })))
-  if (answer.startsWith(answers.lockedByOthers)) return insertUnlocked(progress, slots, answer.slice(1))
-  const [created, list] = answer.split(':')
-  const createdAt = new Date(Number(created))
-  const places = list === undefined ? undefined : new Set(list.split(',').filter(Boolean).map(Number))
+  let answer = readAppendAnswer(await write(...sqlOf(axis, first)))
+  if (answer.kind === 'mustWait')
+    answer = readAppendAnswer(await write(...sqlOf(axis, appendCall(batch, { ...context, waits: true }))))
+  if (answer.kind === 'lockedByOthers') return insertUnlocked(progress, indexes, answer.lockedOffsets)
+  if (answer.kind !== 'written')
+    throw new InvalidOperationError(`expected the result of an insert, found the answer ${answer.kind}`)
   const written: string[] = []
-  for (const [place, message] of batch.entries()) {
-    const slot = slots[place]
-    if (slot === undefined || places?.has(place) === false) continue
-    results[slot] = { status: 'inserted', receipt: receiptOf(message, createdAt) }
+  for (const [offset, message] of batch.entries()) {
+    const index = indexes[offset]
+    if (index === undefined || answer.insertedOffsets?.has(offset) === false) continue
+    results[index] = { status: 'inserted', receipt: receiptOf(message, answer.createdAt) }
     written.push(message.id)
   }
   return written
 }
 
 /**
- * Continues after other transactions were found to hold locks. One that repeats a committed message holds its lock too,
- * so only a slot that is not stored is in flight. `positions` are 1-based; without any, each lock may be the one.
+ * Continues an insert that has found messages locked by other transactions. A lock alone does not prove that
+ * a message is being written, because a transaction that only repeats a committed message holds its lock too.
+ * So the insert fails only if a locked message is not stored yet.
+ *
+ * `lockedOffsets` are offsets into `indexes`. If the list is empty, any message that takes a lock may be the
+ * locked one.
  */
 async function insertUnlocked(
   progress: Progress,
-  slots: readonly number[],
-  positions: string,
+  indexes: readonly number[],
+  lockedOffsets: readonly number[],
 ): Promise<string[]> {
   const { messages, results } = progress
-  const locking = slots.filter((slot) => takesLock(messages[slot]))
+  const locking = indexes.filter((index) => takesLock(messages[index]))
   const locked = new Set(
-    positions === '' ? locking : positions.split(',').map((position) => slots[Number(position) - 1]),
+    lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
-  // All are looked up, or each attempt could meet the lock of another repeat.
-  const unstored = (await resolveTaken(progress, locking)).filter((slot) => locked.has(slot))
+  // All messages that take a lock are looked up, and not only the locked ones. Otherwise each further try
+  // could run into the lock of another duplicate.
+  const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
-  const rest = slots.filter((slot) => results[slot] === undefined)
+  const rest = indexes.filter((index) => results[index] === undefined)
   return rest.length === 0 ? [] : insert(progress, rest)
 }
 
@@ -230,22 +242,26 @@ export function takesLock(message: NewMessage | undefined): boolean {
 }
 
 function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
-  // What a batch has written may have to be undone.
+  // The write of a batch marks the caller's transaction, so that a later statement can undo its rows in that
+  // same transaction. A single message never has to be undone.
   const marks = !name.startsWith('append_one')
   return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }
 
-/** Resolves the skipped slots in order; returns those that have to be inserted again. */
+/**
+ * Looks up the messages that an insert has skipped, and records each duplicate in `results`. Throws if any
+ * message conflicts with a stored one. Returns the indexes of the messages that have to be inserted again.
+ */
 async function resolveTaken(
   { context, messages, results, written }: Progress,
   open: readonly number[],
 ): Promise<number[]> {
-  const batch = open.map((slot) => messages[slot]).filter((message) => message !== undefined)
+  const batch = open.map((index) => messages[index]).filter((message) => message !== undefined)
   const known = await readKnown(context.run, context.axis, batch)
   const conflicts: ConflictingSlot[] = []
   const free: number[] = []
-  for (const slot of open) {
-    const message = messages[slot]
+  for (const index of open) {
+    const message = messages[index]
     if (message === undefined) continue
     const decision = decideSlot(
       message,
@@ -254,12 +270,12 @@ async function resolveTaken(
     )
     if (decision.kind === 'existing') {
       const dependency = written.dependencyOn(decision.receipt.id)
-      if (dependency === 'later') throw inFlight(messages, [slot])
+      if (dependency === 'later') throw inFlight(messages, [index])
       if (dependency !== undefined)
         return dependency.then(() => open.filter((one) => results[one] === undefined))
-      results[slot] = { status: 'existing', receipt: decision.receipt }
-    } else if (decision.kind === 'conflict') conflicts.push({ index: slot, id: message.id, on: decision.on })
-    else free.push(slot)
+      results[index] = { status: 'existing', receipt: decision.receipt }
+    } else if (decision.kind === 'conflict') conflicts.push({ index, id: message.id, on: decision.on })
+    else free.push(index)
   }
   if (conflicts.length > 0) {
     throw new IdempotencyConflictError(
@@ -276,9 +292,12 @@ function byKey(known: KnownMessages, message: NewMessage): ReturnType<typeof com
   return compareWithStored(known.byKey.get(keyScopeOf(tenantId, idempotency.key)), message)
 }
 
-/** The error for slots that another transaction may be writing. */
-export function inFlight(messages: readonly NewMessage[], slots: readonly number[]): DuplicateInFlightError {
-  const conflicting = slots.flatMap((index): ConflictingSlot[] => {
+/** The error for messages that another transaction may be writing right now. */
+export function inFlight(
+  messages: readonly NewMessage[],
+  indexes: readonly number[],
+): DuplicateInFlightError {
+  const conflicting = indexes.flatMap((index): ConflictingSlot[] => {
     const message = messages[index]
     if (message === undefined) return []
     return [{ index, id: message.id, on: message.idempotency === undefined ? 'id' : 'key' }]
@@ -302,8 +321,9 @@ const writersOfStores = new WeakMap<AxisNames, Map<string, UndoableWrites>>()
 let started = 0
 
 /**
- * What an append has inserted, and deletes again if the rest of its batch is refused. A concurrent append in the same
- * transaction sees these rows, and must not report its messages as duplicates of them.
+ * Tracks the rows that an append has inserted, and will delete again if the rest of its batch is refused. A
+ * concurrent append in the same transaction sees these rows, and must not report its messages as duplicates
+ * of them.
  */
 class UndoableWrites {
   /** The ids that were inserted. */
@@ -312,7 +332,7 @@ class UndoableWrites {
   readonly #end = Promise.withResolvers<undefined>()
   readonly #writers: Map<string, UndoableWrites>
 
-  /** Begins an append to the store that owns `axis`. */
+  /** Begins an append. `axis` identifies the store. */
   constructor(axis: AxisNames) {
     this.#writers = writersOfStores.get(axis) ?? new Map<string, UndoableWrites>()
     writersOfStores.set(axis, this.#writers)
@@ -326,14 +346,18 @@ class UndoableWrites {
     }
   }
 
-  /** If another append may still delete the message, returns its end, or `later` if that append may be waiting for this one. */
+  /**
+   * Checks whether another unfinished append has inserted this id, and so may still delete its row. If that
+   * append began earlier, returns a promise of its end. If it began later, returns `later`: waiting could
+   * deadlock, since it may be waiting for this append.
+   */
   dependencyOn(id: string): Promise<undefined> | 'later' | undefined {
     const writer = this.#writers.get(id)
     if (writer === undefined || writer === this) return undefined
     return writer.#number < this.#number ? writer.#end.promise : 'later'
   }
 
-  /** The rows are final, or were deleted. */
+  /** Ends the append, whose rows are now either final or deleted. */
   end(): void {
     for (const id of this.ids) if (this.#writers.get(id) === this) this.#writers.delete(id)
     this.#end.resolve(undefined)

@@ -1,4 +1,7 @@
-/* Assembles the run of a workflow: it opens the job, chooses the rules, and calls the function. */
+/*
+ * Assembles one run of a workflow: loads the job, chooses the rules, and calls the function. `run.ts`
+ * explains the engine.
+ */
 import {
   InvalidOperationError,
   postpone,
@@ -31,7 +34,7 @@ import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
-import { Run } from './run.ts'
+import { WorkflowRun } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { createStepTelemetry } from './step-telemetry.ts'
 import type { StepContext } from './types.ts'
@@ -45,11 +48,14 @@ interface Leased<TTransaction> {
   readonly host: StepHost | undefined
   readonly context: MessageBusContext<TTransaction>
   readonly obstacles: Obstacles
-  /** Aborts if the job is a stopping child. */
+  /** Aborts if the job is a child that its parent has cancelled. */
   readonly halted: AbortSignal
 }
 
-/** `methodsOf` creates the send methods of a context. `checkCancellations` is to be called after this process has cancelled a job. */
+/**
+ * Creates the runner of workflows for one bus. `methodsOf` creates the send methods of a context. Call
+ * `checkCancellations` after this process has cancelled a job, so that a run of that job notices at once.
+ */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
   {
@@ -108,7 +114,8 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // Through the signal of the context, a run would abandon the work of its steps, and their timeouts.
+    // A cancellation by the parent gets its own signal. If it aborted the signal of the context, the run
+    // would stop waiting for its running steps, and would drop their timeouts.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -129,12 +136,16 @@ export function createSteps<TTransaction>(
   ): RunParts<TTransaction> {
     const { unavailable, grace, onLate, reach } = obstacles
     const attempts = writer === 'workflow' ? host?.attempts : undefined
-    const run = new Run({
-      ...{ clock, context, halted, grace, onLate },
-      isConcurrent: writer === 'workflow',
+    const run = new WorkflowRun({
+      clock,
+      context,
+      halted,
+      grace,
+      onLate,
+      isWorkflow: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
-        // An operator's repair may change the path.
+        // After an operator's repair, the function may rightly take another path, so no step is checked.
         steps: job.steps.filter(
           (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
         ),
@@ -145,9 +156,18 @@ export function createSteps<TTransaction>(
     })
     const log = new StepLog(
       {
-        ...{ store, lease, clock, group, context, key: job.key, open, unavailable },
+        store,
+        lease,
+        clock,
+        group,
+        context,
+        key: job.key,
+        open,
+        unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // A wrapper that drops the option would be kept from its own messages.
+        // The recorded writer reserves the message for handlers with `acceptsSteps`. If a wrapper of the
+        // handler has dropped that option, recording a writer would keep the handler from leasing its own
+        // messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),
@@ -157,19 +177,18 @@ export function createSteps<TTransaction>(
     )
     const mayBeCancelled = terms.onCancel === 'throw' && job.cancelledAt === undefined
     const parts: RunParts<TTransaction> = {
-      ...{
-        id: lease.id,
-        context,
-        run,
-        log,
-        clock,
-        jobs,
-        holdsTimeout,
-        recordSender,
-        cipher,
-        host,
-        ...obstacles,
-      },
+      id: lease.id,
+      context,
+      run,
+      log,
+      clock,
+      jobs,
+      holdsTimeout,
+      recordSender,
+      cipher,
+      host,
+      ...obstacles,
+
       telemetry: telemetryOf(context),
       workflows: store.workflows,
       setCurrent: (step) => store.setCurrent(lease, step),
@@ -232,7 +251,9 @@ function withWorkflowParts<TTransaction>(
   const lifetime = (): WorkflowLifetime => store.lifetime ?? refuseOutdated()
   return {
     ...parts,
-    ...{ workflows, attempts, errors },
+    workflows,
+    attempts,
+    errors,
     closeSignals: (step, names) => parts.reach((store.closeSignals ?? refuseOutdated)(lease, step, names)),
     async releaseKey() {
       if (terms.onWait === 'releaseKey' && context.orderingKey !== undefined)
@@ -240,7 +261,8 @@ function withWorkflowParts<TTransaction>(
     },
     async endAsCancelled() {
       await parts.reach(lifetime().endAsCancelled(lease))
-      // The processor's release of an ended row changes nothing.
+      // The row has ended already, so this result has no effect. It only keeps the processor from storing
+      // another outcome.
       return postpone({ afterMs: 0 })
     },
   }
@@ -271,7 +293,10 @@ function requireWorkflows<TTransaction>({ store, host }: Leased<TTransaction>, t
   return { workflows, host, attempts: host.attempts }
 }
 
-/** Each run repeats the calls of `reportProgress`. Only the last is written, so that progress does not move backwards. */
+/**
+ * Creates `reportProgress` for a run. Each run repeats the function's earlier reports, so only the last
+ * report of a replay is written. Otherwise the progress would move backwards.
+ */
 function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
   const { writeProgress: write } = executionOf(context)
   if (write === undefined) return {}
@@ -284,7 +309,10 @@ function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>):
   return { reportProgress, [progressKey]: report }
 }
 
-/** A context that numbers its sends apart from those of the handler and of other steps. */
+/**
+ * Creates the context of a step. The context counts its own sends, so that their ids do not depend on what
+ * the handler or other steps have sent.
+ */
 function stepContextOf<TTransaction>(
   context: MessageBusContext<TTransaction>,
   { handler, stepId }: ReturnType<typeof identityOfStep>,
