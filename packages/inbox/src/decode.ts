@@ -18,7 +18,7 @@ import {
 } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 
-/** A decoded message. If it was encrypted, this also has its key and its body in clear text. */
+/** A decoded message. If the message was encrypted, this also has its encryption key and its decrypted body. */
 export type DecodedRow = DecodedMessage & {
   readonly key?: DataKey | undefined
   readonly body?: Uint8Array | undefined
@@ -32,24 +32,27 @@ export interface HandlerCall<TTransaction> {
   readonly dispatch: DispatchContext
 }
 
-/** Decrypts and decodes a row, which itself stays encrypted: it may yet be forwarded. */
+/**
+ * Decrypts and decodes a stored message. The stored message is not changed, because it may still be forwarded to
+ * another group in its encrypted form.
+ */
 export function decodeStored(
   message: StoredMessage,
   contracts: ContractRegistry,
   cipher: Cipher,
 ): DecodedRow | Promise<DecodedRow> {
   const { contractName: name, contractVersion: version } = message
-  // A message without a handler needs no key.
+  // Throws if the contract has no handler here. That comes first, because such a message needs no encryption key.
   contracts.resolve(name, version)
   const decrypting =
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  // A kept delivery is only passed on, also while its tenant has no key.
+  // A delivery that the home partition keeps for another partition is only forwarded, so it needs no key either.
   if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>
-    // The error text and the result of a clear row need the current key.
+    // Even an unencrypted message needs the current key, to encrypt its error text and its result.
     andThen(decrypted?.key ?? cipher.keyFor(message.tenantId, 'brief'), () =>
       andThen(contracts.decodeNow(name, version, (decrypted ?? message).body), (decoded): DecodedRow => ({
         ...decoded,
@@ -60,7 +63,10 @@ export function decodeStored(
   )
 }
 
-/** The payload that a workflow has accepted, for a row that the schema refuses now. Undefined if none is stored. */
+/**
+ * Returns the payload that a workflow accepted in an earlier run, for a message that the schema refuses now. Returns
+ * undefined if no such payload is stored.
+ */
 export async function decodeAccepted(
   message: StoredMessage,
   contracts: ContractRegistry,
@@ -81,7 +87,12 @@ export async function decodeAccepted(
   return restored && { ...restored, contract, key, body }
 }
 
-/** A delivery that arrived encrypted stays so, and is authenticated once it is stored under its own contract. */
+/**
+ * Decrypts the body of a `litebus.unreadable` message, and returns undefined if its authentication fails.
+ *
+ * That is expected for a delivery that arrived encrypted, because its body is bound to the sender's contract. Such a
+ * body stays encrypted, and is authenticated when a redrive stores it under that contract.
+ */
 async function decryptUnreadable(
   message: StoredMessage,
   cipher: Cipher,

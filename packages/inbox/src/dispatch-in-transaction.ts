@@ -20,7 +20,7 @@ export interface TransactionalDispatch<TTransaction> {
     work: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>,
     options: SettleOptions,
   ) => Promise<SettleResult>
-  /** Lease of the message, or of the first one of a batch. */
+  /** The lease of the message. For a batch, the lease of its first message. */
   readonly lease: Lease
   /** Signals of the dispatch. */
   readonly context: DispatchContext
@@ -102,7 +102,10 @@ export async function dispatchInTransaction<TTransaction>({
   }
 }
 
-/** Leasing still works while other handlers hold the connections, so without this report nothing would show the shortage. */
+/**
+ * Creates the function that logs a message for which no transaction could be opened. Leasing still works while other
+ * handlers hold all connections, so without this log line nothing would show the shortage.
+ */
 export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error: unknown) => void {
   return ({ id: messageId }, error) => {
     const failure = { category: 'DEPENDENCY', code: 'NO_TRANSACTION' } as const
@@ -110,7 +113,7 @@ export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error
   }
 }
 
-/** The outcome of a dispatch for what its handler has returned. */
+/** Converts what a handler has returned into the outcome of its dispatch. */
 export function outcomeOf(result: HandlerResult): DispatchOutcome {
   const failed = failureOfResult(result)
   const keyError = result?.kind === 'retry' ? wiringOf(result).keyError : undefined

@@ -49,10 +49,10 @@ export interface DispatcherOptions<TTransaction> {
   readonly cipher: Cipher
   /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
   readonly largestBatch?: number
-  /** Decides on messages without a handler. */
+  /** Decides what happens to a message whose contract has no handler. */
   readonly onUnknownContract: UnknownContractPolicy
   readonly ignoredVersions?: IgnoredVersions | undefined
-  /** Measures the waits for follow-ups that another transaction is writing. */
+  /** Measures how long a message has waited because another transaction is writing one of its follow-ups. */
   readonly waited: WaitedMs
   readonly clock: Clock
   /** Random number source, uniform in [0, 1). @defaultValue Math.random */
@@ -86,7 +86,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   const fence = createStepFence(clock, givenUp)
   const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
 
-  /** 1. Completes a message of an ignored version. Any other gets a span, in which its handler then sends. */
+  /**
+   * 1. Completes a message of an ignored version. Any other message gets a span, which is the parent of its handler's
+   * sends.
+   */
   function dispatch(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
     if (telemetry === noTelemetry) return decode(envelope, context)
@@ -103,7 +106,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     }
     if (!(decoded instanceof Promise)) return start(envelope, decoded, context)
     return decoded.then(
-      // The wait for a key does not count towards the handler's timeout, which `begin` restarts.
+      // The time spent fetching the encryption key must not count towards the handler's timeout, so `begin` restarts
+      // it.
       (row) =>
         row.key === undefined || context.begin()
           ? start(envelope, row, context)
@@ -120,7 +124,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     )
   }
 
-  /** 4. Runs the handler. In a bus, `run-handler.ts` of `@litebus/bus` has wrapped it. */
+  /** 4. Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of `@litebus/bus`. */
   function run(envelope: LeasedEnvelope, row: DecodedRow, dispatch: DispatchContext): Outcome {
     const handler = registry.find(row.contract.name, row.contract.version)
     const fenced = envelope.hasSteps === true ? fence(handler, envelope) : undefined
@@ -156,7 +160,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     }).catch((error: unknown) => waitAfter(message.id, error))
   }
 
-  /** 5b. Nothing commits with any other handler, unless it has called `completeIn`. That transaction then decides. */
+  /**
+   * 5b. A handler without a transaction has returned. Its outcome is normally stored by the processor. If the handler
+   * has called `completeIn`, the outcome instead depends on whether the transaction that it passed has committed.
+   */
   function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
     const { completion, messageId, handler } = context
     if (completion === undefined) return afterHandler(context, answered)
@@ -173,7 +180,12 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
       .then((outcome) => outcome ?? afterHandler(context, answered))
   }
 
-  /** 5c. An error fails the attempt, unless the message is already completed, or its work has rolled back for lack of a key. */
+  /**
+   * 5c. A handler without a transaction of the store has thrown. The error fails the attempt, with two exceptions:
+   *
+   * - The handler has already completed the message with `completeIn`.
+   * - The handler's ORM transaction has rolled back because an encryption key is missing. The message then waits.
+   */
   async function afterThrow(
     { completion, messageId, transaction }: MessageContext<TTransaction>,
     error: unknown,
@@ -194,11 +206,15 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     return outcome
   }
 
-  /** The run after a `postpone` continues the work instead of repeating it, so its calls for timers count as new. */
+  /**
+   * Makes the store forget the timer calls of a handler that has returned `postpone`. The next run continues the work
+   * instead of repeating it, so its timer calls must not count as repeats.
+   */
   function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
     const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
     if (calls.length === 0) return outcome
-    // An outage must not use an attempt. The next run then counts as a retry, as it does after a crash.
+    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. The timer calls of
+    // the next run then count as repeats, as they do after a crash.
     return store
       .forgetTimerCalls(calls)
       .catch(() => undefined)
@@ -219,12 +235,19 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     })
   }
 
-  /** Decides on an error of work that has rolled back. Rejects if the error uses an attempt. */
+  /**
+   * Handles an error after the handler's transaction has rolled back. The message waits without using an attempt if a
+   * key is missing, or if another transaction is writing one of its follow-ups. For any other error, this function
+   * rejects.
+   */
   function waitAfter(messageId: string, error: unknown): Outcome {
     return waitForKey(error) ?? waitIfDuplicate(messageId, error)
   }
 
-  /** A payload that a workflow has accepted stays accepted. */
+  /**
+   * Handles a message that could not be decoded. If it is a workflow whose payload passed the schema in an earlier run,
+   * the workflow continues with the payload that was stored then.
+   */
   function refused(envelope: LeasedEnvelope, context: DispatchContext, error: unknown): Outcome {
     const lifetime = store.steps?.workflows?.lifetime
     if (envelope.hasSteps !== true || lifetime === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID'))
@@ -238,7 +261,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     )
   }
 
-  /** A decoding failure may be transient, if the schema calls a service. */
+  /**
+   * The outcome for a message that cannot be decoded. The error is classified, because it may be transient if the
+   * schema calls a service.
+   */
   function undecodable(envelope: LeasedEnvelope, error: unknown): Outcome {
     if (isContractUnknownHere(error)) return options.onUnknownContract(envelope, error)
     return waitForKey(error) ?? { kind: 'failed', failure: classifyFailure(error, options.classifier), error }
@@ -264,12 +290,15 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 }
 
-/** A message whose encryption key is missing waits without using an attempt. Its handler must not have had any effect. */
+/**
+ * If the error says that an encryption key is missing, returns the outcome that lets the message wait without using an
+ * attempt. Call this only if the handler has had no effect.
+ */
 function waitForKey(keyError: unknown): DispatchOutcome | undefined {
   return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
 }
 
-/** Handlers may return promises of other libraries. */
+/** Avoids `instanceof Promise`, because handlers may return the promises of other libraries. */
 function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result is Promise<HandlerResult> {
   return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function'
 }

@@ -66,13 +66,13 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
    */
   readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
-   * Decides per message instead of `forwardTo` and `ignore`. Returns the rows that replace a message without a handler:
-   * none to complete and count it, or undefined to let it wait.
+   * Decides what happens to each message without a handler, in place of `forwardTo` and `ignore`. Returns the rows that
+   * replace the message. An empty list completes the message and counts it as ignored; `undefined` lets it wait.
    */
   readonly replaceUnhandled?: (message: StoredMessage) => Promise<readonly NewMessage[] | undefined>
   /**
-   * Returns the contracts that other live instances handle in this group. Their messages are never leased, forwarded,
-   * ignored or dead-lettered for lack of a handler here.
+   * Returns the contracts that other running instances handle in this group. This processor leaves the messages of
+   * those contracts alone: it does not lease, forward, ignore or dead-letter them for lack of a handler.
    * @defaultValue none; in a bus, those of its registered instances
    */
   readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
@@ -187,7 +187,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
         return ignoredVersions === undefined ? handles : [...handles, ...ignoredVersions.leased()]
       },
       ...(readElsewhere && { handledElsewhere: readElsewhere }),
-      // A store without this filter would lease the released messages again at once.
+      // Near the end of `runOnce`, messages whose handlers no longer fit are released. That needs a store that can
+      // filter by contract, since any other store would lease the released messages again at once.
       ...(shortRun &&
         store.leaseFeatures.handles === true &&
         withWiring({}, { isTooLateFor: createLateCheck(shortRun, handlers, { ...options, clock }) })),

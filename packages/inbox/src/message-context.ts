@@ -14,13 +14,16 @@ export interface ContextParts<TTransaction>
   /** The transaction that completes the message, if any. */
   readonly transaction: TTransaction | undefined
   readonly row: DecodedRow
-  /** Decides on an error of rolled-back work, and rejects if that uses an attempt. */
+  /**
+   * Handles an error after a transaction has rolled back. Lets the message wait, or rejects if the error uses an
+   * attempt.
+   */
   readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }
 
 /**
- * What a handler knows about a leased message. Its members are own properties, so that a spread copies them. The abort
- * signal is made only when it is read, by a getter that all contexts share.
+ * The context that a handler receives for a leased message. Its members are own properties, so that `{ ...context }`
+ * copies them. The abort signal is created only when it is read, by a getter that all contexts share.
  */
 export class MessageContext<TTransaction> implements HandlingContext<TTransaction> {
   readonly messageId: string
@@ -46,13 +49,12 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
-  /** For a job: aborts if its parent waits for the end of this attempt. */
+  /** Only for jobs. Aborts when the job's parent has cancelled the job, and waits for the end of this attempt. */
   readonly #cancellation: AbortController | undefined
   #jobSignal: AbortSignal | undefined
   /** Created when the handler first calls `completeIn`. */
   completion: HandlerCompletion<TTransaction> | undefined
 
-  /** Copies the message's metadata. */
   constructor(
     handler: Pick<RegisteredHandler<TTransaction>, 'name' | 'acceptsSteps'>,
     envelope: LeasedEnvelope,
@@ -99,7 +101,7 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
     addEarlierSymbols(this.prototype)
   }
 
-  /** A function of its own, since handlers destructure and copy their context. */
+  /** This is an arrow function instead of a method, because handlers destructure and copy their context. */
   readonly completeIn = (transaction: TTransaction): Promise<void> => {
     this.completion ??= new HandlerCompletion({
       store: this.#store,

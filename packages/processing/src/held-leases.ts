@@ -2,15 +2,13 @@ import type { LeasedEnvelope } from '@litebus/core/adapter'
 import type { HeldWork } from './held-work.ts'
 import { laneOf } from './run/run-queue.ts'
 
-/** All rows held in this process. Rows of one lease call may share a generation. */
+/** All rows whose leases one processor holds. Rows of one lease call may share a generation. */
 export interface HeldLeases {
-  /** How many are held. */
+  /** The number of held rows. */
   readonly size: number
   /** Total size of their bodies. */
   readonly bytes: number
-  /** Adds a row. */
   add(work: HeldWork): void
-  /** Removes a row. */
   remove(work: HeldWork): void
   /** All rows, in no particular order. */
   all(): HeldWork[]
@@ -46,9 +44,12 @@ export function createHeldLeases(): HeldLeases {
   }
 }
 
-/** Lease calls in flight. Each may return a row that this processor still holds. */
+/**
+ * Tracks the lease calls in flight. Such a call may return a row that this processor still holds, if its lease has
+ * expired.
+ */
 export interface LeaseCalls {
-  /** How many there are. */
+  /** The number of calls in flight. */
   readonly size: number
   /** Runs and tracks a call. */
   run<T>(call: () => Promise<T>): Promise<T>
@@ -56,7 +57,6 @@ export interface LeaseCalls {
   afterwards(then: () => void): void
 }
 
-/** Creates an empty tracker. */
 export function createLeaseCalls(): LeaseCalls {
   const calls = new Set<Promise<unknown>>()
   return {
@@ -83,13 +83,15 @@ interface HeldAgainOptions {
   readonly held: HeldLeases
   /** Local expiry of the new leases. */
   readonly deadline: number
-  /** Called for a held row whose message starts anew. */
+  /** Called for a held row whose run cannot continue, because its message starts a new run. */
   readonly onLost: (work: HeldWork) => void
 }
 
 /**
- * Returns the envelopes that need a run of their own. If this processor still holds a message whose lease has merely expired,
- * that run adopts the new lease, so that the message does not run twice. Any other earlier run has lost its message.
+ * Handles the messages of a new batch that this processor already holds, and returns the envelopes that need a new run.
+ *
+ * If the earlier lease has merely expired, the existing run adopts the new lease, so that the message does not run
+ * twice. Otherwise, as after a redrive, the existing run is reported to `onLost`, and the message starts a new run.
  */
 export function withoutHeld(
   envelopes: readonly LeasedEnvelope[],
@@ -99,11 +101,13 @@ export function withoutHeld(
   const sequences = new Set(envelopes.map(({ lease }) => lease.sequence))
   const again = held.all().filter((work) => !work.isReturning && sequences.has(work.envelope.lease.sequence))
   if (again.length === 0) return envelopes
-  // By id: after a failover, a lagging standby may reuse sequence numbers for other messages.
+  // Match by message id, because after a failover a lagging standby may reuse sequence numbers for other messages.
   const own = new Map(again.map((work) => [work.envelope.lease.id, work]))
   const adopted = new Set<HeldWork>()
   const restartedKeys = new Set<string | undefined>()
-  /** If an earlier message of a key runs again, here or elsewhere, the later ones must follow it. */
+  /**
+   * If an earlier message of an ordering key runs again, here or elsewhere, the later messages must run again after it.
+   */
   const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
     !restartedKeys.has(laneOf(envelope.message)) &&
     (predecessor === undefined || predecessor.result === 'succeeded' || adopted.has(predecessor))
@@ -123,7 +127,10 @@ export function withoutHeld(
   })
 }
 
-/** A redrive resets the attempts, and a correction changes the body. */
+/**
+ * Whether a new lease continues the run of an old lease. It does not after a redrive, which resets the attempts, or
+ * after a correction, which changes the body. A frozen lease object cannot be updated by `adoptLease`.
+ */
 function isContinuedBy(old: LeasedEnvelope, next: LeasedEnvelope): boolean {
   return (
     next.attempt > old.attempt &&

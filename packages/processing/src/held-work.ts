@@ -13,7 +13,6 @@ import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 
 /** What all rows of one processor share. */
 export interface WorkTerms {
-  /** Time source. */
   readonly clock: Clock
   /** Attempts, backoff and timeout by message. */
   readonly policies: DispatchPolicies
@@ -26,7 +25,10 @@ export interface WorkTerms {
   readonly stepSucceeded: (work: HeldWork, step: string) => void
 }
 
-/** A completion waits in an open transaction, whose connection or locks the settle of its predecessor may need. */
+/**
+ * How long a handler's completion waits until the success of the previous row of its key is stored. The wait is short,
+ * because the handler's transaction is open, and storing that success may need its connection or its locks.
+ */
 const predecessorWaitMs = 1000
 
 /** How a row has left its processor. */
@@ -36,9 +38,9 @@ export type WorkResult = keyof Omit<PassSummary, 'leased' | 'outcomeLost'>
 interface BatchTerms {
   /** Local expiry, by the monotonic clock. */
   readonly deadline: number
-  /** Present if the store may end them earlier. */
+  /** Present if the store may end the leases before they expire. */
   readonly guard: LeaseGuard | undefined
-  /** Present if their successes need not be stored before it aborts. */
+  /** If present, storing the successes of the batch may be deferred until this signal aborts. */
   readonly settleBy: AbortSignal | undefined
 }
 
@@ -47,15 +49,14 @@ interface BatchTerms {
  * object literal would dominate its cost.
  */
 export class HeldWork {
-  /** The row. */
   envelope: LeasedEnvelope
-  /** The pass that counts it. */
+  /** The pass (one leased batch) that counts the result of this row. */
   readonly pass: Pass
   /** Local expiry of the lease, by the monotonic clock. */
   deadline: number
   /** Present if the store may end the lease before it expires. */
   readonly guard: LeaseGuard | undefined
-  /** Present if its success need not be stored before that aborts. */
+  /** If present, storing the success of this row may be deferred until this signal aborts. */
   readonly settleBy: AbortSignal | undefined
   /** Its attempts, backoff and timeout. */
   readonly policy: DispatchPolicy
@@ -67,11 +68,17 @@ export class HeldWork {
   expiredHere = false
   /** True once the store has said that the lease is lost. */
   lostInStore = false
-  /** True once the dispatcher starts to complete the message itself; from then on only it knows the outcome. */
+  /**
+   * True once the dispatcher starts to complete the message in its own transaction. From then on, only the dispatcher
+   * knows whether the message has succeeded.
+   */
   isCompleting = false
   /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
-  /** True once the row is being released, is scheduled for a retry or has a newer run: its next lease counts as new work. */
+  /**
+   * True once the row is being released, is scheduled for a retry, or has a newer run. If this processor then leases
+   * the message again, that lease starts a new run instead of continuing this one.
+   */
   isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0
@@ -79,15 +86,20 @@ export class HeldWork {
   endsAt = 0
   /** True once the dispatch had used up its execution budget. */
   overdue = false
-  /** True if it was leased for lack of a handler, so that its own `maxAttempts` is unknown. */
+  /**
+   * True if the row was leased because no instance has a handler for it. Its handler's `maxAttempts` is then unknown.
+   */
   isUnhandled = false
   /** What its dispatch threw. */
   error: unknown
-  /** Its index among the held rows. */
+  /** The index of this row in the array of `HeldLeases`. */
   place = -1
   /** Size limit of its next batch; lowered after a batch has failed. */
   batchLimit: number = Number.POSITIVE_INFINITY
-  /** The previous row of its key, if that one's success was not stored yet when this one became startable. */
+  /**
+   * The previous row of the same ordering key. Set only if that row's success was not yet stored when this row became
+   * startable.
+   */
   predecessor: HeldWork | undefined
   /** Set when the stage becomes `done`. */
   result: WorkResult | undefined
@@ -95,7 +107,6 @@ export class HeldWork {
   readonly #terms: WorkTerms
   #context = new WorkContext(this)
 
-  /** Creates the local state of a newly leased row. */
   constructor(
     envelope: LeasedEnvelope,
     pass: Pass,
@@ -123,7 +134,10 @@ export class HeldWork {
     this.leasedAgain = true
   }
 
-  /** True if lost leases have used up its attempts, which the store cannot tell if other messages have more. */
+  /**
+   * True if lost leases have used up the attempts of this message. The store knows only the highest `maxAttempts` of
+   * all handlers, so the processor has to check a handler with a lower limit itself.
+   */
   get isExhausted(): boolean {
     const { maxAttempts } = this.policy
     return (
@@ -133,14 +147,17 @@ export class HeldWork {
     )
   }
 
-  /** True if losing this lease would make it a dead letter. */
+  /** True if losing this lease would make the message a dead letter. */
   get isLastAttempt(): boolean {
     return this.envelope.attempt >= this.policy.maxAttempts
   }
 
   /**
-   * When its outcome may be stored. A predecessor whose success is not stored runs again after a crash, and this row must
-   * then follow it. If the predecessor has lost its lease, the store decides.
+   * When the outcome of this row may be stored.
+   *
+   * If the success of the predecessor is not stored, the predecessor runs again after a crash, and this row must then
+   * run again after it. So this row's outcome is stored only after the predecessor's, and never if storing that has
+   * failed. If the predecessor has lost its lease, the store decides whether to accept this row's outcome.
    */
   get mayStore(): 'now' | 'later' | 'never' {
     if (this.predecessor === undefined) return 'now'
@@ -154,7 +171,7 @@ export class HeldWork {
     return this.result === undefined ? (this.#ended ??= Promise.withResolvers()).promise : Promise.resolve()
   }
 
-  /** Records that the row is on its way back to the line. */
+  /** Records that the row is being returned to the store's queue. */
   markReturning(): void {
     this.stage = 'settling'
     this.isReturning = true
@@ -252,7 +269,10 @@ export class HeldWork {
   }
 }
 
-/** Creates its signals lazily: many handlers read neither, and transactional completion reads only one. */
+/**
+ * The context of one dispatch. It creates its abort signals on first use, because many handlers read neither signal,
+ * and a transactional completion reads only one.
+ */
 class WorkContext implements DispatchContext {
   readonly #work: HeldWork
   #ending: LazySignal | undefined
@@ -299,7 +319,7 @@ class WorkContext implements DispatchContext {
   }
 }
 
-/** The rows of one pass, counted by outcome. */
+/** The rows of one pass, counted by outcome. A pass is one lease call and the handling of the rows that it returned. */
 export interface PassSummary {
   /** Messages leased. */
   readonly leased: number
@@ -313,7 +333,7 @@ export interface PassSummary {
   readonly released: number
   /** Lease lost; the message is left to its next owner. */
   readonly leaseLost: number
-  /** Those of `leaseLost` whose dispatch had ended, so that its outcome was not stored. */
+  /** The part of `leaseLost` whose dispatch had already ended, so that an outcome was lost. */
   readonly outcomeLost: number
   /** The outcome could not be persisted; the lease expires and the message is dispatched again. */
   readonly persistFailed: number
@@ -348,7 +368,6 @@ class LazySignal {
     return this.#aborted
   }
 
-  /** The signal. */
   get signal(): AbortSignal {
     this.#controller ??= new AbortController()
     if (this.#aborted) this.#controller.abort()

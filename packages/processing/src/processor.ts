@@ -43,7 +43,10 @@ export interface Processor extends AsyncDisposable {
   readonly name: string
   /** Current state. */
   readonly state: ProcessorState
-  /** The number of successes, failures and dead letters that it has stored. Each can have caused further work. */
+  /**
+   * The number of successes, failures and dead letters that the processor has stored. Each of them can have caused
+   * further work.
+   */
   readonly outcomes?: number
   /**
    * Health check: resolves if the processor is healthy.
@@ -53,13 +56,14 @@ export interface Processor extends AsyncDisposable {
   probe(): Promise<void>
   /** Why some messages wait although the processor is healthy, such as a destination that refuses them. */
   degradedBy?(): string | undefined
-  /** What it is doing, for operators. */
+  /** What the processor is doing, for operators. */
   report?(): ProcessorReport
   /** Starts the loop; it runs until stopped. */
   readonly start: () => void
   /**
-   * Runs one pass without the loop, for tests and manual hosts, and resolves when every row of it is done. The first pass
-   * of a processor may run one suspect after its batch. Messages without a handler form a batch of their own.
+   * Leases and handles one batch without the loop, for tests and manual hosts. Resolves when every row of the batch is
+   * done. The first call on a processor may also run one suspect after its batch. Messages without a handler are leased
+   * in a separate batch.
    *
    * @throws InvalidOperationError while the loop runs, and after a stop.
    */
@@ -115,7 +119,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const isIdle = (): boolean => (held.size === 0 && leaseCalls.size === 0) || hasEnded
   const visibleState = (): ProcessorState => (state === 'running' && operator.isPaused ? 'paused' : state)
 
-  // The rows that it holds
+  // The held rows
   const held = createHeldLeases()
   const leaseCalls = createLeaseCalls()
   const queue = createRunQueue()
@@ -200,7 +204,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     concluder,
     releasesQueued,
     onRoom() {
-      // Without the loop, a pass runs its whole batch.
+      // Without the loop, as in `processPending`, the whole batch runs, so no prefetched row is released.
       if (loop !== undefined) prefetch.watchQueue()
       slots?.settle()
       if (leaser.awaitsRoom && leaser.hasRoom()) wakeUp.wake()

@@ -1,4 +1,7 @@
-/* Packages up to 1.2 keep each member of an `Execution` under a symbol of its own, and may run beside this one. */
+/*
+ * Compatibility with packages up to 1.2, which may run in the same process. They keep each member of an `Execution`
+ * under a separate symbol.
+ */
 import type { HandlerIdentity } from '../api/handlers/handler-context.ts'
 import type { StoredMessage } from '../api/messages/new-message.ts'
 import type { Lease } from '../ports/lease.ts'
@@ -16,7 +19,10 @@ const sharedKeys = {
   failedSteps: Symbol.for('litebus.failedSteps'),
 }
 
-/** Earlier packages read and also write these members as properties of `sent`, so the record stores them there. */
+/**
+ * The members of an `Execution` that earlier packages read and write as properties of a context's `sent`. This class
+ * stores them in the same place.
+ */
 export class SharedMembers {
   readonly sent: object
 
@@ -24,7 +30,10 @@ export class SharedMembers {
     this.sent = sent
   }
 
-  /** An earlier bus copies the properties of a handler's `sent`, including its record, to that of each step. */
+  /**
+   * Whether this record belongs to the given `sent`. It may not, because an earlier bus copies all properties of a
+   * handler's `sent`, including this record, to the `sent` of each step.
+   */
   isOf(sent: object): boolean {
     return this.sent === sent
   }
@@ -42,7 +51,10 @@ export class SharedMembers {
   }
 }
 
-/** The record of a context that has none of its own. */
+/**
+ * Builds the `Execution` of a context that an earlier package or the application has created, from the separate
+ * symbols.
+ */
 export function earlierExecutionOf(context: Pick<HandlerIdentity, 'sent'>): {
   readonly lease: Lease | undefined
   readonly message: StoredMessage | undefined

@@ -1,4 +1,7 @@
-/* What the packages know about one attempt of a handler or step, besides the public members of its context. */
+/*
+ * What the LiteBus packages know about one attempt of a handler or step, in addition to the public members of its
+ * context.
+ */
 import type { HandlerContext, HandlerIdentity } from '../api/handlers/handler-context.ts'
 import type { StepHost } from '../api/jobs/step-attempts.ts'
 import type { MessageMetadata, StoredMessage } from '../api/messages/new-message.ts'
@@ -7,9 +10,14 @@ import type { DataKey } from '../engine-kit/encryption/data-key.ts'
 import type { Lease } from '../ports/lease.ts'
 import type { RerunTerms } from '../ports/rerun-store.ts'
 
-/** One attempt of a handler or step. A member is undefined if it does not apply, as `lease` outside an inbox. */
+/**
+ * One attempt of a handler or step. A member is undefined if it does not apply; for example, there is no `lease`
+ * outside an inbox.
+ */
 export interface Execution {
-  /** The lease of the message. The handler of a job leaves its result there. */
+  /**
+   * The lease of the message. The handler of a job attaches its result to this object, from which the store reads it.
+   */
   readonly lease?: Lease | undefined
   /** The message as it is stored. */
   readonly message?: StoredMessage | undefined
@@ -17,11 +25,14 @@ export interface Execution {
   readonly stepHost?: (() => StepHost) | undefined
   /** The encryption key of the message. Unlike the current key, it is the same in all attempts. */
   key?: DataKey | undefined
-  /** The saga instance and the saga requests that its sends inherit. */
+  /** The saga instance and the saga requests that the sends of this attempt inherit. */
   sagaCause?: SagaCause | undefined
-  /** Limits its sends, if an operator has made it run again. */
+  /** Set if this attempt belongs to an operator's rerun. Says which contracts the attempt may send. */
   rerun?: RerunScope | undefined
-  /** The failed steps of a resumable handler. They can run again, so a `cancel` or `postpone` also applies to their timer calls. */
+  /**
+   * The failed steps of a resumable handler. Those steps can run again, so a `cancel` or `postpone` in the handler also
+   * applies to their timer calls.
+   */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
   writeProgress?: ((text: string) => void) | undefined
@@ -38,11 +49,11 @@ export type SagaCause = {
 
 /** One attempt of a rerun that sends only some contracts. */
 export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
-  /** The row of the copy. */
+  /** The id of the inbox row that the rerun has created. */
   readonly id: string
   /** The id of the rerun. */
   readonly rerunId: string
-  /** What the last attempt of each handler or step has withheld, by contract. */
+  /** For each handler or step, how many sends of each contract its last attempt has withheld. */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */
   isRunning: boolean
@@ -50,34 +61,40 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
 
 /** A step whose work has started. */
 export interface StartedStep {
-  /** Identifies the bus that runs it. */
+  /** Identifies the bus that runs the step. */
   readonly bus: object
-  /** The context of its handler. */
+  /** The context of the handler that has called the step. */
   readonly handler: HandlerContext
-  /** Its own context. */
+  /** The context that the step's function receives. */
   readonly context: HandlerContext
-  /** Whether it sends child jobs. */
+  /** Whether the step sends child jobs. */
   readonly sendsChildren: boolean
-  /** Whether the sends on the bus itself count as its own. */
+  /** Whether calls such as `bus.send` during the step count as sends of the step, as they do in NestJS. */
   readonly hasBusSends: boolean
-  /** False once its work has returned. */
+  /** False once the step's function has returned. */
   isRunning: boolean
 }
 
 /** A context, or a copy of one. */
 type Executing = Pick<HandlerIdentity, 'sent'>
 
-/** The record is a property of `sent`, which is new for each attempt and which all copies of a context share. */
+/**
+ * The key under which a context's `sent` has the `Execution`. `sent` is a suitable place, because each attempt has a
+ * new one, and all copies of a context share it.
+ */
 const executionKey = Symbol.for('litebus.execution')
 
-/** Creates the record of a new context. */
+/** Creates the `Execution` of a new context. */
 export function startExecution({ sent }: Executing, members: Execution): Execution {
   const execution = Object.assign(new SharedMembers(sent), members)
   Object.defineProperty(sent, executionKey, { value: execution, configurable: true })
   return execution
 }
 
-/** The record of a context. It also reads a context that an application or an earlier package has created. */
+/**
+ * Returns the `Execution` of a context. This also works for a context that an application or an earlier package has
+ * created.
+ */
 export function executionOf(context: Executing): Execution {
   const { [executionKey]: own } = Object(context.sent) as {
     readonly [executionKey]?: SharedMembers & Execution

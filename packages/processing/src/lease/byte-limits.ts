@@ -1,24 +1,24 @@
 import { processWide } from '@litebus/core/internal'
 import type { HeldLeases } from '../held-leases.ts'
 
-/** One processor's part of `maxHeldBytes`. */
+/** One processor's share of `maxHeldBytes`, which several processors may have in common. */
 export interface ByteShare {
-  /** Whether it may lease more. If not, `onRoom` is called when that has changed. */
+  /** Whether the processor may lease more. If not, `onRoom` is called as soon as it may. */
   hasRoom(): boolean
-  /** How many bytes it may hold now. */
+  /** How many bytes the processor may hold now. */
   limit(): number
   /** The byte limit of the loop's next lease call. */
   nextBatchBytes(): number
   /**
-   * Whether unstarted rows take the bytes of a whole batch. Only one row per ordering key is leased then; otherwise the rows
-   * behind a few slow handlers would use up the share and stall all other keys.
+   * Whether the rows that have not started take as many bytes as a whole batch. The processor then leases only one row
+   * per ordering key. Otherwise the rows behind a few slow handlers would use up the share, and stall all other keys.
    */
   hasLargeQueue(): boolean
-  /** Keeps other processors from claiming the bytes that a lease call may return. */
+  /** Reserves `bytes` while a lease call is in flight, so that other processors do not count on the same bytes. */
   claim<T>(bytes: number, lease: () => Promise<T>): Promise<T>
   /** Has to be called after a row was removed. */
   freed(): void
-  /** Leaves its part to the others. */
+  /** Leaves the budget, so that the other processors can use this share. */
   close(): void
 }
 
@@ -35,12 +35,20 @@ interface Budget {
 
 const budgets = processWide('byteBudgets', () => new WeakMap<object, Budget>())
 
-/** The part of its limit that one batch of the loop may take, so that leasing overlaps with dispatching. */
+/**
+ * The fraction of a processor's limit that one batch may take. It is less than 1, so that leasing overlaps with
+ * dispatching.
+ */
 const batchShare = 1 / 4
-/** The part of a budget that is divided evenly and never lent, since a hung handler does not give bytes back. */
+/**
+ * The fraction of a budget that is divided evenly among its processors and never lent, since a hung handler does not
+ * give bytes back.
+ */
 const reservedShare = 1 / 2
 
-/** Joins a budget. A processor that is alone in it has all of `maxHeldBytes`. */
+/**
+ * Adds a processor to a byte budget, and returns its share. The only processor of a budget has all of `maxHeldBytes`.
+ */
 export function createByteShare(
   { maxHeldBytes, sharedBudget = {} }: { readonly maxHeldBytes: number; readonly sharedBudget?: object },
   held: HeldLeases,

@@ -19,32 +19,41 @@ export interface Demand {
   leased(rows: number, more: boolean): void
   /** Records that a lease call failed, or returned after its leases had expired. */
   failed(): void
-  /** Row limit per ordering key for the next batch. `behind`: rows already queued behind another of their key. */
+  /**
+   * The row limit per ordering key for the next batch. `behind` is the number of queued rows that wait for an earlier
+   * row of their key.
+   */
   mostPerKey(behind: number): number
   /** Records the duration of one pass. */
   observe(rows: number, durationMs: number): void
 }
 
-/** How far ahead rows are leased: about the round trip of a lease. */
+/**
+ * The processor keeps rows for this many milliseconds of work in advance. That is about the round trip of a lease call.
+ */
 const aheadMs = 20
 
 /** Target time for starting all rows of a batch. Larger batches would withhold work from idle instances. */
 const longestBatchMs = 1000
 
-/** Up to this many batches may be unfinished, and as many may await settlement: lease, dispatch and settle overlap. */
+/**
+ * Up to this many batches may be unfinished, and as many may wait to be settled, so that leasing, dispatching and
+ * settling overlap.
+ */
 const batches = 3
 
 /**
- * Adapts prefetch to handler speed: fast handlers find rows waiting, slow ones leave rows to other instances. Prefetch
- * is at least `concurrency`, capped at `batchSize`. Finished rows do not block leasing while settles keep up; otherwise
- * a relay would stall on every settle.
+ * Adapts prefetching to the speed of the handlers: fast handlers find rows waiting, and slow handlers leave rows to
+ * other instances. The number of prefetched rows is at least `concurrency`, but at most `batchSize`. Finished rows do
+ * not block leasing while settling keeps up; otherwise a relay would stall on every settle.
  *
- * The lease limit starts at `concurrency`, doubles after a full batch is consumed quickly, and shrinks after a slow
- * one. A failed call halves it, down to one row, since large messages may not arrive in time together.
+ * The row limit of a lease call starts at `concurrency`. It doubles after a full batch was consumed quickly, and
+ * shrinks after a slow batch. A failed call halves it, down to one row, since many large messages may not arrive in
+ * time.
  *
- * Rows queued behind another of their key do not block leasing, or one slow key would stall all others. There is room
- * for two batches of them, and a key gets a quarter of what is left. If one key took it all, the others would need a
- * lease call per message.
+ * Rows that wait for an earlier row of their key do not block leasing, or one slow key would stall all others. There is
+ * room for two batches of such rows, and each key gets a quarter of the room that is left. If one key took all of the
+ * room, the other keys would need a lease call per message.
  */
 export function createDemand({
   concurrency,
@@ -82,7 +91,7 @@ export function createDemand({
       return Math.min(limit, ceiling)
     },
     leased(rows, more) {
-      // Half counts as full: a store may split the limit between due and new messages.
+      // Half of the limit counts as a full batch, because a store may split the limit between due and new messages.
       wasFull = more && rows >= limit / 2
       ceiling = Math.min(batchSize, 2 * ceiling)
     },
@@ -104,7 +113,10 @@ export interface Prefetch {
   limit(): number
   /** Records a leased batch. */
   leased(envelopes: readonly LeasedEnvelope[]): void
-  /** Has to be called after the free slots were filled. */
+  /**
+   * Releases the queued rows that must not wait, and starts the timer for the others. Call it after the free slots were
+   * filled.
+   */
   watchQueue(): void
   /** Cancels its timer. */
   close(): void
@@ -129,13 +141,16 @@ const resumeTurns = 8
  * Releases rows that do not start soon, so that other instances can run them. The loop then leases only for free slots
  * until its handlers are fast again; otherwise it would take the same rows back.
  *
- * While all slots are in use, it also cuts the runs of keys short. Their next rows would refill the slots without a lease
- * call, so the store could not put other keys or higher priorities first.
+ * While all slots are in use, the rows that wait behind an earlier row of their key are released too. Otherwise those
+ * rows would refill the slots without a lease call, and the store could not put other keys or higher priorities first.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options
   const { batches } = options.dispatcher
-  /** While prefetching is suspended: since when starts are counted, and their number at that time. */
+  /**
+   * Set while prefetching is suspended: the start of the current measurement, and the value of `runner.starts` at that
+   * time.
+   */
   let suspended: { readonly at: number; readonly starts: number } | undefined
   let rowsPerSlot = 1
   let mayHoldOnlyAttempt = false
@@ -144,7 +159,10 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
   const suspend = (): void => {
     suspended = { at: clock.monotonic(), starts: runner.starts }
   }
-  /** The rows of a split batch stay: after a release they would form the failing batch again. */
+  /**
+   * The rows of a batch that has failed and was split are not released, because they would form the failing batch
+   * again.
+   */
   const mayRelease = (work: HeldWork): boolean => work.batchLimit === Infinity
   const release = (matches: (work: HeldWork) => boolean): void => {
     const works = queue.takeStartable((work) => mayRelease(work) && matches(work))
@@ -157,7 +175,8 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
     const behind = new WeakSet(queue.listBehind())
     timer = clock.schedule(checkMs, () => {
       timer = undefined
-      // A suspect stays: it is the next to start, and would otherwise have to wait for its turn again.
+      // A suspect is not released. It is the next row to start, and would otherwise have to wait for the suspects' turn
+      // again.
       release((work) => waiting.has(work) && !work.envelope.suspect)
       if (runner.freeSlots === 0)
         runner.release(queue.takeBehind((work) => mayRelease(work) && behind.has(work)))
@@ -180,7 +199,8 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
       else if (runner.starts - suspended.starts >= resumeTurns * limits().concurrency) suspended = undefined
     },
     watchQueue() {
-      // The lease has counted the attempt, so a crash would dead-letter such a row.
+      // A row on its last attempt must not wait here. Its lease has counted that attempt, so a crash would make the row
+      // a dead letter although it never ran.
       if (mayHoldOnlyAttempt) release((work) => work.isLastAttempt && mayNeverHaveRun(work.envelope))
       mayHoldOnlyAttempt = false
       schedule()

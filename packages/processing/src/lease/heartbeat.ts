@@ -10,15 +10,14 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Each processor of this store object renews its leases if one of its running messages is past its local lease
-   * expiry. Otherwise the next lease call could return a message that is still running. Rejects if the renewal fails.
+   * Makes each local processor of this store renew its leases, if one of its running messages is past its local lease
+   * expiry. Otherwise the next lease call could return a message that is still running. Rejects if a renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */
   renewNow(): void
   /** Records that the store has ended the lease of a row, and aborts its dispatch. */
   readonly lostInStore: (work: HeldWork) => void
-  /** Stops the heartbeat. */
   stop(): void
 }
 
@@ -68,7 +67,10 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     for (const work of held.all()) if (!work.expiredHere && work.deadline <= now) lose(work)
   }
   const stillHeld = (): readonly HeldWork[] => held.all().filter((work) => !work.lostInStore)
-  /** Renews only the leases that a read finds lost, since a renewal fails a handler under REPEATABLE READ. */
+  /**
+   * Reads which leases are still held, and tries to renew only the doubtful ones. Renewing all would update their rows,
+   * which fails the transaction of a handler under REPEATABLE READ.
+   */
   const check = async (): Promise<void> => {
     const works = stillHeld()
     if (works.length === 0 || renewing) return
@@ -79,7 +81,7 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const ensureChecking = (): void => {
     if (checkTimer !== undefined || leaseCheckMs >= heartbeatMs || stopped || held.size === 0) return
     checkTimer = clock.schedule(leaseCheckMs, () => {
-      // The next renewal reports a failure of the store.
+      // The error is ignored here, because the next renewal reports a failure of the store.
       void check()
         .catch(() => undefined)
         .then(() => {
@@ -128,7 +130,10 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const forgetPastFailure = (): void => {
     if (held.size === 0) errorLog.forget('renewal')
   }
-  /** Marks a lease as lost and aborts its dispatch, unless it is being settled: the settle itself may have removed the row. */
+  /**
+   * Marks a lease as lost, and aborts its dispatch. A row that is being settled is left alone: its lease may seem lost
+   * only because the settle has removed the row.
+   */
   const lose = (work: HeldWork): void => {
     if (work.expiredHere || work.stage === 'settling' || work.stage === 'done') return
     work.expiredHere = true
@@ -143,7 +148,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     ensureChecking()
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
-    // Beat sooner if a lease expires first: from then on other processors can lease its message and those behind it.
+    // Beat sooner if a lease expires first. After that expiry, other processors can lease the message and the later
+    // messages of its key.
     let delayMs = heartbeatMs
     for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
     dueAt = now + delayMs

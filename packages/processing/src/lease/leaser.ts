@@ -27,7 +27,7 @@ import type { OperatorControl } from './operator-control.ts'
 
 /** A started pass and its batch. */
 export interface LeasedPass {
-  /** Counts its rows. */
+  /** Counts the outcomes of the batch's rows. */
   readonly pass: Pass
   /** The result of the lease call. */
   readonly batch: LeaseBatch
@@ -46,13 +46,22 @@ export interface Leaser {
   readonly leaseUnhandled: LeaseExcept
   /** Whether another batch may be held now. */
   readonly hasRoom: () => boolean
-  /** Like `hasRoom`, before a lease of the loop: also reserves a shared slot, and sets `awaitsRoom`. */
+  /**
+   * Like `hasRoom`, but called by the loop just before it leases. Also reserves a slot of a shared `concurrency`, and
+   * sets `awaitsRoom`.
+   */
   reserveRoom(): boolean
-  /** True while the loop waits for capacity. While it waits for work, a freed slot need not trigger a poll. */
+  /**
+   * True while the loop waits for capacity, so that a freed slot has to wake it. False while it only waits for new
+   * messages.
+   */
   readonly awaitsRoom: boolean
-  /** Whether the store has said, with its last batch, that a success need not be followed by a poll. */
+  /**
+   * Whether the store has promised, with its last batch, to signal all further work. A success then need not be
+   * followed by a poll.
+   */
   readonly isWatched: boolean
-  /** The number of dead letters that its lease calls have made. */
+  /** The number of dead letters that the store has made during this processor's lease calls. */
   readonly deadLettered: number
   /** Shrinks the next batch after a failed call. */
   failed(): void
@@ -64,7 +73,10 @@ export interface Leaser {
 interface LeaserParts {
   /** Owner written into the leases. */
   readonly owner: string
-  /** What the dispatcher handles now, if the store can filter by it. Otherwise every message is leased. */
+  /**
+   * The contracts that the dispatcher handles now. Undefined if the store cannot filter by contract, and so leases
+   * every message.
+   */
   readonly handles: () => readonly ContractSelector[] | undefined
   readonly terms: WorkTerms
   readonly operator: OperatorControl
@@ -98,9 +110,12 @@ interface LeaserParts {
 interface BatchSize extends Pick<LeaseRequest, 'freeSlots' | 'lookAheadMs' | 'offer' | 'claim'> {
   readonly limit: number
   readonly maxBytes: number
-  /** Whether no row may wait behind another of its key. */
+  /** Whether to lease at most one row per ordering key. */
   readonly onePerKey?: boolean
-  /** Leases the rows that match none of these, instead of those that the dispatcher handles. */
+  /**
+   * If set, the call leases the rows that match none of these selectors, instead of the rows that the dispatcher
+   * handles.
+   */
   readonly except?: readonly ContractSelector[]
 }
 
@@ -111,7 +126,10 @@ interface LeaseSettings {
   readonly demand: Demand
 }
 
-/** If a run has one row, each message of a key would wait for the whole line. A longer turn delays the other keys. */
+/**
+ * How many leases in a row may serve the same ordering key, when each lease takes only one row per key. With 1, each
+ * message of a key would wait behind the whole queue. A higher number delays the other keys.
+ */
 const shortRunsPerTurn = 8
 
 /** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
@@ -140,14 +158,16 @@ export function createLeaser<TTransaction>(
       if (!operator.isKnown) await operator.read()
       if (!parts.mayLease()) return emptyPass()
       const settings = { limits: operator.limits, paused: operator.pausedContracts, demand }
-      // No await may separate this from the claim, or several processors would count on the same bytes.
+      // There must be no `await` between this line and `bytes.claim`, or several processors would count on the same
+      // bytes.
       const size = sizeNow()
       const limit = Math.max(1, Math.min(size.limit, leasable()))
       const leased = await parts.leaseCalls.run(() =>
         bytes.claim(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
       )
       record(leased, size)
-      // A stop, pause or change of limits during the lease call released only the rows queued at that time: release this batch too.
+      // A stop, a pause or a change of limits during the lease call has released only the rows that were queued at that
+      // time. Release this batch too.
       if (parts.releasesQueued() || !isCurrent(settings)) runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) onNextTurn(runner.pump)
@@ -163,13 +183,15 @@ export function createLeaser<TTransaction>(
     const isClaim = size.claim !== undefined
     const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
-    // The store takes claimed rows as soon as this function yields, and none of them can be running.
+    // A claim must reach the store before this function first yields. It can skip the renewal, because it leases only
+    // new rows, none of which can be running here.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs
     // This call counts an attempt for each row that it returns, so that a crash uses one. Only a release refunds it.
     const batch = await store.lease(requestOf(size, settings, handles))
-    // The sender of a claimed message continues first, with its id.
+    // Wait for one turn of the event loop, so that the code which sent a claimed message gets its id before the handler
+    // starts.
     if (isClaim) await new Promise<void>(onNextTurn)
     const pass = hold(batch, deadline, size.except !== undefined)
     if (pass.counts.leased === 0 || clock.monotonic() < deadline) {
@@ -228,7 +250,7 @@ export function createLeaser<TTransaction>(
     return pass
   }
 
-  /** The store dead-letters a message whose attempts were used up by lost leases. */
+  /** Logs the dead letters that the lease call has made of messages whose attempts were used up by lost leases. */
   function logDeadLetters({ parked, parkedMessages = [] }: LeaseBatch): void {
     for (const { id, contractName, category, code } of parkedMessages)
       errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
@@ -238,7 +260,7 @@ export function createLeaser<TTransaction>(
     if (count > 0) errorLog.deadLettered({ ...cause, count })
   }
 
-  /** Updates the gauges, and what sizes the next batch. */
+  /** Records a leased batch in the gauges, and in the statistics from which the size of the next batch is computed. */
   function record({ pass, batch }: LeasedPass, { except, claim }: BatchSize): void {
     if (except === undefined) isWatched = store.leaseFeatures.isWatched === true && batch.isWatched === true
     if ((except ?? claim) === undefined) {
@@ -261,7 +283,10 @@ export function createLeaser<TTransaction>(
   function isCurrent({ limits, paused }: Omit<LeaseSettings, 'demand'>): boolean {
     return limits === operator.limits && paused === operator.pausedContracts
   }
-  /** A limited group does not prefetch: waiting messages would hold global slots, and later start together. */
+  /**
+   * How many rows the limits of the group allow to lease now. A group with a limit does not prefetch, because its
+   * waiting messages would hold global slots, and would later start all at once.
+   */
   function leasable(): number {
     return limitsTenantRate || hasGroupLimit(operator.limits)
       ? Math.min(operator.limits.concurrency - runner.running, runner.freeSlots) - queue.startable
@@ -276,7 +301,11 @@ export function createLeaser<TTransaction>(
     if (held.size === parts.settler.deferred) idleAt = clock.monotonic()
     return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
   }
-  /** An offer ends with the limits and pauses of its request. Its rows may have to wait for a slot, like prefetched ones. */
+  /**
+   * Offers the free slots to the store, which may then claim new rows for this processor without a poll. The offer ends
+   * when the limits or pauses change. Claimed rows may have to wait for a slot, so slots are offered only while
+   * prefetching is allowed.
+   */
   function offerSlots(): SlotOffer {
     const offered = { limits: operator.limits, paused: operator.pausedContracts }
     return {
@@ -330,8 +359,9 @@ export function createLeaser<TTransaction>(
 }
 
 /**
- * Aborts the dispatches of a pass when its guard is revoked. Their leases are still renewed, so a handler that ignores its
- * signal completes its message unless another process has taken it.
+ * Aborts the running dispatches of a pass when the store revokes its guard, which means that the leases may end early.
+ * The leases are still renewed, so a handler that ignores its signal completes its message unless another process has
+ * taken it.
  */
 function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases): void {
   const abort = (): void => {

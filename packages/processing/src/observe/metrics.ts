@@ -16,7 +16,7 @@ import {
 } from '@litebus/core/internal'
 import type { PassSummary } from '../held-work.ts'
 
-/** Measurements of one processor under the names of its axis. */
+/** The metrics of one processor. Their names depend on whether it works on an inbox or an outbox. */
 export interface ProcessorMetrics {
   /** Counts a finished pass. */
   passed(summary: PassSummary): void
@@ -31,7 +31,10 @@ export interface ProcessorMetrics {
 /** 0 running, 1 paused, 2 draining. */
 export type ProcessorStateGauge = 0 | 1 | 2
 
-/** Bounds the number of series, since senders choose the names of unknown contracts. */
+/**
+ * The most contract names that are used as attribute values. This bounds the number of series, since senders choose the
+ * names of unknown contracts.
+ */
 const maxContracts = 100
 
 /** Binds the instruments of an axis; `readState` feeds the state gauge until `dispose`. */
@@ -55,7 +58,7 @@ export function createProcessorMetrics(
       count(instruments.failed, summary.failed)
       count(instruments.deadLettered, summary.deadLettered)
       count(instruments.leaseLost, summary.leaseLost)
-      // A terminal settle that is skipped because the lease is gone counts under both names.
+      // An outcome that was not stored because its lease was lost counts in both of these instruments.
       count(instruments.persistSkipped, summary.outcomeLost)
       count(instruments.persistRejected, summary.outcomeLost)
       count(instruments.persistFailed, summary.persistFailed)
@@ -95,7 +98,6 @@ export const gaugeOf: Readonly<Record<ProcessorState, ProcessorStateGauge | unde
 export interface BacklogGauge {
   /** Records the result of a lease call. */
   leased(batch: LeaseBatch): void
-  /** Unregisters the gauge. */
   close(): void
 }
 
@@ -110,7 +112,7 @@ interface BacklogGaugeOptions {
 
 const reasons = ['rateLimit', 'globalConcurrency', 'concurrency', 'tenantLimits'] as const
 
-/** Registers one series per reason. */
+/** Registers the gauge, with one series for each option that can keep a group waiting. */
 export function createBacklogGauge({
   axis,
   group,
@@ -129,7 +131,8 @@ export function createBacklogGauge({
   )
   return {
     leased({ limitedBy, more, hasLimitedTenants }) {
-      // A full batch keeps the reason: a group at its limit alternates between full and limited batches.
+      // A full batch keeps the previous reason, because a group at its limit alternates between full and limited
+      // batches.
       last = limitedBy ?? (more ? (last ?? 'concurrency') : undefined)
       if (hasLimitedTenants === true) last ??= 'tenantLimits'
     },
@@ -153,7 +156,6 @@ interface QueueGaugesOptions {
 export interface QueueGauges {
   /** Runs the first query, so that the first collection has values. */
   readonly start: () => void
-  /** Unregisters the gauges. */
   readonly close: () => void
 }
 

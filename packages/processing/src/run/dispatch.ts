@@ -11,7 +11,6 @@ import type { HeldWork } from '../held-work.ts'
 
 /** Options of {@link createDispatch}. */
 export interface DispatchOptions {
-  /** Processes the messages. */
   readonly dispatcher: Dispatcher
   /** Hooks around the dispatch. */
   readonly hooks: DispatchHooks
@@ -47,7 +46,7 @@ export function createDispatch(
     failure: classifyHandlerFailure(error, classifier),
     error,
   })
-  /** Reading a result from untyped code can throw. */
+  /** Reading a result that comes from untyped code can throw, for example in a getter. */
   const outcomeOf = (answer: DispatchOutcome): DispatchOutcome => {
     try {
       return soundOutcome(answer)
@@ -96,7 +95,7 @@ async function ended(
   options: DispatchOptions,
 ): Promise<DispatchOutcome> {
   let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
-  // Already abandoned: the result is ignored, so skip the `abandon` hook here.
+  // The runner has already given this dispatch up, and has called the `abandon` hook. The result is ignored.
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
@@ -109,7 +108,10 @@ async function ended(
 /** The outcome of a dispatch that uses no attempt, and can be repeated at once. */
 export const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
-/** The outcome of a dispatch that a stop has aborted. The runner recognizes this object, and counts the run. */
+/**
+ * The outcome of a dispatch that a stop has aborted. The concluder recognizes this object by its identity, and counts
+ * the aborted run.
+ */
 export const abortedByStop: DispatchOutcome = { ...notRun }
 
 /** The outcome of a dispatch that was not done within its execution budget. */

@@ -8,7 +8,6 @@ import type { ErrorLog } from '../observe/error-log.ts'
 export interface ExecutionWatch {
   /** Starts the timer if any rows are held. */
   ensureWatching(): void
-  /** Ends the watch. */
   stop(): void
 }
 
@@ -31,7 +30,9 @@ interface ExecutionWatchOptions {
 
 const standstillMs = 300_000
 
-/** Uses one timer, set to the earliest deadline, instead of one per message. */
+/**
+ * Creates the watch of one processor. It uses one timer, set to the earliest deadline, instead of a timer per message.
+ */
 export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionWatch {
   const { held, clock, executionBudgetMs, abortWaitMs, heartbeatMs, onGivenUp } = options
   const longestMs = Math.min(heartbeatMs, executionBudgetMs)
@@ -39,7 +40,10 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
   let stopped = false
   let warnedAt = Number.NEGATIVE_INFINITY
 
-  /** Long handlers may be intended, but the warning helps an operator to explain a backlog. */
+  /**
+   * Warns if all slots are taken by long dispatches. Long handlers may be intended, but the warning helps an operator
+   * to explain a backlog.
+   */
   const warnOfStandstill = (now: number): void => {
     if (now - warnedAt < 2 * standstillMs) return
     // Only the first row of a batch has a timeout, so a batch counts once.
@@ -96,7 +100,10 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
  * the whole budget, which is longer than the backoff, so retries could otherwise fill every slot.
  */
 export interface OverdueShare {
-  /** Admits a message. Returns false if it timed out before and such messages already use their share of slots. */
+  /**
+   * Whether a message may start. False if the message has timed out before, and such messages already use their share
+   * of the slots.
+   */
   enter(messageId: string): boolean
   /** Records the end of a dispatch; `overdue`: it exceeded its budget. */
   leave(messageId: string, overdue: boolean): void
@@ -104,7 +111,7 @@ export interface OverdueShare {
 
 const maxRemembered = 10_000
 
-/** Limits such messages to a quarter of the slots, but at least one. */
+/** Limits the messages that have timed out before to a quarter of the slots, but at least one slot. */
 export function createOverdueShare(concurrency: () => number): OverdueShare {
   const share = (): number => Math.max(1, Math.floor(concurrency() / 4))
   const timedOut = new Set<string>()

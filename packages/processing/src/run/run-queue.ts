@@ -4,27 +4,30 @@ import type { HeldWork } from '../held-work.ts'
 /** Consecutive rows of one ordering key, or one row without a key. */
 export type KeyRun = readonly [HeldWork, ...HeldWork[]]
 
-/** Rows waiting for a worker. Rows of one ordering key are handed out in order, one row or run at a time. */
+/**
+ * The leased rows that wait for a slot. Rows of one ordering key are handed out in order, one row or `KeyRun` at a
+ * time.
+ */
 export interface RunQueue {
-  /** Rows that can start as soon as a worker is free. */
+  /** The number of rows that can start as soon as a slot is free. */
   readonly startable: number
-  /** Rows that wait for another one of their key. */
+  /** The number of rows that wait for an earlier row of their key. */
   readonly behind: number
   /**
-   * Queues a row behind the others of its key. Suspects go ahead of other keys, since they block other leasing. So does a
-   * last retry, which a crash would use up.
+   * Queues a row behind the other rows of its key. Two kinds of rows go ahead of other keys: a suspect, because it
+   * blocks other leasing, and a row on its last retry, because a crash would use that attempt up.
    */
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
   /**
-   * Takes rows that may run with `first`, which came from `next`, up to `limit` rows in all. Returns one run of
-   * consecutive rows per key; a row that does not fit ends the run of its key.
+   * Takes the rows that may run in one batch with `first`, which came from `next`, up to `limit` rows in all. Returns
+   * the consecutive rows of each key. If a row does not fit, the later rows of its key are not taken either.
    */
   takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
-  /** Queues the later rows of a run again, directly behind its first row. */
+  /** Queues the later rows of a `KeyRun` again, directly behind its first row. */
   putBehind(run: KeyRun): void
-  /** Makes rows that were taken as the first of their keys startable again, ahead of the others. */
+  /** Puts rows back at the front of the queue. Each must have been taken as the first row of its key. */
   putFirst(works: readonly HeldWork[]): void
   /** The next queued row of this row's key. */
   successorOf(work: HeldWork): HeldWork | undefined
@@ -34,13 +37,16 @@ export interface RunQueue {
   hasFreed(work: HeldWork): boolean
   /** Removes and returns, in order, the rows queued behind a row that did not succeed. */
   cutKey(work: HeldWork): HeldWork[]
-  /** The rows that wait only for a worker. */
+  /** The rows that wait only for a slot. */
   listStartable(): HeldWork[]
   /** Removes and returns the startable rows that match, each followed by the rows behind it. */
   takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
-  /** The rows that wait for another one of their key. */
+  /** The rows that wait for an earlier row of their key. */
   listBehind(): HeldWork[]
-  /** Removes and returns those rows, for each key of which all match. */
+  /**
+   * Removes and returns the rows that wait for an earlier row of their key. The waiting rows of a key are taken only if
+   * all of them match.
+   */
   takeBehind(matches: (work: HeldWork) => boolean): HeldWork[]
   /** Removes and returns all queued rows. */
   drain(): HeldWork[]
@@ -51,7 +57,6 @@ export function laneOf({ orderingKey, tenantId = '' }: StoredMessage): string | 
   return orderingKey === undefined ? undefined : `${tenantId}\0${orderingKey}`
 }
 
-/** Starts an empty queue. */
 export function createRunQueue(): RunQueue {
   const ready = createFifo<HeldWork>()
   const urgent = createFifo<HeldWork>()
@@ -76,7 +81,8 @@ export function createRunQueue(): RunQueue {
   const takeStartable: RunQueue['takeStartable'] = (matches) =>
     [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
   const takeBehind: RunQueue['takeBehind'] = (matches) => {
-    // Each lane has a startable or running row. It stays, so that later rows still wait.
+    // The lanes are emptied but not deleted. Each still has a startable or running row, for which later rows have to
+    // wait.
     const taken = [...lanes.values()].flatMap((behind) => (behind.every(matches) ? behind.splice(0) : []))
     waitingInLanes -= taken.length
     return taken
@@ -165,7 +171,7 @@ interface Fifo<T> {
   take(matches: (item: T) => boolean): T[]
 }
 
-/** An array with a moving head: `shift` of a long array copies it. */
+/** A queue on an array with a moving head, because `shift` copies a long array. */
 function createFifo<T>(): Fifo<T> {
   let items: (T | undefined)[] = []
   let head = 0

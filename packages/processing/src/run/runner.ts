@@ -47,7 +47,7 @@ export interface Runner {
 interface RunnerOptions extends DispatchOptions {
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits
-  /** Present if it shares `concurrency` with other processors. */
+  /** Present if the processor shares its `concurrency` with other processors. */
   readonly slots: SlotShare | undefined
   readonly queue: RunQueue
   readonly concluder: Concluder
@@ -88,7 +88,7 @@ export function createRunner(options: RunnerOptions): Runner {
   let starts = 0
   /** Slots in use. */
   let running = 0
-  /** Rows that run in the slot of another row. */
+  /** The rows that run in a batch, apart from the first row of each batch, which has the slot. */
   let joined = 0
   let pumping = false
 
@@ -144,7 +144,7 @@ export function createRunner(options: RunnerOptions): Runner {
       finishBatch(batch, outcome)
     })
   }
-  /** Without an outcome, the batch was abandoned. */
+  /** Ends a batch. `outcome` is undefined if the batch was abandoned. */
   function finishBatch(batch: RunningBatch, outcome: DispatchOutcome | undefined): void {
     const { first, works, runs } = batch
     if (!runningBatches.delete(batch) || first.stage !== 'running') return
@@ -159,7 +159,8 @@ export function createRunner(options: RunnerOptions): Runner {
       const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
       for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
     } else if (outcome?.kind === 'persistFailed') {
-      // One message may be the cause. The release changes nothing if the batch did commit.
+      // A single message may have made the commit fail, so each runs alone. If the batch did commit, the release
+      // changes nothing.
       releaseToRunAlone(batch)
     } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
@@ -167,10 +168,11 @@ export function createRunner(options: RunnerOptions): Runner {
       for (const head of splitBatch(batch, queue)) conclude(head, abortedByStop)
     } else {
       if (first.overdue) isolate(batch, isolated)
-      // An error that needs several messages would otherwise never show.
+      // Log the error here. If it occurs only when several messages run together, no smaller batch will report it.
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         errorLog.report('a batch, now retried in smaller ones,', outcome.error)
-      // Only a lease takes a token of the rate limit.
+      // Each new run needs a token of the rate limit, and only a lease takes a token. So under a rate limit, the rows
+      // are released and leased again.
       if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
         queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)
@@ -231,7 +233,7 @@ export function createRunner(options: RunnerOptions): Runner {
       errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       const batch = [...runningBatches].find(({ works }) => works.includes(work))
       if (batch !== undefined) {
-        // Let the store roll back first: the next runs send messages with the same ids.
+        // Let the store roll the batch back first, because the next runs send follow-ups with the same ids.
         onNextTurn(() => {
           finishBatch(batch, undefined)
         })

@@ -1,11 +1,17 @@
 /*
- * What the outcome of a dispatch does to its message. The lease has already counted an attempt (lease/leaser.ts), and only a
- * release refunds it:
+ * What the outcome of a dispatch does to its message. The lease has already counted an attempt (lease/leaser.ts), and
+ * only a release refunds that attempt.
  *
- * - Success, retry and dead letter are settled, and the attempt stays counted.
- * - After a lost lease, or if nothing could be stored, the attempt stays counted too.
- * - A row is released if it never started, if it was postponed or its dependency was unavailable, if a stop has aborted it, or
- *   if `timeoutBudget` keeps it from becoming a dead letter. So are the rows behind one that did not succeed.
+ * The attempt stays counted after a success, a retry or a dead letter. It also stays counted after a lost lease, and if
+ * nothing could be stored.
+ *
+ * A row is released, and its attempt refunded, in these cases:
+ *
+ * - The row never started.
+ * - Its handler has postponed it, or a dependency was unavailable.
+ * - A stop has aborted it.
+ * - `timeoutBudget` keeps it from becoming a dead letter.
+ * - It was queued behind a row of its key that did not succeed.
  */
 import type { Clock, ErrorContext, StoredMessage } from '@litebus/core'
 import {
@@ -28,7 +34,10 @@ import type { Failures } from './failures.ts'
 import { settlementOf } from './retry-policy.ts'
 import type { ReleaseCallback, SettleCallback, Settler } from './settler.ts'
 
-/** Ends the stay of rows in a processor: hands their outcomes to the settler, and forgets them when the store has answered. */
+/**
+ * Finishes the rows of a processor: hands their outcomes to the settler, and forgets the rows when the store has
+ * answered.
+ */
 export interface Concluder {
   /** Successes, failures and dead letters stored so far. */
   readonly outcomes: number
@@ -36,7 +45,7 @@ export interface Concluder {
   readonly conclude: (work: HeldWork, outcome: DispatchOutcome) => void
   /** Forgets the rows of a batch that its dispatcher has completed. `heads` has the first row of each key. */
   readonly completeBatch: (works: readonly HeldWork[], heads: readonly HeldWork[]) => void
-  /** Releases a row, which refunds its attempt. Without `delayMs`, it keeps its turn. */
+  /** Releases a row, which refunds its attempt. Without `delayMs`, the row keeps its position in the store's queue. */
   readonly release: (work: HeldWork, delayMs?: number) => void
   /** Releases the rows that are queued behind a row. */
   readonly releaseRestOfKey: (work: HeldWork, delayMs?: number) => void
@@ -64,9 +73,12 @@ interface ConcluderOptions {
   readonly onDone: (keyFreed: boolean, result: WorkResult) => void
 }
 
-/** An abort is no failure, so the handler's backoff does not apply. Without jitter, a stop releases its rows together. */
+/**
+ * The backoff of a message that stops keep aborting. An abort is not a failure, so the handler's backoff does not
+ * apply. It has no jitter, so that a stop can release its rows with one statement.
+ */
 const abortBackoff = { initialDelayMs: 1000, maxDelayMs: 60_000, jitter: 'none' } as const
-/** Each distinct delay takes a statement. */
+/** Jitter is rounded to this many values, because releasing rows takes one statement for each distinct delay. */
 const jitterSteps = 8
 
 const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
@@ -93,9 +105,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     }
   }
 
-  // The attempt stays counted.
+  // Outcomes for which the attempt stays counted
 
-  /** The dispatcher has stored the success in the handler's transaction. */
+  /** Forgets a row whose success the dispatcher has already stored, in the handler's transaction. */
   function forgetCompleted(work: HeldWork): void {
     failures.succeeded(work)
     queue.advanceKey(work)
@@ -122,7 +134,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     if (settled.kind === 'succeeded') continueKey(work)
     else releaseRestOfKey(work)
   }
-  /** Lets a key continue after a success that is on its way to the store. */
+  /**
+   * Lets the next row of an ordering key start after a success that is not stored yet. The next row starts at once if
+   * the processor will store its outcome too. Otherwise it starts when this success is stored; see `PlainContracts`.
+   */
   function continueKey(work: HeldWork): void {
     plainContracts.record(work, 'processor')
     const successor = queue.successorOf(work)
@@ -137,7 +152,11 @@ export function createConcluder(options: ConcluderOptions): Concluder {
       options.onStartable()
     })
   }
-  /** Handles a completion of unknown result. The last attempt is left to expire, which dead-letters it if it had failed. */
+  /**
+   * Handles a commit whose result is unknown. If the handler's writes and the completion were in one transaction, a
+   * retry is scheduled, which the store refuses if the commit did succeed. Otherwise, and on the last attempt, the
+   * lease is left to expire. After the last attempt, that makes the message a dead letter if the commit had failed.
+   */
   function retryUnconfirmed(work: HeldWork, outcome: DispatchOutcome): void {
     releaseRestOfKey(work)
     const { lease, attempt } = work.envelope
@@ -161,12 +180,13 @@ export function createConcluder(options: ConcluderOptions): Concluder {
       release(work)
       return
     }
-    // Local lease expiry only: no other owner is known and no outcome was stored, so report a persist failure.
+    // The lease has expired only by the local clock. No other owner is known and no outcome was stored, so this is
+    // reported as a failure to persist.
     if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
     done(work, 'leaseLost')
   }
 
-  // The attempt is refunded.
+  // Outcomes for which the attempt is refunded
 
   function release(work: HeldWork, delayMs?: number): void {
     work.markReturning()
@@ -175,24 +195,35 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   function releaseRestOfKey(work: HeldWork, delayMs?: number): void {
     for (const behind of queue.cutKey(work)) release(behind, delayMs)
   }
-  /** The dispatcher has said how long the message has to wait. */
+  /** Releases a row for the delay that the dispatcher has asked for. */
   function refundAfterDelay(work: HeldWork, outcome: DispatchOutcome, askedMs: number): void {
     const delayMs = reportWait(work.envelope, outcome, askedMs)
     release(work, delayMs)
-    // A postponed message can be woken or cancelled, and its key then continues before that time.
+    // The later rows of the key get no delay after a `postpone`. The postponed message can be woken or cancelled early,
+    // and they must then be able to run.
     releaseRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
   }
-  /** The backoff continues as if each refunded run had used an attempt. `adjust` returns the delay to apply. */
+  /**
+   * Releases a row with a backoff that grows as if each refunded run had used an attempt. `adjust` gets that backoff,
+   * and returns the delay to apply.
+   */
   function refundAfterBackoff(work: HeldWork, adjust: (backoffMs: number) => number): void {
     countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
   }
-  /** `timeoutBudget` allows no more dead letters. Such runs have no limit, so `askedMs` cannot shorten the backoff. */
+  /**
+   * Releases a row whose last attempt has failed, because `timeoutBudget` allows no more dead letters. The number of
+   * such extra runs has no limit, so the delay that the handler asked for (`askedMs`) can lengthen the backoff, but not
+   * shorten it.
+   */
   function refundLastAttempt(work: HeldWork, askedMs = 0): void {
     const { maxAttempts } = work.policy.override ?? {}
     if (maxAttempts !== undefined) errorLog.exceedsAttempts(work.envelope.message, maxAttempts)
     refundAfterBackoff(work, (backoffMs) => Math.max(backoffMs, boundedDelayMs(askedMs)))
   }
-  /** A stop has aborted the run. That is usual once, in a deployment, so the backoff starts with the second time. */
+  /**
+   * Releases a row whose run a stop has aborted. One abort is usual in a deployment, so the row is delayed only from
+   * its second abort on.
+   */
   function refundAborted(work: HeldWork): void {
     countAndRelease(work, 'aborted', (runs) => {
       if (runs === 1) return 0
@@ -200,7 +231,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
       return backoffDelayMs(runs - 1, abortBackoff, work.policy.random)
     })
   }
-  /** Releases a row and those behind it. The store counts refunded runs, so their delay grows across instances and restarts. */
+  /**
+   * Counts a refunded run in the store, and then releases the row and the later rows of its key. Because the store
+   * keeps the count, the delay keeps growing across instances and restarts.
+   */
   function countAndRelease(work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void {
     const works = [work, ...queue.cutKey(work)]
     for (const each of works) each.markReturning()
@@ -210,7 +244,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
 
-  // The store has answered.
+  // Callbacks for the answers of the store
 
   const onReleased: ReleaseCallback = (work, answer) => {
     done(work, answer === 'failed' ? 'persistFailed' : 'released')
@@ -305,8 +339,10 @@ function backoffOf({ policy }: HeldWork, attempt: number): number {
 }
 
 /**
- * Learns which contracts leave their completion to the processor. Only their messages start before the previous success of
- * their key is stored. Any other would have to wait for that inside its transaction, with a connection and locks.
+ * Learns which contracts are plain: the processor stores their successes, instead of the handler's transaction.
+ *
+ * Only a message of a plain contract starts before the previous success of its key is stored. Any other message would
+ * have to wait for that success inside its transaction, while it holds a connection and locks.
  */
 interface PlainContracts {
   has(work: HeldWork): boolean

@@ -31,7 +31,10 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 export interface Failures {
   /** Refills the `timeoutBudget` of a message's handler, or of one of its steps. */
   readonly succeeded: (work: HeldWork, step?: string) => void
-  /** Whether a last attempt is followed by another run, because `timeoutBudget` allows no more final failures. */
+  /**
+   * Whether a message or step whose last attempt has failed runs again, because `timeoutBudget` allows no more final
+   * failures.
+   */
   readonly keepsAlive: (work: HeldWork, failure: Failure, step?: string) => boolean
   /** Passes an error to `onError`, and logs a retry. */
   readonly report: (work: HeldWork, error: unknown, facts: FailureFacts) => void
@@ -60,7 +63,9 @@ interface FailureOptions {
 export function createFailures(options: FailureOptions): Failures {
   const budgets = timeoutBudgetsOf(options)
   const hintAtHttpOutage = options.store.axis === 'inbox' ? createHttpOutageHint(options.logger) : undefined
-  /** All messages of an outbox depend on the same broker. */
+  /**
+   * Names the budget of a message. An outbox has a single budget, because all its messages depend on the same broker.
+   */
   const handlerOf = ({ envelope }: HeldWork): string =>
     options.store.axis === 'inbox' ? envelope.message.contractName : ''
   const keepsAlive: Failures['keepsAlive'] = (work, failure, step) => {
@@ -113,7 +118,9 @@ export function createFailures(options: FailureOptions): Failures {
 
 const timeoutBudgets = processWide('timeoutBudgetsByHandler', () => new WeakMap<object, TimeoutBudgets>())
 
-/** The budgets that an earlier processor with the same key has left, or else full ones. */
+/**
+ * Returns the budgets that an earlier processor with the same `timeoutBudgetKey` has left, or else new, full budgets.
+ */
 function timeoutBudgetsOf({
   timeoutBudget,
   timeoutBudgetKey = {},

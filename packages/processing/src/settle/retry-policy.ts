@@ -21,13 +21,13 @@ export type Settlement =
 
 /** Settings that determine how a dispatch outcome is stored. */
 export interface SettlementPolicy {
-  /** Attempts before parking. */
+  /** The number of attempts after which a message becomes a dead letter. */
   readonly maxAttempts: number
   /** Delay between attempts. */
   readonly backoff: BackoffOptions
   /** Whether error texts are stored. */
   readonly keepErrorText: boolean
-  /** Encrypts them. */
+  /** Encrypts the stored error texts. */
   readonly encryption?: EncryptionOptions
   /** Random number source, uniform in [0, 1). */
   readonly random: () => number
@@ -43,18 +43,23 @@ export interface DispatchPolicy extends SettlementPolicy {
 /** The options of a processor, combined with the overrides of its dispatcher. */
 export interface DispatchPolicies {
   readonly of: (message: StoredMessage) => DispatchPolicy
-  /** The highest `maxAttempts`. The store applies only this one to lost leases. */
+  /**
+   * The highest `maxAttempts` of all handlers. When a lease is lost, the store compares the attempts with this value
+   * only.
+   */
   readonly mostAttempts: number
   /**
-   * Whether an ordinary batch can hold the last attempt of a message that has never run. With more attempts, lost leases
-   * make it a suspect first, and suspects are leased singly.
+   * True if some `maxAttempts` is so low that a prefetched message could be on its last attempt without ever having
+   * run. With more attempts, lost leases first make the message a suspect, and suspects are leased one at a time.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */
   readonly shortestBudgetMs: number
 }
 
-/** Resolves each override once. */
+/**
+ * Combines each override of the dispatcher with the processor's options once, so that a lookup per message is cheap.
+ */
 export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Dispatcher): DispatchPolicies {
   const resolved = new Map<DispatchOverride | undefined, DispatchPolicy>()
   for (const override of overrides?.all ?? []) {
@@ -78,7 +83,10 @@ export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Disp
   }
 }
 
-/** A handler does not inherit a `maxDelayMs` that would shorten its own initial delay. */
+/**
+ * Merges a handler's backoff into the inherited one. An inherited `maxDelayMs` is dropped if it is shorter than the
+ * handler's own `initialDelayMs`.
+ */
 export function mergeBackoff(inherited: BackoffOptions, own: BackoffOptions): BackoffOptions {
   const { maxDelayMs = Infinity, ...uncapped } = inherited
   return { ...((own.initialDelayMs ?? 0) > maxDelayMs ? uncapped : inherited), ...definedOptions(own) }

@@ -31,13 +31,19 @@ export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') =>
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
-  /** The number of successes that wait for the `settleBy` of their batch. */
+  /** The number of successes whose storing is deferred until the `settleBy` signal of their batch aborts. */
   readonly deferred: number
   /** Stores the deferred successes now. */
   readonly flush: () => void
-  /** Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its turn. */
+  /**
+   * Releases one row, and calls `onAnswer` with the result. Without `delayMs`, the row keeps its position in the
+   * store's queue.
+   */
   release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
-  /** Counts a run that uses no attempt, and calls `onAnswer` with the message's total; 1 if the store does not tell. */
+  /**
+   * Counts a run that uses no attempt. Calls `onAnswer` with the number of such runs of the message, or with 1 if the
+   * store cannot tell.
+   */
   countRun(work: HeldWork, kind: RefundedRun, onAnswer: (runs: number) => void): void
   /** From now on each release is tried once; failed ones are not repeated. */
   giveUpReleases(): void
@@ -49,7 +55,7 @@ interface SettlerOptions {
   readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   readonly clock: Clock
   readonly errorLog: ErrorLog
-  /** False while somebody waits for the processor to become idle. */
+  /** Whether successes may be deferred. False while a caller waits for the processor to become idle. */
   readonly mayDefer: () => boolean
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
@@ -72,7 +78,6 @@ interface Counting {
   readonly onAnswer: (runs: number) => void
 }
 
-/** Creates a settler. */
 export function createSettler({ store, clock, errorLog, mayDefer, signal }: SettlerOptions): Settler {
   const ending = new AbortController()
   const releasing = new AbortController()
@@ -164,15 +169,16 @@ export function createSettler({ store, clock, errorLog, mayDefer, signal }: Sett
 }
 
 /**
- * Returns the entries that one statement may store: their predecessors are stored already, or in that statement. Each other
- * entry is added again when its predecessor is done, or fails with it.
+ * Returns the entries that one statement may store. An entry qualifies if the previous row of its key is stored
+ * already, or is in the same statement. Any other entry is added again when that previous row is done, or fails if that
+ * row could not be stored.
  */
 function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void): readonly Settling[] {
   if (entries.every(({ work }) => work.mayStore === 'now' && work.stage !== 'done')) return entries
   const admitted = new Set<HeldWork | undefined>()
   for (const entry of entries) {
     const { work, outcome, onAnswer } = entry
-    // A row is done before its answer only if a stop has given it up, and its predecessor with it.
+    // A row can be done before the store has answered only if a stop has abandoned it, together with its predecessor.
     if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
     else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
     else
@@ -223,14 +229,17 @@ function byDelay(entries: readonly Releasing[]): ReadonlyMap<number | undefined,
  * sent.
  */
 interface GroupCommit<T> {
-  /** Adds an entry. */
   add(entry: T): void
 }
 
 interface GroupCommitOptions<T, A> {
-  /** Its name in log lines and for health. */
+  /** The name of the operation in log lines and in the health report. */
   readonly operation: StoreOperation
-  /** Returns the entries that may be written together now, and takes care of the others. @defaultValue all */
+  /**
+   * Returns the entries that may be written together now. It must itself answer the other entries, or add them again
+   * later.
+   * @defaultValue all
+   */
   readonly admit?: (entries: readonly T[]) => readonly T[]
   /** Writes the entries and returns one result each, in order. Safe to retry, since leases are fenced. */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
@@ -248,7 +257,6 @@ interface GroupCommitOptions<T, A> {
 const firstRetryMs = 50
 const longestRetryMs = 2000
 
-/** Starts with no entries. */
 function createGroupCommit<T extends { readonly work: HeldWork }, A>(
   options: GroupCommitOptions<T, A>,
 ): GroupCommit<T> {

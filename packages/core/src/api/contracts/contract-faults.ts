@@ -34,7 +34,7 @@ const shape: OptionShape<Contract> = {
     optional.any(undefined),
     (checks, _option, result: unknown, { name }: Contract) => {
       checks.that(
-        // The class of a contract may have a method of this name.
+        // If a contract is an instance of a class, `result` may be a method of that class.
         result === true || typeof result === 'function' || isStandardSchema(result),
         `expected the result of contract ${describe(name)} to be a Standard Schema, found another value`,
       )
@@ -75,7 +75,7 @@ function checkUpcasters(
   }
 }
 
-/** Schemas may be functions too. */
+/** Whether a value is a Standard Schema. A schema can be a function too, as in ArkType. */
 export function isStandardSchema(schema: unknown): boolean {
   if ((typeof schema !== 'object' && typeof schema !== 'function') || schema === null) return false
   const standard: unknown = (schema as Partial<Record<'~standard', unknown>>)['~standard']

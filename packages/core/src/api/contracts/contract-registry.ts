@@ -24,7 +24,7 @@ function isPassing(cause: unknown): boolean {
   return passingFaults.has(classifyFailure(cause).category)
 }
 
-/** A message with the registered contract whose version it now has. */
+/** A decoded message, and the registered contract to whose version it was upcast. */
 export interface DecodedMessage {
   /** The contract that is registered here. */
   readonly contract: MessageContract<unknown>
@@ -158,7 +158,7 @@ export async function validate<T>(contract: MessageContract<T>, message: unknown
   return await validateNow(contract, message)
 }
 
-/** Returns a promise only if the schema does. */
+/** Validates a message with the contract's schema. Returns a promise only if the schema is asynchronous. */
 export function validateNow<T>(contract: MessageContract<T>, message: unknown): unknown {
   if (contract.schema === undefined) return message
   const failed = (cause: unknown): unknown => {
@@ -201,12 +201,15 @@ function isPromise<T>(answer: T | PromiseLike<T>): answer is PromiseLike<T> {
   return typeof (answer as Partial<PromiseLike<T>> | null | undefined)?.then === 'function'
 }
 
-/** Schemas may be untyped code: a malformed result must not count as valid. */
+/**
+ * Whether a schema has returned a well-formed result. Schemas may be untyped code, and a malformed result must not
+ * count as valid.
+ */
 function isResult(result: unknown): boolean {
   return typeof result === 'object' && result !== null && ('issues' in result || 'value' in result)
 }
 
-/** Returns a promise only if the serializer does. */
+/** Parses a body. Returns a promise only if the serializer is asynchronous. */
 function parse(contract: MessageContract<unknown>, body: Uint8Array | string): unknown {
   let parsed: unknown
   try {
@@ -247,14 +250,17 @@ function depthHint(cause: unknown): string {
     : ''
 }
 
-/** Returns a promise only if the payload is one, or an upcaster returns one. */
+/**
+ * Upcasts a payload from version `from` to the contract's version. Returns a promise only if the payload is a promise,
+ * or an upcaster returns one.
+ */
 function lift(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
   if (from >= contract.version) return payload
   if (isPromise(payload)) return Promise.resolve(payload).then((value) => lift(contract, from, value))
   return lift(contract, from + 1, upcast(contract, from, payload))
 }
 
-/** Applies one upcaster. Returns a promise only if that does. */
+/** Applies one upcaster. Returns a promise only if the upcaster returns one. */
 export function upcast(contract: MessageContract<unknown>, from: number, payload: unknown): unknown {
   const upcaster = contract.upcast?.[from]
   if (upcaster === undefined) {

@@ -157,7 +157,7 @@ function lossOfObject(value: object): string | undefined {
   if (value instanceof Promise) return 'a Promise becomes {}'
   if (value instanceof RegExp) return 'a RegExp becomes {}'
   if (value instanceof Error) return 'an Error becomes {}'
-  // A Buffer has `toJSON`, but is not restored as bytes either.
+  // This includes a Buffer. It has `toJSON`, but the receiver still gets an object instead of bytes.
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer ? 'bytes become an object' : undefined
 }
 

@@ -48,7 +48,8 @@ function requireHandler(given: unknown): void {
 }
 
 /**
- * Declares a handler whose effects and whose completion are one transaction of the store.
+ * Declares a handler that runs in a transaction of the store. Its database writes, its sends and the completion of its
+ * message commit together.
  *
  * @throws ArgumentError when contract or function are missing, or `transactional` is given as false.
  *

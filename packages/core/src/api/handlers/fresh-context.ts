@@ -3,9 +3,12 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 const resourceType = 'LiteBusHandler'
 
 /**
- * Node has no API that leaves every `AsyncLocalStorage`, and a snapshot taken here would contain the context of a request
- * that imports this module. So the context that a resource has captured is cleared: Node 24 keeps it under the symbol
- * `context_frame`, Node 22 under one `kResourceStore` per storage. If these change, the context of the import remains.
+ * Creates an async resource in which every `AsyncLocalStorage` is empty.
+ *
+ * Node has no API for that, and a snapshot taken here would contain the context of any request that imports this
+ * module. So this function clears the context that the resource has captured. Node 24 keeps that context under the
+ * symbol `context_frame`, and Node 22 under one `kResourceStore` symbol per storage. If Node changes these symbols, the
+ * resource keeps the context of the import.
  */
 function createRoot(): AsyncResource {
   const resource = new AsyncResource(resourceType)
@@ -26,7 +29,10 @@ export function canClearContext(): boolean {
   return inherited === undefined
 }
 
-/** Runs `work` with every `AsyncLocalStorage` empty. A value that it enters reaches neither its caller nor other calls. */
+/**
+ * Runs `work` with every `AsyncLocalStorage` empty. A value that `work` sets with `enterWith` reaches neither the
+ * caller nor other calls.
+ */
 export function inFreshContext<T>(work: () => T): T {
   // On Node 22, `enterWith` writes to the current resource, so each call needs its own.
   return root.runInAsyncScope(() => new AsyncResource(resourceType).runInAsyncScope(work))

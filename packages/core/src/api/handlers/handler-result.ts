@@ -12,7 +12,7 @@ export interface RetryResult {
   readonly kind: 'retry'
   /** Short stable code. */
   readonly code: string
-  /** Delay that the handler asks for; absent or `NaN`: the backoff decides. */
+  /** The delay before the next attempt, in milliseconds. If it is absent or `NaN`, the backoff applies. */
   readonly afterMs?: number
   /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
@@ -20,7 +20,7 @@ export interface RetryResult {
   readonly hold?: Hold
 }
 
-/** Tells operators why a message is postponed. It must contain nothing from payloads. */
+/** Tells operators why a message is postponed. Its texts must contain nothing from payloads. */
 export interface Hold {
   /** What the message waits for, as a sentence. */
   readonly text: string
@@ -28,7 +28,10 @@ export interface Hold {
   readonly remedy: string
   /** The kind of wait. @defaultValue 'saga' */
   readonly detail?: 'saga' | 'unclaimed'
-  /** Narrows `unclaimed`, and becomes the `hold` of the message's reason. */
+  /**
+   * For the detail `unclaimed`, says more exactly what the message waits for. Operators see it as the `hold` of the
+   * message's reason.
+   */
   readonly kind?:
     | 'revision'
     | 'changedWorkflow'
@@ -68,7 +71,10 @@ export function isPostponed(result: HandlerResult): boolean {
   return result?.kind === 'retry' && result.isPostponed === true
 }
 
-/** Dead-letters the message: category `REJECTED`, permanent. */
+/**
+ * Return this from a handler to make the message a dead letter at once, without a retry. The failure has the category
+ * `REJECTED`.
+ */
 export function reject(options: { readonly code: string; readonly reason?: string }): RejectResult
 export function reject({ code = '', reason }: Partial<RejectResult> = {}): RejectResult {
   return { kind: 'reject', code: failureCode(code), ...(reason === undefined ? {} : { reason }) }

@@ -7,15 +7,17 @@ import type { Logger } from '../../ports/logger.ts'
 import { createRunningTime } from '../../util/time/running-time.ts'
 import { processWide } from '../../util/process/process-wide.ts'
 
-/** A transaction, as the code that runs in it sees it. */
+/** A transaction that a {@link TransactionScope} tracks. */
 export interface ScopedTransaction<TValue> {
-  /** What writes in the transaction get. */
+  /** The value that `join` and `current` give to code that runs in the transaction. */
   readonly value: TValue
   /** Resolves when the transaction has ended, with whether it is known to have committed. */
   readonly committed: Promise<boolean>
-  /** Whether it is part of the surrounding transaction. */
+  /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
-  /** The handle that writes name, if they have to learn of a rollback. */
+  /**
+   * The object that writes pass as their `transaction`. If it is set, such writes are told when they are rolled back.
+   */
   readonly handle?: unknown
 }
 
@@ -27,13 +29,13 @@ export interface TransactionScope<TValue> {
   current(): TValue | undefined
   /** The value of the transaction that started the calling code, even if it has ended. */
   origin(): TValue | undefined
-  /** Whether that transaction, or one around it, has rolled back. */
+  /** Whether the transaction that started the calling code, or a transaction around it, has rolled back. */
   hasRolledBack(): boolean
-  /** Calls `undo` if that transaction, or one around it, rolls back. */
+  /** Calls `undo` if the transaction that started the calling code, or a transaction around it, rolls back. */
   readonly onRollback: (undo: () => void) => void
   /**
-   * Calls `write` at once with the value of the surrounding transaction. If that is ending, its outcome is awaited first.
-   * After a commit there is no value.
+   * Calls `write` with the value of the surrounding transaction, at once if that transaction's work is still running.
+   * If the transaction is ending, this first waits for its outcome. After a commit, `write` gets `undefined`.
    *
    * @throws TransactionEndedError after a rollback.
    */
@@ -44,23 +46,30 @@ interface Frame<TValue> {
   readonly value: TValue
   readonly parent: Frame<TValue> | undefined
   readonly ended: Promise<void>
-  /** What to call if it rolls back. */
+  /** The functions to call if this transaction rolls back. */
   readonly undos: (() => void)[]
   isWorking: boolean
   isCommitted?: boolean
-  /** In running time. */
+  /**
+   * After a rollback, writes are refused until this time. It is measured in the time for which the process has been
+   * running.
+   */
   refusesUntil: number
 }
 
 /**
- * How long writes are refused after a rollback. Node gives an interval or a socket the context in which it was created, so
- * only time tells its callbacks from the remaining branches of the failed work.
+ * How long writes are refused after a rollback. Node runs the callbacks of an interval or a socket in the context in
+ * which it was created. Such callbacks look like the remaining branches of the failed work, and would be refused
+ * forever without this limit.
  */
 const refusalMs = 60_000
 
 const scopes = processWide('transactionScopes', () => ({ exist: false }))
 
-/** Whether this process has a scope that learns of {@link announceCommit}. Those of core 1.1 and earlier do not. */
+/**
+ * Whether this process has a transaction scope that uses {@link announceCommit}. The scopes of core 1.1 and earlier do
+ * not use it.
+ */
 export function hasTransactionScope(): boolean {
   return scopes.exist
 }
@@ -72,11 +81,14 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const throttle = createLogThrottle(clock, refusalMs)
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const time = createRunningTime(clock)
-  /** The refusal counts from the end of the work or of the transaction, whichever is later. */
+  /**
+   * Starts the period in which writes are refused. It is called at the end of the work and at the end of the
+   * transaction, so the period counts from the later of the two.
+   */
   const onEnd = (frame: Frame<TValue>): void => {
     if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)
   }
-  /** The innermost frame first. */
+  /** The frames around the calling code that are not known to have committed, innermost first. */
   const uncommitted = (innermost = frames.getStore()): Frame<TValue>[] => {
     const found = []
     for (let frame = innermost; frame !== undefined; frame = frame.parent)
@@ -107,12 +119,18 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     if (around.some(isRolledBack)) undo()
     else around[0]?.undos.push(undo)
   }
-  /** Registers with the savepoint of the calling code, if that is in the transaction. */
+  /**
+   * Registers `undo` with the savepoint of the calling code, if that savepoint is inside `transaction`. Otherwise
+   * registers it with `transaction`.
+   */
   const onRollbackOf = (transaction: Frame<TValue>, undo: () => void): void => {
     const calling = uncommitted()
     onRollback(undo, calling.includes(transaction) ? calling : uncommitted(transaction))
   }
-  /** The writes of a released savepoint roll back with the transaction around it. */
+  /**
+   * Runs the undo functions of an ended frame if it has rolled back. Otherwise passes them to the surrounding frame,
+   * because the writes of a released savepoint can still roll back with it.
+   */
   const passOnUndos = (frame: Frame<TValue>): void => {
     const around = uncommitted(frame)
     const undos = frame.undos.splice(0)

@@ -8,13 +8,16 @@ export function isJob({ result }: Pick<MessageContract<unknown>, 'result'>): boo
   return result === true || isStandardSchema(result)
 }
 
-/** Tells `retry`, `postpone` and `reject` from the result of a job. */
+/** Whether a job's handler has returned `retry`, `postpone` or `reject`, instead of a result. */
 export function isRetryOrReject(returned: unknown): returned is RetryResult | RejectResult {
   const { kind, code } = Object(returned) as Partial<RetryResult | RejectResult>
   return (kind === 'retry' || kind === 'reject') && typeof code === 'string'
 }
 
-/** The failure codes of a workflow's call that its own `signal`, or the cancellation of its job, has aborted. */
+/**
+ * The failure codes of a workflow's call that was aborted, either by its own `signal` or by the cancellation of its
+ * job.
+ */
 export const abortCodes = { bySignal: 'STEP_ABORTED', byCancellation: 'JOB_CANCELLED' } as const
 
 /** Whether a stored step is an aborted call. It has an end, but no value. */

@@ -3,15 +3,17 @@ import { idOfGroupCopy } from '../../util/ids/deterministic-ids.ts'
 import type { MessageMetadata, NewMessage, StoredMessage } from './new-message.ts'
 import { storeLimits } from './storable.ts'
 
-/** The group of handlers that name none. Its rows have no `group`. */
+/** The group of the handlers that do not name a group. Its rows have no `group`. */
 export const defaultGroup = 'default'
 
-/** Returns the handler groups that get a copy of each message of a contract. None means the default group. */
+/** Returns the handler groups that get a copy of each message of a contract. An empty list means the default group. */
 export type GroupsOf = (contractName: string) => readonly string[]
 
 /**
- * The row of one handler group. Its id and idempotency key follow from the message's and from the lineage, so a duplicate
- * stays one, also after the handler has moved to another group.
+ * Makes the row that one handler group gets for a message.
+ *
+ * The row's id and idempotency key are derived from those of the message and from `lineage`, a name that stays the same
+ * when the handler moves to another group. So a repeated message is still recognized as a duplicate after such a move.
  */
 export function copyForGroup(message: NewMessage, group: string, lineage: string = group): NewMessage {
   if (lineage === defaultGroup) return group === defaultGroup ? message : { ...message, group, lineage }
@@ -53,19 +55,19 @@ function keyPrefixOf(lineage: string): string {
   return lineage === defaultGroup ? '' : `group:${lineage}:`
 }
 
-/** The name from which the id of a row was derived. */
+/** The lineage of a row: the name from which its id was derived. See {@link copyForGroup}. */
 export function lineageOfRow({ lineage, group = defaultGroup }: StoredMessage): string {
   return lineage ?? group
 }
 
-/** The row that takes the place of a stored one in another group. */
+/** Makes the row that replaces a stored row when its message moves to another group. */
 export function forwardedCopy(
   row: StoredMessage,
   { group, lineage = group }: { readonly group: string; readonly lineage?: string },
 ): NewMessage {
   const { id, originalId = id, sourceId = originalId, idempotencyKey: key } = row
   const from = lineageOfRow(row)
-  // The body may be a getter.
+  // Copy `body` explicitly, because it may be a getter that a spread omits.
   const message = { ...row, body: row.body }
   delete message.group
   delete message.lineage
@@ -73,21 +75,25 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // The stored row keeps its id and key, and so continues to absorb duplicates.
+  // The stored row keeps its id and idempotency key, so that it still absorbs duplicates. The new row needs another id.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
-  // The target may have its own copy already, so this restores the message's id and key as far as the row shows them.
+  // The target group may already have its own copy of the message. So that the store recognizes that duplicate, recover
+  // the id and key of the original message as far as the row allows, and derive the target's row from them.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)
   const prefix = keyPrefixOf(from)
   const idempotency = key?.startsWith(prefix) === true && { idempotency: { key: key.slice(prefix.length) } }
   const copy = copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
-  // A rerun is a duplicate only of the target's copy in the same rerun.
+  // A row of a rerun must be a duplicate only of the row that the same rerun has made for the target group.
   return row.rerunId === undefined ? copy : rerunCopy(copy, { rerunId: row.rerunId, asNew: false })
 }
 
-/** The row that runs a succeeded one again. That one continues to absorb duplicates, and its timer has ended. */
+/**
+ * Makes the row with which a rerun handles a succeeded message again. The copy has no idempotency key, because the
+ * original row still absorbs duplicates. It has no timer id, because that timer has ended.
+ */
 export function rerunCopy<T extends MessageMetadata & { readonly id: string }>(
   row: T,
   { rerunId, asNew }: { readonly rerunId: string; readonly asNew: boolean },

@@ -31,7 +31,7 @@ export function isStorableText(text: string): boolean {
  * Refuses messages that a store could not write or could not return unchanged, before anything reaches the caller's
  * transaction.
  *
- * @throws InboxStorageError that names the slot, the field and what was expected.
+ * @throws InboxStorageError that names the index of the message, the field and what was expected.
  */
 export function assertStorable(messages: readonly NewMessage[]): void {
   messages.forEach((message, index) => {

@@ -24,12 +24,15 @@ import {
 import { createKeyCache, type KeyCache, type KeyWait } from './key-cache.ts'
 import type { JobReport } from '../../api/sagas/saga-rules.ts'
 
-/** Continues synchronously if possible: a write has to reach its store before the caller can end the transaction. */
+/**
+ * Like `then`, but synchronous if the value is not a promise. A write has to reach its store before the caller can end
+ * the transaction.
+ */
 export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
   return value instanceof Promise ? value.then(next) : next(value)
 }
 
-/** The cipher of some validated options. Without any, it has no keys, so that encrypted messages wait. */
+/** Returns the cipher for validated options. Without options, the cipher has no keys, so encrypted messages wait. */
 export function cipherOf(
   options: EncryptionOptions = { keys: {} },
   clock: Clock = systemClock,
@@ -61,24 +64,25 @@ export class Cipher implements EncryptionOptions {
     Object.defineProperty(this, cipherBrand, { value: true })
   }
 
-  /** Whether it encrypts new messages. */
+  /** Whether this cipher encrypts new messages. */
   get encrypts(): boolean {
     return this.#options.currentKey !== undefined
   }
 
-  /** Whether keys are in use that their provider fails to refresh. */
+  /** Whether a cached key is still in use although the `keys` function has failed to refresh it. */
   get hasStaleKeys(): boolean {
     return this.#cache.hasStaleKeys()
   }
 
-  /** Logs failed refreshes. If components share the cipher, the first logger stays. */
+  /** Sets the logger for failed refreshes of keys. If several components share the cipher, the first logger is kept. */
   logTo(logger: Logger): this {
     this.#cache.logger ??= isolateLogger(logger)
     return this
   }
 
   /**
-   * Fetches the keys that the options name. An outage of the provider is only logged, like one of the database.
+   * Fetches the keys that the options name. If the key provider is down, that is only logged, as an outage of the
+   * database is.
    *
    * @throws OptionsError if the provider answers without a valid key.
    */
@@ -108,7 +112,10 @@ export class Cipher implements EncryptionOptions {
     return andThen(this.#identityKey('full'), (key) => key.digest(scope, content))
   }
 
-  /** Encrypts the body of a message that has its id. `brief` is for deliveries, which are stored even if their key is lost. */
+  /**
+   * Encrypts the body of a message, which must already have its id. Pass `brief` for a delivery: if its key is lost,
+   * the delivery is then encrypted with a substitute key, so that it can still be stored.
+   */
   encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
     let fetching = this.keyFor(message.tenantId, wait)
     if (wait === 'brief' && fetching instanceof Promise)
@@ -124,14 +131,20 @@ export class Cipher implements EncryptionOptions {
     )
   }
 
-  /** Encrypts a corrected body as the stored one is, since the ids of its follow-ups depend on that key. */
+  /**
+   * Encrypts a corrected body with the same key as the stored body, because the ids of the message's follow-ups depend
+   * on that key.
+   */
   async encryptLike(stored: MessageContent, body: Uint8Array): Promise<Uint8Array> {
     if (!isEncrypted(payloadOf(stored))) return body
     const key = await this.#keyOf(payloadOf(stored), 'full')
     return Buffer.from(key.encrypt(purposeOf(stored), body, key.digest('correction', stored.body)))
   }
 
-  /** The same for a text that replaces a stored one. */
+  /**
+   * Encrypts a text with the same key as the stored text that it replaces. If that text is unencrypted, so is the
+   * result.
+   */
   async encryptTextLike(purpose: string, stored: string, text: string): Promise<string> {
     return keyIdOf(stored) === undefined ? text : (await this.#keyOf(stored, 'full')).encrypt(purpose, text)
   }
@@ -160,12 +173,15 @@ export class Cipher implements EncryptionOptions {
       : (await this.#keyOf(text, wait)).decrypt(purpose, text).toString()
   }
 
-  /** The same for bytes. */
+  /** Like `decryptText`, for bytes. */
   async decryptBytes(purpose: string, bytes: Uint8Array, wait: KeyWait = 'full'): Promise<Uint8Array> {
     return isEncrypted(bytes) ? (await this.#keyOf(bytes, wait)).decrypt(purpose, bytes) : bytes
   }
 
-  /** The error text to store, under the key of its message or else the current one. Undefined if that is not at hand. */
+  /**
+   * Returns the error text to store, encrypted with the key of its message or else with the current key. Returns
+   * undefined if neither key is available without waiting.
+   */
   errorText(error: unknown, message?: MessageContent): string | undefined {
     const content = message === undefined ? '' : payloadOf(message)
     const decrypted = message && atHand(() => this.decryptMessage(message, 'brief'))
@@ -196,7 +212,10 @@ export class Cipher implements EncryptionOptions {
     return this.#cache.get(this.#options.identityKey ?? '', wait)
   }
 
-  /** Held deliveries of one tenant would fill the window of their source, and stop the other tenants. */
+  /**
+   * Returns a substitute for a lost key, and rethrows any other error. Without a substitute, the deliveries of one
+   * tenant would be held until they fill the prefetch window of their source, which would stop the other tenants.
+   */
   async #substituteIfLost(error: unknown): Promise<DataKey> {
     const id = missingKeyOf(error)
     if (id === undefined || !this.#cache.isLost(id)) throw error
@@ -226,19 +245,22 @@ export class Cipher implements EncryptionOptions {
   }
 }
 
-/** Id and tenant are left out: fan-out, timers and the ingress change them. */
+/**
+ * The associated data that binds an encrypted body to its contract. It omits the id and the tenant, because copies for
+ * groups, timers and the ingress change them.
+ */
 function purposeOf({ contractName, contractVersion }: MessageContent): string {
   return `body ${contractName} ${String(contractVersion)}`
 }
 
-/** The result, if there is one without waiting. */
+/** Returns the result of `work` if it is available at once, and undefined if `work` throws or returns a promise. */
 function atHand<T>(work: () => T | Promise<T>): T | undefined {
   try {
     const result = work()
     if (!(result instanceof Promise)) return result
     result.catch(() => undefined)
   } catch {
-    // The dispatch has reported it.
+    // The dispatch of the message has already reported this error.
   }
   return undefined
 }

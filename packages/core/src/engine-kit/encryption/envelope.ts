@@ -13,14 +13,14 @@ export const envelopePrefix = 'litebus-enc1~'
 export const encryptedContentType = 'application/vnd.litebus.encrypted'
 /** Matches a key id. */
 export const keyIdPattern = '[A-Za-z0-9_.:@-]{1,128}'
-/** No header is longer. */
+/** The longest header of an envelope, in bytes. */
 export const maxHeaderBytes = 180
 
 const header = new RegExp(`^${envelopePrefix}[A-Za-z0-9_-]{0,30}~(${keyIdPattern})~`, 'u')
 
 /** Bytes, or the text that a store has decoded from them. */
 export type Content = Uint8Array | string
-/** What decrypting needs of a message. */
+/** The members of a message that are needed to decrypt it. */
 export type MessageContent = Pick<
   StoredMessage,
   'contractName' | 'contractVersion' | 'body' | 'text' | 'tenantId'
@@ -45,11 +45,14 @@ export function keyIdOf(content: Content): string | undefined {
   return header.exec(asciiOf(content, maxHeaderBytes))?.[1]
 }
 
-/** Matches the prefix of the contracts whose bodies a store builds: a line of facts, then the stored body of another row. */
+/**
+ * Matches the contract names of reports: `failureOf` reactions, and the reports of jobs to sagas. A store builds the
+ * body of a report from one line of JSON, followed by the stored body of the reported message.
+ */
 export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
 const reportPrefix = new RegExp(reportPattern, 'u')
 
-/** For such a report, the message within it. */
+/** If a message is a report (see `reportPattern`), returns the reported message that its body contains. */
 export function reportedIn(message: MessageContent): MessageContent | undefined {
   if (!reportPrefix.test(message.contractName) || isEncrypted(message.body)) return undefined
   const { contractName, contractVersion, body } = message
@@ -64,7 +67,10 @@ export function reportedIn(message: MessageContent): MessageContent | undefined 
 export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}~([^~"]+)~`
 const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
 
-/** Starts the body of `unplacedMessages`. If the payload within it is encrypted, a header with its key id follows. */
+/**
+ * The start of the body of a delivery that the home partition keeps (`unplacedMessages`). If the wrapped payload is
+ * encrypted, an envelope header with its key id follows.
+ */
 export const wrapperStart = '{"key":"'
 
 /** The distinct keys that a body needs; undefined stands for a payload in clear text. */

@@ -36,8 +36,8 @@ export interface TimeoutBudget {
 }
 
 /**
- * Creates a full budget: a few messages that always fail block nothing, and an outage dead-letters at most `max` before
- * refills limit the rate.
+ * Creates a full budget. A few messages that always fail can thus become dead letters at once. In an outage, at most
+ * `max` messages become dead letters before the refills limit the rate.
  */
 export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,
@@ -82,9 +82,9 @@ function createBucket(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock
   }
 }
 
-/** One budget per handler and step, since the success of one says nothing about the dependency of another. */
+/** One budget per handler and step, since the success of one handler says nothing about the dependency of another. */
 export interface TimeoutBudgets {
-  /** Whether a message may fail for good. That takes a token, if the category needs one. */
+  /** Whether a message or step may fail permanently. If the budget applies to the category, this takes a token. */
   allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void
@@ -92,11 +92,14 @@ export interface TimeoutBudgets {
   untilToken(): number
 }
 
-/** Per contract. A name can contain an id, so further steps share one budget, which only time refills. */
+/**
+ * The most steps of one contract that have their own budget. The name of a step can contain an id, so the number of
+ * names is unbounded. Further steps share one budget, which time refills, but successes do not.
+ */
 const maxStepBudgets = 10
 const [ofHandler, ofFurtherSteps] = [Symbol('handler'), Symbol('further steps')]
 
-/** Creates the budgets of one processor. It keeps only those that are not full. */
+/** Creates the budgets of one processor. To save memory, budgets that are full again are dropped. */
 export function createTimeoutBudgets(
   options: Required<TimeoutBudgetOptions>,
   clock: Pick<Clock, 'monotonic'>,

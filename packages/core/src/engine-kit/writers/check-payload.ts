@@ -1,4 +1,7 @@
-/* Finds messages that their receiver would read differently: before they are serialized, and afterwards. */
+/*
+ * Finds messages that their receiver would read differently than they were sent. One check runs before serialization,
+ * and one after it.
+ */
 import { validateNow } from '../../api/contracts/contract-registry.ts'
 import { haveSameDates, jsonLosses, jsonLossesButDates, jsonSerializer } from '../../api/contracts/json.ts'
 import type { MessageContract } from '../../api/contracts/message-contract.ts'
@@ -21,7 +24,10 @@ export type PayloadInspector = (contract: MessageContract<unknown>, message: unk
  */
 const dateSamples = 100
 
-/** Refuses what JSON would change, or logs the first such message of each contract. */
+/**
+ * Creates the inspector of one writer. In strict mode, it refuses a message that JSON would change. Otherwise it logs
+ * the first such message of each contract.
+ */
 export function createPayloadInspector({
   strict,
   logger,
@@ -96,8 +102,8 @@ export type RoundTripCheck = (
 ) => Promise<unknown> | undefined
 
 /*
- * A check repeats the validation, so warnings come from a sample per contract: the first message, every hundredth, and
- * the first hundred that JSON changes.
+ * The round-trip check repeats the validation, so it runs only for a sample of each contract: the first message, every
+ * hundredth message, and the first hundred messages that JSON changes.
  */
 const sampleEvery = 100
 const changedSamples = 100
@@ -143,7 +149,10 @@ function deserialize({ serializer = jsonSerializer }: MessageContract<unknown>, 
   return serializer.deserialize(body)
 }
 
-/** Other errors prove nothing: a sender may lack the key to decrypt its own messages. */
+/**
+ * Whether the schema has rejected the message. Other errors do not show that the receiver will fail: for example, a
+ * sender may lack the key to decrypt its own messages.
+ */
 function isRejection(error: unknown): error is PayloadError {
   return error instanceof PayloadError && error.deliveryFault?.part === 'schema'
 }
@@ -169,7 +178,10 @@ function assertAccepted(contract: MessageContract<unknown>, body: Uint8Array): P
   return undefined
 }
 
-/** The input of a schema is stored, not its output. Warns of fields that the schema strips or makes up. */
+/**
+ * Warns of fields that the schema strips, and of values that it generates. LiteBus stores the input of a schema, not
+ * its output, so stripped fields are still sent, and generated values differ in each attempt.
+ */
 async function reviewOutput(
   contract: MessageContract<unknown>,
   body: Uint8Array,
@@ -188,7 +200,8 @@ async function reviewOutput(
   const fields = new Set<string>()
   removeMissing(input, output, '', fields)
   if (fields.size === 0) return
-  // If the schema fails or returns another value without these fields, it does use them, for example to rename them.
+  // Validate again without these fields. If the schema then fails or returns another value, it does use the fields, for
+  // example by renaming them, so no warning is due.
   const without = await Promise.resolve()
     .then(() => validateNow(contract, input))
     .catch(() => undefined)
@@ -198,7 +211,10 @@ async function reviewOutput(
   })
 }
 
-/** The length from which a path in a warning is cut. Otherwise each field of a deep message would cost its depth. */
+/**
+ * A path in a warning is cut at this length. Otherwise the paths of a deeply nested message would take quadratic time
+ * and memory.
+ */
 const maxPathLength = 100
 
 /** Deletes the fields of `input` that `output` lacks, and adds their paths to `removed`. */

@@ -24,7 +24,7 @@ const slotParts: Readonly<Record<string, true>> = {
 /** Options of a batch write. */
 export const batchNames: Names<BatchOptions<unknown>> = { transaction: true }
 
-/** Options of one slot of a batch write. */
+/** Options of one item of a batch write. */
 export const slotNames: Names<WriteOptions> = {
   messageId: true,
   idempotency: true,
@@ -234,7 +234,10 @@ function traceFaults(trace: TraceContext): readonly string[] {
 /** Logs a warning about a contract, unless the same text was logged for it before. */
 export type WarnOnce = (contract: WriteItem['contract'], text: string, fields?: LogFields) => void
 
-/** An ingress writes contract names that come from publishers, so their number is limited. */
+/**
+ * The most warnings that one writer remembers and logs. The limit is needed because an ingress writes contract names
+ * that publishers have chosen.
+ */
 const maxWarnings = 1000
 
 /** Creates the warnings of one writer. */
@@ -274,8 +277,9 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
 }
 
 /**
- * Warns of a follow-up that only its payload identified as a repeat. A retry that starts over cannot be told from a job
- * that resumes at a checkpoint and sends an equal payload, which is then lost.
+ * Warns that a follow-up was dropped as a repeat only because its payload equals an earlier one. That is right for a
+ * retry that starts over. But it loses a message if a job resumes at a checkpoint and sends an equal payload, and
+ * LiteBus cannot tell the two cases apart.
  */
 export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
   const { from, sendKey, messageId, idempotency } = options

@@ -39,7 +39,7 @@ import { prepareNow, type WriterSettings } from './prepare-message.ts'
 import { cipherOf } from '../encryption/cipher.ts'
 import { encryptionRule, type EncryptionOptions } from '../encryption/encryption-options.ts'
 
-/** Options of a writer of either axis. */
+/** Options of a writer for an inbox or an outbox. */
 export interface WriterOptions<TTransaction> {
   /** The inbox or outbox of a storage. */
   readonly store: Pick<
@@ -54,7 +54,10 @@ export interface WriterOptions<TTransaction> {
    * @defaultValue false
    */
   readonly allowUnknownContracts?: boolean
-  /** Writes every message for the processors of this group, under its own id. @defaultValue the default group */
+  /**
+   * Writes every message for the processors of this group, and keeps the message's id.
+   * @defaultValue the default group
+   */
   readonly group?: string
   /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
   readonly groupsOf?: GroupsOf
@@ -75,8 +78,8 @@ export interface WriterOptions<TTransaction> {
   readonly requireTransaction?: boolean
   /**
    * Refuses messages that JSON would silently change: a `Map` becomes `{}`, `NaN` becomes `null`, a `Date` arrives as
-   * text. Also refuses those that their own schema rejects after serialization.
-   * If false, the first such message of each contract is logged.
+   * text. Also refuses messages that their own schema rejects after serialization. If false, the first such message of
+   * each contract is logged.
    * @defaultValue false
    */
   readonly strictPayloads?: boolean
@@ -124,7 +127,7 @@ export interface MessageWriter<TTransaction> {
 }
 
 /**
- * Builds a writer of an axis.
+ * Builds a writer for an inbox or an outbox.
  *
  * @throws OptionsError when the store is of the other axis, or options are not valid.
  */
@@ -273,7 +276,10 @@ function fanOut<TTransaction>(
   return { append, appendWhenReady: append }
 }
 
-/** A message is a repeat if any of its rows existed: the others belong to groups that have subscribed since. */
+/**
+ * Reduces the results of all rows to one result per message. A message is a repeat if any of its rows existed; its new
+ * rows then belong to groups that have subscribed since the first send.
+ */
 function resultsOf(
   copies: readonly (readonly NewMessage[])[],
   results: readonly AppendResult[],
@@ -285,7 +291,10 @@ function resultsOf(
   })
 }
 
-/** The id of a handler's send depends on which earlier sends were rolled back, so it has to know its transaction. */
+/**
+ * Adds the transaction to the options of a handler's send. The id of such a send depends on which earlier sends were
+ * rolled back, so `idOfSend` needs the transaction.
+ */
 function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
   if (transaction === undefined || item.options?.from === undefined) return item
   const options = { ...item.options, transaction }
@@ -315,9 +324,10 @@ function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessa
 }
 
 /**
- * Returns the result of a write to its caller, marking a `TransactionEndedError` as handled. A write whose transaction
- * was already rolled back is refused and logged by its store, and loses nothing. If the caller did not await it, the
- * unhandled rejection would by default end the Node.js process at each such rollback.
+ * Returns the result of a write to its caller, and marks a `TransactionEndedError` as handled.
+ *
+ * If the transaction of a write has already rolled back, the store refuses and logs the write, and nothing is lost. If
+ * the caller has not awaited that write, its unhandled rejection would by default end the Node.js process.
  */
 export function toCaller<T>(writing: Promise<T>): Promise<T> {
   const answer = writing.catch((error: unknown) => {
@@ -327,7 +337,7 @@ export function toCaller<T>(writing: Promise<T>): Promise<T> {
   return answer
 }
 
-/** The part of a receipt that both axes share. */
+/** The part of a receipt that inbox and outbox have in common. */
 export function receiptOf(receipt: StoredReceipt): {
   readonly id: string
   readonly contract: { readonly name: string; readonly version: number }

@@ -70,7 +70,8 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
           : undefined
       if (!isValidated(item) && published?.clearOnBroker !== true) refuseTooLarge(message.body, settings)
       if (published === undefined) return message
-      // The row says what the broker gets, since the relay may be of a release that does not know the contract.
+      // The stored content type tells the relay whether to publish the body encrypted or decrypted. The relay cannot
+      // look that up, because it may belong to a release that does not know the contract.
       const { clearOnBroker, serializer = jsonSerializer } = published
       return {
         ...message,
@@ -175,7 +176,7 @@ function newMessage(
     options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
-  // Like the content type, this matters only on a broker.
+  // Only an outbox stores this flag, because it matters only when the message is published to a broker.
   if (message.idNamesSend === true && settings.storesContentType === true) message.hasSendKey = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
   if (orderingKey !== undefined) message.orderingKey = orderingKey
@@ -196,7 +197,10 @@ function newMessage(
   return message
 }
 
-/** The id that the sender of a handled message knows. Ids of third parties are left out, since a broker may refuse them. */
+/**
+ * The id of the handled message as its sender knows it. A source id that is not a UUID comes from a third party, and is
+ * not used, because a broker may refuse it.
+ */
 function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | undefined {
   return [sourceId, messageId].find(isUuid)
 }

@@ -15,9 +15,9 @@ type OptionalPart = 'chores' | 'partition' | 'jobs' | 'steps' | 'rerunCopies' | 
 
 /** What a store can do, for callers that must act differently without it. */
 export interface StoreCapabilities {
-  /** `completeIn`: it completes a message in the caller's own transaction. */
+  /** `completeIn`: the store can complete a message in the caller's own transaction. */
   readonly openCompletion: boolean
-  /** `completeBatchInTransaction`: it completes several messages in one transaction. */
+  /** `completeBatchInTransaction`: the store can complete several messages in one transaction. */
   readonly batches: boolean
   /** `runGroupRetention`: handler groups can have their own retention. */
   readonly groupRetention: boolean
@@ -25,7 +25,7 @@ export interface StoreCapabilities {
   readonly forwarding: boolean
   /** `startTimers` finds the timers that were cancelled after they had fired. */
   readonly timerStarts: boolean
-  /** It remembers the calls that `forgetTimerCalls` forgets. */
+  /** The store remembers the timer calls of handlers, and has `forgetTimerCalls`. */
   readonly timerCalls: boolean
 }
 
@@ -35,15 +35,15 @@ export interface CompleteStore<TTransaction = unknown>
     Required<Omit<MessageStore<TTransaction>, WithoutFallback | OptionalPart>>,
     Pick<MessageStore<TTransaction>, WithoutFallback | OptionalPart> {
   /**
-   * The object of the storage package. Use it as the key of state that belongs to the store, and pass it to other packages,
-   * which would take a fallback for a capability.
+   * The original store, without fallbacks. Use this object as the key of state that belongs to the store. Also pass
+   * this object to other packages, which would mistake a fallback for a real capability.
    */
   readonly given: MessageStore<TTransaction>
-  /** Its capabilities, read when it was completed. */
+  /** The capabilities of the store, as they were when `completeStore` was called. */
   readonly supports: StoreCapabilities
 }
 
-/** Completes the part of a store that writers use. Each method calls the store before it awaits anything. */
+/** Adds fallbacks to the part of a store that writers use. Each method calls the store before it awaits anything. */
 export function completeAppender<TTransaction>(
   store: Pick<MessageStore<TTransaction>, AppenderMember>,
 ): CompleteAppender<TTransaction> {
@@ -62,8 +62,8 @@ export function completeAppender<TTransaction>(
 }
 
 /**
- * Completes an inbox or outbox. Each call looks its method up on the given store, so a method that is replaced later takes
- * effect. Parts, flags and capabilities are read now.
+ * Adds fallbacks to an inbox or outbox. Each call looks its method up on the given store, so a method that is replaced
+ * later takes effect. Parts, flags and capabilities are read only once, by this function.
  */
 export function completeStore<TTransaction>(store: MessageStore<TTransaction>): CompleteStore<TTransaction> {
   const { chores, partition, jobs, steps, rerunCopies, sagas, deadLetters } = store
@@ -84,7 +84,8 @@ export function completeStore<TTransaction>(store: MessageStore<TTransaction>): 
 
     recordedBy: (telemetry) => store.recordedBy?.(telemetry),
     queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
-    // A lease that is not known to be held gets renewed, which tells.
+    // Without `checkLeases`, report every lease as doubtful. The caller then renews the leases, which shows whether
+    // they are held.
     checkLeases: (leases) => store.checkLeases?.(leases) ?? Promise.resolve(leases.map(() => false)),
     countRefundedRuns: (leases, kind) =>
       store.countRefundedRuns?.(leases, kind) ?? Promise.resolve(leases.map(() => 1)),

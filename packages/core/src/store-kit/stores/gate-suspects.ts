@@ -33,7 +33,10 @@ export interface SuspectGating {
 
 const nothing: LeaseBatch = Object.freeze({ envelopes: [], parked: 0, more: false })
 
-/** Limit on store calls per lease: a suspect that is gone, then ordinary messages, then a newly found suspect. */
+/**
+ * The most store calls in one `lease`. The worst case is a call for a suspect that is gone, a call for ordinary
+ * messages, and a call for a newly found suspect.
+ */
 const mostCalls = 3
 
 /** Combines `leaseOrdinary` and `leaseSuspect` into one `lease`; the gate chooses between them on each call. */
@@ -45,7 +48,10 @@ export function gateSuspects<TTransaction>(
     gate.ended(axis, leases, clock.monotonic())
   }
 
-  /** Unless the gate is `closed`, always reports back with `granted`, even if the store call fails. */
+  /**
+   * Makes one store call, of the kind that the gate allows. Unless the gate is `closed`, this always calls
+   * `gate.granted`, even if the store call fails.
+   */
   const leaseOnce = async (
     request: LeaseRequest,
   ): Promise<SeparateLease & { readonly askAgain: boolean }> => {
@@ -79,7 +85,8 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // Still report the dead letters to the caller; a persistent fault fails its next call.
+        // The second call has failed, but the first has made dead letters, which the caller has to learn of. If the
+        // fault persists, the caller's next lease fails.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -24,7 +24,10 @@ export const leaseRequestDefaults: {
   readonly onKeyDeadLetter: 'block'
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
-/** The longest run of a key. Under tenant limits, the later rows of a run would hold slots and tokens without running. */
+/**
+ * The most rows of one ordering key in one lease. Under tenant limits it is 1, because the later rows of a key would
+ * hold slots and tokens without running.
+ */
 export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
 }
@@ -68,7 +71,10 @@ const limitShape: OptionShape<TenantLimit> = {
   }),
 }
 
-/** Every lease call checks and sends them. */
+/**
+ * The most tenants with their own limits. The number is small because every lease call validates and sends all
+ * overrides.
+ */
 const maxOverrides = 100
 
 const tenantLimitsShape: OptionShape<TenantLimits> = {
@@ -183,7 +189,10 @@ export interface Allowance {
   readonly tokens: number
 }
 
-/** Without a burst, every message would take a lease call, and high rates could not be reached. */
+/**
+ * By default, the burst is the number of messages that the rate allows in this time. Without a burst, every message
+ * would take a lease call, and high rates could not be reached.
+ */
 const defaultBurstMs = 100
 
 /** Whether a request or a processor has a limit across instances. */

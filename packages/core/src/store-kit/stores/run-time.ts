@@ -1,9 +1,12 @@
 import type { Lease } from '../../ports/lease.ts'
 
-/** A store can keep this many milliseconds in 32 bits. */
+/** The longest run time that is recorded, so that a store can keep it in a 32-bit integer. */
 const longestMs = 2 ** 31 - 1
 
-/** Marks the start or end of a run. A store and its processor may have different clocks, and a lease may be frozen. */
+/**
+ * Records on a lease when its handler has started or ended. This uses `performance.now()`, because a store and its
+ * processor may have different clocks. It uses `Reflect.set`, which does not throw if the lease is frozen.
+ */
 export function markRun(lease: Lease, event: 'startedAt' | 'endedAt'): void {
   Reflect.set(lease, event, performance.now())
   // The messages of a failed batch run again under the same leases.

@@ -9,8 +9,9 @@ export type GateDecision = 'shared' | 'suspect' | 'closed'
 /** Options of a {@link SuspectGate}. */
 export interface SuspectGateOptions {
   /**
-   * Longest continuous time that suspects may block ordinary messages, in milliseconds; these then get an equally long
-   * turn. A suspect waits up to half this time for held leases to end, then runs alongside them.
+   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. Ordinary messages then
+   * get an equally long turn. A suspect waits up to half this time for held leases to end, and then runs alongside
+   * them.
    * @defaultValue 5000
    */
   readonly patienceMs?: number
@@ -36,7 +37,7 @@ export interface GateGrant {
   readonly axis: Axis
   /** The leases, possibly none. */
   readonly leases: readonly Lease[]
-  /** Monotonic time at which they expire locally. */
+  /** The monotonic time at which the leases expire locally. */
   readonly untilMs: number
   /** Whether the call saw suspects that it did not lease. Ordinary messages may be paused to give them a turn. */
   readonly suspectsWaiting: boolean
@@ -54,7 +55,9 @@ interface Held {
   readonly untilMs: number
 }
 
-/** How long no suspect is leased after a call for one returned none, for example because its row was locked. */
+/**
+ * If a call for a suspect returns nothing, for example because its row was locked, no suspect is leased for this long.
+ */
 const restMs = 1000
 
 /** Limit on tracked processors, since stopped ones are not removed. */
@@ -64,10 +67,12 @@ const mostClaims = 100
 const pruneMs = 10_000
 
 /**
- * Isolates suspects. A message that lost two leases in a row may be crashing its process, and messages leased with it
- * become suspects too. Processors that share a storage run one suspect at a time, so that it cannot take the others
- * down again. Ordinary messages wait while a suspect runs, and a suspect waits for held leases to end. Both waits are
- * bounded, so that neither an hours-long handler nor a thousand suspects can starve other work.
+ * Isolates suspects. A suspect is a message that has lost two leases in a row, and so may be crashing its process. The
+ * messages that were leased with it become suspects too. Processors that share a storage therefore run one suspect at a
+ * time, so that the faulty message cannot make the others lose their leases again.
+ *
+ * Ordinary messages wait while a suspect runs, and a suspect waits for held leases to end. Both waits are bounded, so
+ * that neither a handler that runs for hours nor a thousand suspects can starve other work.
  *
  * The gate has no clock and does no I/O: times are passed in.
  */
@@ -86,9 +91,12 @@ export class SuspectGate {
   #closedSinceMs: number | undefined
   /** No suspect is leased before this time: it is the turn of ordinary messages. */
   #openUntilMs = Number.NEGATIVE_INFINITY
-  /** No suspect is leased before this time: the last call for one returned none. */
+  /** No suspect is leased before this time, because the last call for a suspect returned nothing. */
   #restsUntilMs = Number.NEGATIVE_INFINITY
-  /** Processors that saw suspects and were denied one; the processor that had the last suspect yields to them. */
+  /**
+   * Processors that saw suspects but were not allowed to lease one. The processor that had the last suspect lets them
+   * go first.
+   */
   readonly #waiting = new Set<string>()
   /** The processor that leased the last suspect, until it has yielded to others. */
   #last: string | undefined
@@ -106,7 +114,7 @@ export class SuspectGate {
     return this.#held.inbox.size + this.#held.outbox.size
   }
 
-  /** Whether a suspect runs, so that no other can for an unknown time. */
+  /** Whether a suspect is running. No other suspect can start until it has ended, which can take any time. */
   get hasRunningSuspect(): boolean {
     return typeof this.#suspect === 'object'
   }
@@ -140,7 +148,7 @@ export class SuspectGate {
     else if (!this.#claims.has(claimant)) this.#claims.set(claimant, undefined)
     if (lease !== undefined) return false
     this.#refused.delete(claimant)
-    // With no ordinary work left, end its turn early so that suspects can run.
+    // No ordinary work is left, so end the turn of ordinary messages early, and let suspects run.
     if (this.#isAlone && this.#refused.size === 0) this.#openUntilMs = nowMs
     return suspectsWaiting && this.#mayRun(nowMs)
   }
@@ -207,7 +215,10 @@ export class SuspectGate {
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }
 
-  /** The processor that had the last suspect yields to waiting ones, but only once: they may have stopped. */
+  /**
+   * Whether the processor that had the last suspect has to let the waiting processors go first. It does so only once,
+   * because they may have stopped.
+   */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false
     this.#last = undefined
@@ -223,7 +234,7 @@ export class SuspectGate {
     return isVacant || nowMs - this.#closedSinceMs >= this.#patienceMs
   }
 
-  /** Reopens the gate: ordinary messages get a turn as long as their wait, at most `patienceMs`. */
+  /** Reopens the gate. Ordinary messages get a turn that is as long as they have waited, but at most `patienceMs`. */
   #open(nowMs: number): void {
     if (this.#closedSinceMs === undefined) return
     this.#openUntilMs = nowMs + Math.min(nowMs - this.#closedSinceMs, this.#patienceMs)

@@ -20,16 +20,22 @@ export interface SendIdentity {
   readonly sendKey?: string
   /** Topic, tenant and ordering key, if the sender specifies them. */
   readonly address?: readonly (string | undefined)[]
-  /** The transaction of the send. If a bus rolls it back, the send does not count as an earlier one. */
+  /**
+   * The transaction of the send. If a bus rolls that transaction back, the send is not counted when later equal sends
+   * are numbered.
+   */
   readonly transaction?: unknown
 }
 
 /**
- * The id of a message that a handler sends. It is the same for every run of the handler on the same message, so that a
- * retry creates no new ids. Derived from inbound id, handler, contract and send key. Without a key, it uses the body,
- * its address and the number of earlier sends of that body to that address, since a handler may send one body to
- * several destinations in varying order. The position among all sends is never used: if a retry took another branch,
- * different messages would get the same id.
+ * The id of a message that a handler sends. The id is the same in every run of the handler on the same message, so that
+ * a retry creates no new messages.
+ *
+ * The id is derived from the id of the handled message, the handler, the contract and the send key. Without a send key,
+ * it is derived from the body, the address, and the number of earlier sends of that body to that address. The address
+ * counts because a handler may send one body to several destinations in varying order.
+ *
+ * The position among all sends is never used: if a retry took another branch, different messages would get the same id.
  */
 export function idOfSend({
   from,
@@ -41,7 +47,7 @@ export function idOfSend({
 }: SendIdentity): string {
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
-  // A plain hash would let a reader of the id confirm a guessed body.
+  // Use a keyed digest if the message has a key. A plain hash would let a reader of the id confirm a guessed body.
   const digest =
     executionOf(from).key?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
   // Omit an empty address, so that ids still match those of stored messages.
@@ -51,8 +57,9 @@ export function idOfSend({
 }
 
 /**
- * The `stepId` of a step, and the handler name from which the ids of its sends derive. `generation` is the rerun that has last
- * given the step a new id, or else the number of corrections of its message.
+ * Returns the `stepId` of a step, and the handler name from which the ids of the step's sends are derived. `generation`
+ * is the id of the last rerun that gave the step a new `stepId`. Without such a rerun, it is the number of corrections
+ * of the message.
  */
 export function identityOfStep(
   { messageId, handler: workflow }: Pick<HandlerIdentity, 'messageId' | 'handler'>,
@@ -78,7 +85,10 @@ export function idOfDelivery(destination: string, sourceId: string): string {
   return idsOfDeliveries(destination)(sourceId)
 }
 
-/** The destination for `idOfDelivery` if several services read one source, as they do a Kafka topic. */
+/**
+ * The `destination` to pass to `idOfDelivery`. It includes the service, because several services can read one source,
+ * such as a Kafka topic.
+ */
 export function sourceInService(source: string, service: string | undefined): string {
   return service === undefined ? source : JSON.stringify([service, source])
 }
@@ -90,8 +100,9 @@ export function idsOfDeliveries(destination: string): (sourceId: string) => stri
 }
 
 /**
- * The deduplication id of a hop (retry copy, dead-letter copy, redrive). Only a republish of the same hop repeats it.
- * With the message id instead, a deduplicating destination would drop the copy as a duplicate.
+ * The deduplication id of a hop: a copy that is published for a retry, a dead letter or a redrive. The id is the same
+ * only if the same hop is published again. With the message id instead, a deduplicating destination would drop the copy
+ * as a duplicate.
  */
 export function idOfHop(hop: {
   readonly messageId: string
@@ -117,22 +128,30 @@ type OnRollback = (undo: () => void) => void
 
 const rollbacks = processWide('rollbacks', () => new WeakMap<object, OnRollback>())
 
-/** Lets the writes in a transaction learn that they were rolled back. Those in other transactions keep their numbers. */
+/**
+ * Registers how to learn that the writes in a transaction were rolled back, so that `nextNumberedId` can reuse their
+ * numbers. Writes in transactions that are not registered keep their numbers after a rollback.
+ */
 export function announceRollbacks(transaction: object, onRollback: OnRollback): void {
   rollbacks.set(transaction, onRollback)
 }
 
-/** For each attempt and name, the numbers whose writes were rolled back, the lowest last. */
+/** The numbers that rollbacks have freed, by attempt and by the name of the write. Each list is in descending order. */
 const freed = processWide('freedOccurrences', () => new WeakMap<object, Map<string, number[]>>())
 
-/** Records that the store already had a write of this id. An earlier attempt has committed it, so no rollback frees its number. */
+/**
+ * Records that the store already had a message with this id. An earlier attempt has committed that message, so a
+ * rollback in this attempt must not free its number.
+ */
 export function recordRepeat({ sent }: HandlerIdentity, id: string): void {
   sent.set(`repeat ${id}`, 1)
 }
 
 /**
- * Numbers the equal writes of a handler's attempt from 0, and returns the id of the next one. The number of a write that a
- * rollback has removed is used again, so that an attempt which repeats a transaction derives the same ids as one that does not.
+ * Returns the id for the next write of a handler's attempt. Equal writes have the same `name`, and are numbered from 0.
+ *
+ * If a rollback has removed a write, its number is used again. An attempt that repeats a transaction therefore derives
+ * the same ids as an attempt that succeeds at the first try.
  */
 export function nextNumberedId(
   { sent }: HandlerIdentity,

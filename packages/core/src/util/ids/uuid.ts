@@ -2,7 +2,10 @@ import { hash, randomUUID } from 'node:crypto'
 import { ArgumentError } from '../../api/errors/errors.ts'
 
 const form = 'xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx'
-/** Written out, since V8 takes nearly twice as long with counted repetitions. */
+/**
+ * The pattern repeats the character class for each digit, because V8 takes nearly twice as long with counted
+ * repetitions such as `{8}`.
+ */
 const pattern = new RegExp(`^${form.replaceAll('x', '[0-9a-f]')}$`)
 
 /** Tells whether text is a UUID in lower case. */

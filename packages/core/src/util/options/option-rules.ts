@@ -12,8 +12,8 @@ export interface PortRule {
 }
 
 /**
- * The required type of an option; `?` marks it as optional. `any`: the type is not checked. `filter`: a list whose
- * omission matches everything, so an explicit `undefined` is rejected.
+ * The required type of an option. A `?` marks the option as optional. With `any`, the type is not checked. A `filter`
+ * is a list that matches everything if it is omitted, so an explicit `undefined` is rejected.
  */
 export type OptionKind =
   'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
@@ -86,7 +86,7 @@ export const optional: {
   readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
   /** Makes `null` select the default too, as it may in configuration from JSON. */
   readonly nullable: (rule: DefaultedRule) => DefaultedRule
-  /** Adds a check that words its own faults. */
+  /** Adds a check that writes the texts of its own faults. */
   readonly checked: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule
   /** Adds a condition, with the fault `expected {name} {expected}, found {value}; {advice}`. */
   readonly where: (

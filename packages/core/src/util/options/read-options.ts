@@ -119,7 +119,8 @@ export function resolveGroup<T extends object>(
   const misnamed = optionFaults(prefix, given, { shape })
   if (kindOf(given) !== 'object') return { options: defaultsOf(shape) as Required<T>, faults: misnamed }
   const options = withDefaults(given, shape)
-  // A value of the wrong type has its fault already, and range checks rely on the type.
+  // Check the ranges only of values with the right type. Any other value already has a fault, and range checks rely on
+  // the type.
   const typed = Object.entries<OptionRule>(shape).filter(
     ([name, rule]) => faultOf(name, Reflect.get(options, name), rule).length === 0,
   )
