@@ -27,7 +27,9 @@ export interface LimitOverride {
   readonly rateLimit?: RateLimit | false
 }
 
-/** Changes a {@link LimitOverride}. An omitted member stays as it is, and `null` returns to the option. */
+/**
+ * Changes a {@link LimitOverride}. An omitted member stays as it is. With `null`, the option in the code applies again.
+ */
 export type LimitPatch = { readonly [Name in keyof LimitOverride]?: LimitOverride[Name] | null | undefined }
 
 /** A change of a group's limits. */

@@ -17,9 +17,15 @@ export interface Lease {
   result?: string | undefined
   /** The contract version of the handler that returned `result`. It is stored with it. */
   resultVersion?: number | undefined
-  /** The id of a copy of the job, which readers then follow. With a `result`, a saga keeps that copy and appends it later. */
+  /**
+   * Set if the job continues as another message: the id of that message, which readers of the job then follow. If
+   * `result` is set too, a saga keeps that message and appends it later.
+   */
   movedTo?: string | undefined
-  /** Set by the holder of a job. `renew` and `checkLeases` abort it if they find the job stopping; see `WorkflowLifetime`. */
+  /**
+   * Set by the holder of a job's lease. `renew` and `checkLeases` abort this controller if they find that the job is
+   * being stopped; see `WorkflowLifetime`.
+   */
   cancellation?: AbortController | undefined
   /** When its handler started, by `performance.now()`; set by the holder. */
   startedAt?: number
@@ -78,15 +84,22 @@ export interface LeaseRequest {
   /** Maximum number of rows per ordering key in one lease call. @defaultValue 100 */
   readonly maxPerKey?: number
   /**
-   * How many runs in a row an ordering key gets before it goes to the back of the line, 1 to 10 000. A store may ignore it.
+   * How many lease calls in a row may serve one ordering key before the key goes to the end of the queue, 1 to 10 000.
+   * A store may ignore it.
    * @defaultValue 1
    */
   readonly runsPerTurn?: number
-  /** How many messages a polling processor offers to start at once. While it has slots to spare, a store may let its peers poll less. */
+  /**
+   * How many messages the polling processor could start at once. While this processor has free slots, a store may let
+   * other processors poll less often.
+   */
   readonly freeSlots?: number
   /** The caller polls again within this time, so `nextDueInMs` may omit later rows. @defaultValue no limit */
   readonly lookAheadMs?: number
-  /** Lets the store lease new messages under this request, until the next one. Requires `leaseFeatures.offer`. */
+  /**
+   * Allows the store to lease new messages on the terms of this request, without a poll, until the next request.
+   * Requires `leaseFeatures.offer`.
+   */
   readonly offer?: SlotOffer
   /** Asks for the messages that the store has leased under an `offer`, instead of a search. */
   readonly claim?: object
@@ -125,8 +138,8 @@ export interface LeaseRequest {
    */
   readonly handles?: readonly ContractSelector[]
   /**
-   * Whether the handlers of `handles` apply the records of `WorkflowLifetime`. Otherwise a store that processes share leaves out the
-   * jobs that need them.
+   * Whether the handlers of the contracts in `handles` apply the records of `WorkflowLifetime`. If not, a store that
+   * several processes share does not lease the jobs that need those records.
    * @defaultValue false
    */
   readonly keepsWorkflowLifetime?: boolean
@@ -142,7 +155,10 @@ export interface LeaseRequest {
 export interface SlotOffer {
   /** How many messages it could start now. */
   freeSlots(): number
-  /** Makes it call `lease` with this `claim` and `limit`. The store has to start leasing after this call, not before it. */
+  /**
+   * Makes the processor call `lease` with this `claim` and `limit`. The store has to start leasing after this call, not
+   * before it.
+   */
   lease(claim: object, limit: number): Promise<unknown>
 }
 
@@ -163,7 +179,10 @@ export interface RateLimit {
   readonly max: number
   /** The period in milliseconds. */
   readonly perMs: number
-  /** Messages that may start together after an idle time. @defaultValue those of 100 ms, from 1 to `max` */
+  /**
+   * How many messages may start together after an idle time.
+   * @defaultValue the number that the rate allows in 100 ms, from 1 to `max`
+   */
   readonly burst?: number
 }
 
@@ -218,14 +237,15 @@ export interface LeaseBatch {
    */
   readonly withheld?: boolean
   /**
-   * True if a success need not be followed by a poll: `waitForWork` resolves for new messages, and for those that have waited for it.
-   * Requires `leaseFeatures.isWatched`.
+   * True if a success need not be followed by a poll, because `waitForWork` resolves both for new messages and for
+   * messages that have waited for that success. Requires `leaseFeatures.isWatched`.
    * @defaultValue false
    */
   readonly isWatched?: boolean
   /**
-   * The successes of this batch may be kept until it aborts, and then stored together with others. It aborts soon, and at once
-   * if a message may be waiting for them. Batches may share one.
+   * The processor may defer the successes of this batch until this signal aborts, and then store them together with
+   * others. The signal aborts soon, and at once if a message may be waiting for those successes. Batches may share a
+   * signal.
    * @defaultValue they are stored at once
    */
   readonly settleBy?: AbortSignal

@@ -12,7 +12,10 @@ export interface MessageFilter {
   readonly contracts?: readonly string[]
   /** Any of these tenants; the empty string stands for no tenant. */
   readonly tenants?: readonly string[]
-  /** Any of these handler groups. Once its payload is deleted, a message counts as `default`, unless its group has its own retention. */
+  /**
+   * Any of these handler groups. After retention has deleted its payload, a message counts as one of the group
+   * `default`, unless its own group has its own retention.
+   */
   readonly groups?: readonly string[]
   /** This ordering key. */
   readonly orderingKey?: string
@@ -78,9 +81,12 @@ export interface StatusCounts {
   readonly retryScheduled: number
   /** Dead letters. */
   readonly parked: number
-  /** Those of `parked` that an operator has cancelled; absent if there are none. */
+  /** How many of the dead letters in `parked` an operator has cancelled. Absent if there are none. */
   readonly cancelled?: number
-  /** Age of the oldest due message in milliseconds, except those of blocked keys; absent when none is due. */
+  /**
+   * The age of the oldest due message in milliseconds, ignoring messages that wait behind a dead letter. Absent if no
+   * message is due.
+   */
   readonly oldestDueAgeMs?: number
   /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */
   readonly keysBlocked: number
@@ -90,7 +96,11 @@ export interface StatusCounts {
 export interface RetentionRequest {
   /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days */
   readonly retentionMs?: number
-  /** Their identity and key are deleted after this time, in milliseconds, but not before the payload. @defaultValue 30 days */
+  /**
+   * The id and idempotency key of a succeeded message are deleted after this time, in milliseconds, but not before its
+   * payload.
+   * @defaultValue 30 days
+   */
   readonly dedupRetentionMs?: number
   /** Limit per run on payloads, and separately on identities. @defaultValue 10 000 */
   readonly limit?: number
@@ -102,13 +112,16 @@ export interface RetentionScope {
   readonly groups: readonly string[]
   /** Whether it applies to all other groups instead. */
   readonly isExcluded: boolean
-  /** `next` of the previous run with these groups, so that the messages of other groups are read only once. */
+  /**
+   * The `next` cursor of the previous run with the same groups. With it, the messages of other groups are read only
+   * once.
+   */
   readonly after?: string | undefined
 }
 
 /** How far a retention run for some groups has come. */
 export interface RetentionProgress {
-  /** Messages that it read. Below the limit, nothing is left to delete. */
+  /** The number of messages that the run has read. If it is below the limit, nothing is left to delete. */
   readonly examined: number
   /** Cursor for the next run. */
   readonly next?: string | undefined

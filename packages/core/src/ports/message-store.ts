@@ -75,9 +75,9 @@ export interface AppendOptions<TTransaction> {
 /** Writes messages. */
 export interface MessageAppender<TTransaction> {
   /**
-   * Writes all messages or none, in one statement, and returns one result per slot.
+   * Writes all messages or none, in one statement, and returns one result per message.
    *
-   * @throws IdempotencyConflictError when a slot conflicts; nothing is written, the transaction is usable.
+   * @throws IdempotencyConflictError when a message conflicts; nothing is written, the transaction is usable.
    * @throws DuplicateInFlightError when a key is being written by another transaction; likewise.
    * @throws InvalidOperationError when the passed transaction is not open.
    * @throws TransactionEndedError when it was rolled back before the write, because the caller did not wait for it.
@@ -119,8 +119,8 @@ export interface MessageLeaser<TTransaction> {
   /** Records outcomes in one round trip; returns one result per outcome. Settling the same lease twice is `leaseLost`. */
   settle(outcomes: readonly SettleOutcome[], options?: SettleOptions): Promise<readonly SettleResult[]>
   /**
-   * Releases leases without using their attempts; lost leases are ignored. With `delayMs`, even 0, the messages go behind
-   * those that are ready by then. Without it, they keep their turn.
+   * Releases leases without using their attempts; lost leases are ignored. With `delayMs`, even 0, the messages are
+   * queued behind the messages that are ready by then. Without it, they keep their position in the queue.
    */
   release(leases: readonly Lease[], options?: { readonly delayMs?: number }): Promise<void>
   /**
@@ -134,9 +134,11 @@ export interface MessageLeaser<TTransaction> {
     options?: SettleOptions,
   ): Promise<SettleResult>
   /**
-   * Like `completeInTransaction`, for one or more distinct leases of one owner and group. If any is lost, all roll back.
-   * Work that handles the messages one after another awaits `beforeNext` between them, if the store passes it. It rejects
-   * if the transaction cannot take another message.
+   * Like `completeInTransaction`, for one or more distinct leases of one owner and group. If any lease is lost, the
+   * whole transaction rolls back.
+   *
+   * If the store passes `beforeNext`, work that handles the messages one after another awaits it between them.
+   * `beforeNext` rejects if the transaction cannot take another message.
    * @defaultValue absent: batch handlers are refused
    */
   completeBatchInTransaction?(
@@ -220,17 +222,26 @@ export interface MessageStore<TTransaction = unknown>
     TimerInbox {
   /** Which axis this store holds. */
   readonly axis: Axis
-  /** Periodic work that one instance does for all. @defaultValue each instance does its own */
+  /** Coordinates periodic work that one instance does for all instances. @defaultValue each instance does its own */
   readonly chores?: SharedChores
-  /** Inbox only, for the whole storage. @defaultValue the storage cannot be a partition */
+  /**
+   * Records which partition this storage is. Only an inbox has this member.
+   * @defaultValue the storage cannot be a partition
+   */
   readonly partition?: PartitionRecord
-  /** Inbox only. @defaultValue a bus refuses `defineJob` and `failureOf` */
+  /**
+   * Stores the results and progress of jobs. Only an inbox has this member.
+   * @defaultValue a bus refuses `defineJob` and `failureOf`
+   */
   readonly jobs?: JobStore
-  /** Inbox only. @defaultValue resumable handlers fail */
+  /** Stores the steps of workflows. Only an inbox has this member. @defaultValue resumable handlers fail */
   readonly steps?: StepStore<TTransaction>
-  /** Inbox only. @defaultValue a rerun refuses `sends` */
+  /**
+   * Stores what the copies of a rerun may send. Only an inbox has this member.
+   * @defaultValue a rerun refuses `sends`
+   */
   readonly rerunCopies?: RerunCopies
-  /** Inbox only. @defaultValue a bus refuses `sagas` */
+  /** Stores saga instances. Only an inbox has this member. @defaultValue a bus refuses `sagas` */
   readonly sagas?: SagaStore<TTransaction>
   /** The optional members of a lease request or batch that it supports. @defaultValue none */
   readonly leaseFeatures?: Readonly<
@@ -257,8 +268,8 @@ export interface MessageStore<TTransaction = unknown>
    */
   forward?(lease: Lease, messages: readonly NewMessage[]): Promise<SettleResult>
   /**
-   * Counts a run of each leased message, before its release. Returns each message's total of that kind since it was stored or
-   * requeued, or 0 if the lease is lost.
+   * Counts a run that uses no attempt for each leased message, before its release. Returns for each message how many
+   * runs of that kind it has had since it was stored or requeued, or 0 if its lease is lost.
    * @defaultValue the delay between such runs does not grow
    */
   countRefundedRuns?(leases: readonly Lease[], kind: RefundedRun): Promise<readonly number[]>

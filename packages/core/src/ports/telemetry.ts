@@ -67,8 +67,9 @@ export interface Telemetry {
   /** The active trace context, which is attached to written messages. @defaultValue none */
   currentTrace?(): TraceContext | undefined
   /**
-   * Runs work whose calls to a broker or store other instrumentations should not record: `startSpan` records them, or
-   * they are housekeeping. This applies to everything that the work starts, until `ended` aborts.
+   * Runs work whose calls to a broker or store other instrumentations should not record. Either `startSpan` already
+   * records those calls, or they are housekeeping. This applies to everything that the work starts, until `ended`
+   * aborts.
    * @defaultValue the work is called directly, so other instrumentations record it, even if LiteBus has no span for it
    */
   unrecorded?<T>(work: () => T, ended?: AbortSignal): T

@@ -10,7 +10,10 @@ export interface TimerKey {
   readonly key: string
 }
 
-/** `alreadyStarted`: a handler has started for the timer's message. That is remembered for seven days. */
+/**
+ * The result of cancelling a timer. `alreadyStarted` means that a handler has started for the timer's message; LiteBus
+ * remembers that for seven days.
+ */
 export type CancelOutcome = 'cancelled' | 'alreadyStarted' | 'notFound'
 
 /** The state of one recurring message under one expression. Times are milliseconds since the epoch. */
@@ -52,38 +55,58 @@ export interface TimerState {
   readonly nextTimerAt: number | undefined
   /** All schedules. */
   readonly schedules: readonly ScheduleRow[]
-  /** Whether {@link TimerStore.merge} has work. Until then, each trigger counts as a pending timer. */
+  /**
+   * Whether there are triggers for {@link TimerStore.merge} to apply. A trigger is a stored request for a unique or
+   * debounced job. Until it is merged, it counts as a pending timer.
+   */
   readonly hasTriggers?: boolean
 }
 
 /** How a timer is set or cancelled. */
 export interface TimerCall {
-  /** A UUID. A later call with the same one changes nothing, and returns the outcome of the first. */
+  /**
+   * A UUID that identifies the call. A later call with the same id changes nothing, and returns the outcome of the
+   * first call.
+   */
   readonly callId?: string | undefined
-  /** Values of `callId` to forget, unless this call is a repeat. A call that lists its own is none, and replaces that record. */
+  /**
+   * The `callId` values of earlier calls that the store is to forget, unless this call is a repeat. If the list has
+   * this call's own `callId`, the call does not count as a repeat, and replaces the record of the earlier call.
+   */
   readonly undoes?: readonly string[]
   /**
-   * In a rerun: a UUID for the timer, under which each change is recorded, and the `rerunPosition` of the message. A
-   * `callId` from before that change counts as new, unless its message has an earlier position, or is the same and has made
-   * that call in a rerun.
+   * Set in a rerun. `id` is a UUID for the timer, under which the store records each change that a rerun makes.
+   * `position` is the `rerunPosition` of the handled message.
+   *
+   * A call whose `callId` was recorded before that change counts as new, with two exceptions:
+   *
+   * - Its message has an earlier position than the message that made the change.
+   * - Its message is the one that made the change, and has already made this call in a rerun.
    */
   readonly rerunMark?: { readonly id: string; readonly position: number } | undefined
   /** Called if the `callId` of a `set` is known, with the message id of the first call. */
   readonly onRepeat?: (messageId: string) => void
-  /** First waits for the other transactions that have set this, since they lock many timers in any order. */
+  /**
+   * If true, the call first waits for all other open transactions that have set this flag. Such transactions lock many
+   * timers in any order, and could otherwise deadlock.
+   */
   readonly isSerialized?: boolean
 }
 
 /** How a timer that has not started reacts to the next `set`, and whether it repeats. */
 export interface TimerRules {
   /**
-   * Sets a deadline for the due time, which later calls with this option cannot extend. After the deadline, such a call
-   * leaves a fired message in the inbox, unless an earlier one waits there, and starts a new timer. A cancel withdraws both.
+   * Sets a deadline for the due time, which later calls with this option cannot extend.
+   *
+   * If the timer has fired and the deadline has passed, such a call leaves the timer's message in the inbox, and starts
+   * a new timer. It does not do so if an earlier message of the timer is also waiting there. A `cancel` withdraws both
+   * the message and the new timer.
    */
   readonly maxWaitMs?: number | undefined
   /**
-   * Joins a unique timer that is pending, or whose rows all wait in the inbox. That timer keeps its message, and does not
-   * start while the transaction is open. Only with `maxWaitMs` can its due time become later.
+   * If a unique timer with this key is pending, or all its rows are waiting in the inbox, the call joins that timer
+   * instead of replacing it. The timer keeps its message, and does not start while the transaction is open. Its due
+   * time can become later only with `maxWaitMs`.
    */
   readonly isUnique?: boolean | undefined
   /** Called with the message id of the timer that the call has joined. */
@@ -100,12 +123,15 @@ export interface NewTimer extends TimerCall, TimerRules {
   readonly message: NewMessage
   /** When it fires. */
   readonly due: Visibility
-  /** For a trigger: if it joins another message, `JobStore.read` reports its id as moved there. */
+  /**
+   * For a trigger of a job: if the trigger joins another message, `JobStore.read` reports that the job has moved to the
+   * id of that message.
+   */
   readonly isJob?: boolean
   /**
-   * Lets the store replace the random id of the message with one that repeats after a restore: the first that is not reserved, of a
-   * series derived from this text. That id stays reserved for 30 days after the due time, unless a call replaces or cancels
-   * the timer before it fires. A store may ignore this.
+   * Lets the store replace the random id of the message with an id that is the same after a restore. The store derives
+   * a series of ids from this text, and takes the first that is not reserved. That id stays reserved for 30 days after
+   * the due time, unless a call replaces or cancels the timer before it fires. A store may ignore this option.
    */
   readonly idSeed?: string | undefined
   /** Called with the message id that the store has derived from `idSeed`. */
@@ -134,7 +160,7 @@ export interface TimerTick {
 
 /** Options of {@link TimerStore.fire}. */
 export interface FireOptions {
-  /** Computes the tick of a recurring timer. Without it, those do not fire. */
+  /** Computes the tick of a recurring timer. Without this function, recurring timers do not fire. */
   readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
@@ -149,8 +175,9 @@ export interface FireOptions {
 /** The part of an inbox through which its processors take part in timers. */
 export interface TimerInbox {
   /**
-   * Called before a handler runs for messages with these values of `timerId`. Returns those that were cancelled; the
-   * others can no longer be. Returns undefined, and changes nothing, while an open transaction is cancelling one.
+   * Called before a handler runs for the messages with these values of `timerId`. Returns the ids of the timers that
+   * were cancelled. The other timers can no longer be cancelled afterwards. While an open transaction is cancelling one
+   * of the timers, returns undefined and changes nothing.
    */
   startTimers?(timerIds: readonly string[]): Promise<readonly string[] | undefined>
   /** Forgets these values of {@link TimerCall.callId}. */
@@ -163,7 +190,10 @@ export interface TimerStore<TTransaction = unknown> {
   readonly appliesRules?: boolean
   /** Whether it applies {@link FireOptions.onlyJobs}. @defaultValue false */
   readonly firesJobsAlone?: boolean
-  /** Sets a timer. `rescheduled`: it replaces one of the same contract, tenant and key that has not started. */
+  /**
+   * Sets a timer. Returns `rescheduled` if that replaces a timer with the same contract, tenant and key whose handler
+   * has not started.
+   */
   set(timer: NewTimer, transaction?: TTransaction): Promise<'scheduled' | 'rescheduled'>
   /**
    * Like `set`, for a timer that is still being prepared. Binds to the transaction immediately, and precedes its later
@@ -172,9 +202,12 @@ export interface TimerStore<TTransaction = unknown> {
    */
   setWhenReady?(timer: Promise<NewTimer>, transaction: TTransaction): Promise<'scheduled' | 'rescheduled'>
   /**
-   * Like `setWhenReady` for each of some unique or debounced timers, all or none, but neither waits nor makes others wait.
-   * The calls take effect when they are merged, after their commit, so the outcomes are forecasts. `onJoin` names only a job
-   * that starts after that commit. A `cancel`, or a `set` that is not unique, supersedes the triggers that it sees.
+   * Stores requests for unique or debounced timers, called triggers: all of them or none. Unlike `setWhenReady`, it
+   * neither waits for other transactions nor makes them wait.
+   *
+   * A trigger takes effect when it is merged into its timer, after its commit, so the returned outcomes are
+   * predictions. `onJoin` names only a job that starts after that commit. A `cancel`, or a `set` that is not unique,
+   * overrides the triggers that it sees.
    *
    * A store with this method also applies `skipsOverlap`, and lets no dead letter block a `timerOrderingKey`.
    */
@@ -183,8 +216,8 @@ export interface TimerStore<TTransaction = unknown> {
     transaction?: TTransaction,
   ): Promise<readonly ('scheduled' | 'rescheduled')[]>
   /**
-   * Applies one batch of committed triggers to the timers that are not locked, and returns whether more may be left. `fire`
-   * does so too, and `startTimers` for its own timers.
+   * Applies one batch of committed triggers to the timers that are not locked, and returns whether more may be left.
+   * `fire` also merges triggers, and `startTimers` merges those of the timers that it is given.
    */
   merge?(): Promise<boolean>
   /** Removes a timer that has not started. It does not start while the transaction is open. */

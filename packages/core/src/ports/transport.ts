@@ -76,8 +76,9 @@ export interface TransportCapabilities {
 /** The capabilities of an ordered source whose acks take a round trip. */
 export interface PipelinedCapabilities extends TransportCapabilities {
   /**
-   * If a message is requeued or its ack is lost, the later ones of its key are redelivered after it. So the next one need not
-   * wait for the response to an ack. @defaultValue false
+   * True if the broker redelivers the later messages of a key after a message that is requeued, or whose ack is lost.
+   * The next message of the key can then start without waiting for the response to an ack.
+   * @defaultValue false
    */
   readonly pipelinedAcks?: boolean
 }

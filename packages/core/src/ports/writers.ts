@@ -48,14 +48,19 @@ export interface WriteOptions extends Omit<
    */
   readonly keepsFirstBody?: boolean
   /**
-   * Context of the handler that sends: the id is derived from it, so that a retried handler sends the same message;
-   * tenant, correlation id and trace are inherited, and the handled message becomes the cause. If the handler is
-   * transactional, the write joins its transaction.
+   * The context of the handler that sends the message. It has these effects:
+   *
+   * - The id of the message is derived from the context, so that a retried handler sends the same message.
+   * - The message inherits tenant, correlation id and trace, and the handled message becomes its cause.
+   * - If the handler is transactional, the write joins its transaction.
    */
   readonly from?: HandlerIdentity
-  /** Distinguishes the sends of one handler. Without it, they are distinguished by body and occurrence count. */
+  /**
+   * Identifies this send among the sends of one handler, so that a retry does not repeat it even if its payload
+   * differs. Without a key, a send is identified by its body, and by the number of equal sends before it.
+   */
   readonly sendKey?: string
-  /** At ingress: the id under which the source delivered it. */
+  /** For a received message: the id under which its source delivered it. */
   readonly sourceId?: string
 }
 
@@ -65,13 +70,13 @@ export interface TransactionalWriteOptions<TTransaction> extends WriteOptions {
   readonly transaction?: TTransaction
 }
 
-/** One slot of a batch write. */
+/** One message of a batch write. */
 export interface WriteItem {
   /** Contract of the message. */
   readonly contract: MessageContract<unknown>
   /** The message. */
   readonly message: unknown
-  /** Options of this slot. */
+  /** Options of this message. */
   readonly options?: WriteOptions
 }
 
@@ -123,7 +128,7 @@ export interface Inbox<TTransaction = unknown> {
     message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<InboxReceipt>
-  /** Stores all messages or none, in one statement; one receipt per slot. */
+  /** Stores all messages or none, in one statement, and returns one receipt per message. */
   acceptBatch(
     items: readonly WriteItem[],
     options?: BatchOptions<TTransaction>,
@@ -138,7 +143,7 @@ export interface Outbox<TTransaction = unknown> {
     message: Payload<TInput> | PayloadOf<TContract>,
     options?: TransactionalWriteOptions<TTransaction>,
   ): Promise<OutboxReceipt>
-  /** Stores all messages or none, in one statement; one receipt per slot. */
+  /** Stores all messages or none, in one statement, and returns one receipt per message. */
   enqueueBatch(
     items: readonly WriteItem[],
     options?: BatchOptions<TTransaction>,

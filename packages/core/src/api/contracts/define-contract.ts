@@ -20,7 +20,8 @@ import type { ContractWithInput, MessageContract } from './message-contract.ts'
  */
 export function defineContract<T, TInput>(
   contract: Omit<MessageContract<T>, 'schema'> & { readonly schema: StandardSchemaV1<TInput, T> },
-  // In a generic wrapper the condition stays unresolved. It would accept neither type; its property accepts both.
+  // Inside a generic function, TypeScript cannot resolve this condition, and would accept neither `T` nor `TInput`.
+  // Wrapping both branches in an object and reading its property makes it accept both.
 ): ContractWithInput<T, (unknown extends TInput ? { type: T } : { type: TInput })['type']>
 /** Declares a contract whose senders and handlers use the same type. */
 export function defineContract<T>(contract: MessageContract<T>): MessageContract<T>

@@ -1,7 +1,9 @@
 import { addressedPrefix } from '../../transport-kit/wire/addressed-name.ts'
 import { optional, type DefaultedRule } from '../../util/options/option-rules.ts'
 
-/** Contracts that a service receives but does not handle: names or contracts, or a test of the name. */
+/**
+ * Contracts that a service receives but does not handle: a list of names or contracts, or a function that tests a name.
+ */
 export type IgnoredContracts = readonly (string | { readonly name: string })[] | ((name: string) => boolean)
 
 /** The rule of an `ignore` option. */

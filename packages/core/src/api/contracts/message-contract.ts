@@ -23,7 +23,10 @@ export interface MessageContract<T> {
   readonly version: number
   /** For an event: the stream on which it is published. Events of one stream and ordering key keep their order. */
   readonly stream?: string
-  /** For an event that moves to another stream: its previous one. Subscribers receive from both. */
+  /**
+   * For an event that has moved to another stream: the name of its previous stream. Subscribers receive from both
+   * streams.
+   */
   readonly movedFrom?: string
   /** For a command: the service that handles it. */
   readonly receiver?: string
@@ -33,11 +36,17 @@ export interface MessageContract<T> {
   readonly upcast?: Readonly<Record<number, Upcaster>>
   /** Serializer of this contract. @defaultValue JSON in UTF-8 */
   readonly serializer?: PayloadSerializer
-  /** With `encryption`: it crosses the broker in clear text, and is encrypted only at rest. @defaultValue false */
+  /**
+   * With `encryption`: the message crosses the broker unencrypted, and is encrypted only in the database.
+   * @defaultValue false
+   */
   readonly clearOnBroker?: boolean
   /** Set by `defineJob`: the Standard Schema of the handler's result, or `true`. */
   readonly result?: StandardSchemaV1 | true
-  /** For a job: upcasters of stored results, keyed by the version that they convert from. A version without one is read unchanged. */
+  /**
+   * For a job: upcasters of stored results, keyed by the version that they convert from. A result whose version has no
+   * upcaster is read unchanged.
+   */
   readonly upcastResult?: Readonly<Record<number, Upcaster>>
 }
 
@@ -56,8 +65,8 @@ export type ReadonlyDeep<T> = T extends string | number | boolean | bigint | ((.
 export type Payload<T> = NoInfer<T> | NoInfer<ReadonlyDeep<T>>
 
 /**
- * The payload of a contract, or of any member of a union of contracts. That of an untyped contract is `any`, so that a
- * decorator can pass its message on to a function that takes a {@link Payload}.
+ * The payload type of a contract, or of any member of a union of contracts. For an untyped contract it is `any`, so
+ * that a decorator can pass its message on to a function that takes a {@link Payload}.
  */
 export type PayloadOf<TContract> =
   TContract extends ContractWithInput<infer T, infer TInput>

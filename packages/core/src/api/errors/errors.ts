@@ -113,8 +113,8 @@ export class InboxStorageError extends LiteBusError {
 }
 
 /**
- * The store is unavailable: connection, timeout, conflict, read-only, disk or schema. Retry later. Logs show its text,
- * not its cause.
+ * The store is unavailable, because of a lost connection, a timeout, a conflict, a read-only server, a full disk or a
+ * wrong schema. Retry later. Logs show the text of this error, but not its `cause`.
  */
 export class StoreUnavailableError extends LiteBusError {
   static {
@@ -127,7 +127,10 @@ export class StoreUnavailableError extends LiteBusError {
   }
 }
 
-/** The broker cannot be used now: connection, blocked, timeout. Retry later. Logs show its text, not its cause. */
+/**
+ * The broker cannot be used now, because the connection is lost or blocked, or has timed out. Retry later. Logs show
+ * the text of this error, but not its `cause`.
+ */
 export class TransportUnavailableError extends LiteBusError {
   static {
     keepName(this, 'TransportUnavailableError')

@@ -27,7 +27,7 @@ function hasInstance(this: typeof LiteBusError, value: unknown): boolean {
 export interface LiteBusErrorOptions {
   /** The error that led to this one. It is kept, never logged by LiteBus. */
   readonly cause?: unknown
-  /** What was wrong with the delivery, for errors about one. */
+  /** If the error is about a delivery: what was wrong with that delivery. */
   readonly deliveryFault?: DeliveryFault
 }
 
@@ -43,7 +43,7 @@ export class LiteBusError extends Error {
 
   /** Machine-readable error code. */
   readonly code: LiteBusErrorCode
-  /** What was wrong with the delivery, for errors about one; unlike the message, it may be logged. */
+  /** If the error is about a delivery: what was wrong with that delivery. Unlike `message`, this is safe to log. */
   readonly deliveryFault?: DeliveryFault
 
   /** Builds an error; subclasses fix the code. */

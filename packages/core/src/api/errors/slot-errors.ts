@@ -1,25 +1,30 @@
 import { keepName, LiteBusError, type LiteBusErrorOptions } from './litebus-error.ts'
 
-/** One slot (message position) of a batch that could not be written. */
+/** A message of a batch that could not be written. */
 export interface ConflictingSlot {
   /** 0-based index in the batch; 0 for a single message. */
   readonly index: number
-  /** Message id of the slot. */
+  /** The id of the message. */
   readonly id: string
   /** What conflicts: the idempotency key or the id. */
   readonly on: 'key' | 'id'
 }
 
 /**
- * A key or an id is taken: by any message under `strict`, or by another message (other body, or key and id of
- * different rows) under `returnExisting`. Nothing of the batch was written; the caller's transaction is usable.
+ * An idempotency key or a message id is already in use.
+ *
+ * In the mode `strict`, any stored message with that key or id is a conflict. In the mode `returnExisting`, only a
+ * different message is: for example, one with the same id and another body, or a key and an id that belong to two
+ * stored messages.
+ *
+ * Nothing of the batch was written, and the caller's transaction can still be used.
  */
 export class IdempotencyConflictError extends LiteBusError {
   static {
     keepName(this, 'IdempotencyConflictError')
   }
 
-  /** The slots that conflict. */
+  /** The messages of the batch that conflict. */
   readonly slots: readonly ConflictingSlot[]
 
   /** Builds the error with code `IDEMPOTENCY_CONFLICT`. */
@@ -30,15 +35,15 @@ export class IdempotencyConflictError extends LiteBusError {
 }
 
 /**
- * Another transaction is writing the same key right now and has not committed or rolled back yet. Nothing of the batch
- * was written; the caller's transaction is usable; retry after the other one ends.
+ * Another transaction is writing the same key or id, and has not committed or rolled back yet. Nothing of the batch was
+ * written, and the caller's transaction can still be used. Retry after the other transaction has ended.
  */
 export class DuplicateInFlightError extends LiteBusError {
   static {
     keepName(this, 'DuplicateInFlightError')
   }
 
-  /** The slots whose keys are being written elsewhere. */
+  /** The messages of the batch whose keys or ids the other transaction is writing. */
   readonly slots: readonly ConflictingSlot[]
 
   /** Builds the error with code `DUPLICATE_IN_FLIGHT`. */

@@ -24,8 +24,8 @@ interface EventAttributes {
 }
 
 /**
- * Reads CloudEvents in binary mode (attributes in headers) and in structured mode (an envelope in JSON). The type names
- * the contract; source and id together are the identity, as the specification says that they are unique together.
+ * Reads CloudEvents in binary mode (attributes in headers) and in structured mode (an envelope in JSON). The event's
+ * `type` names the contract. Its `source` and `id` together identify the message, as the specification requires.
  */
 export function fromCloudEvents(options: ForeignContracts = {}): ContractOf {
   return (message) => {

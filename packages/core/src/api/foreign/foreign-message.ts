@@ -19,8 +19,9 @@ export interface ForeignMessage {
   /** Id that stays the same when the message is sent again. @defaultValue the broker's message id */
   readonly messageId?: string | undefined
   /**
-   * The body may differ when the message is sent again, for example by a timestamp. Otherwise an inbox reports another
-   * body under a known id as a conflict. @defaultValue false
+   * Whether the body may differ when the message is sent again, for example by a timestamp. If false, an inbox reports
+   * a different body under a known id as a conflict.
+   * @defaultValue false
    */
   readonly bodyMayDiffer?: boolean | undefined
   /** Messages of one key are handled in order. @defaultValue key, group or session of the broker */
@@ -33,16 +34,19 @@ export interface ForeignMessage {
   readonly ignore?: boolean | undefined
   /** The payload, if the body is an envelope around it. @defaultValue the body */
   readonly body?: Uint8Array | string | undefined
-  /** The payload as JSON, for a contract whose serializer reads JSON, if `body` is not JSON. @defaultValue `body` */
+  /**
+   * The payload as JSON. It is used instead of `body` if `body` is not JSON, but the contract's serializer reads JSON.
+   * @defaultValue `body`
+   */
   readonly jsonBody?: string | undefined
   /** Attributes of the envelope, added to the handler's headers. Reserved and existing names are skipped. */
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
 /**
- * Identifies the contract of messages without LiteBus headers; `undefined` leaves a message unchanged. Must be a pure
- * function of the message, since it may be called several times. A throw counts as a fault of this function, not of the
- * message.
+ * Identifies the contract of a message without LiteBus headers. Return `undefined` to leave the message unchanged. The
+ * function must depend only on the message, since it may be called several times. If it throws, that counts as a fault
+ * of the function, not of the message.
  */
 export type ContractOf = (message: InboundMessage) => ForeignMessage | undefined
 
@@ -147,7 +151,7 @@ function checked(foreign: ForeignMessage): ForeignMessage {
   return foreign
 }
 
-/** Ids and keys are mostly taken out of parsed JSON, where they may be numbers or null. */
+/** Reads an id or key. Readers often take these from parsed JSON, where they may be numbers or null. */
 function idOf(foreign: ForeignMessage, part: 'messageId' | 'orderingKey'): string | undefined {
   const id: unknown = foreign[part]
   if (id === undefined || id === null || id === '') return undefined

@@ -37,7 +37,10 @@ export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
       }
   )
 
-/** The methods that a bus and a handler's context have in common. Minor releases add members: do not implement it. */
+/**
+ * The methods that a bus and a handler's context have in common. Do not implement this interface, because minor
+ * releases add members.
+ */
 export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
   /** Like `send` for each entry, but stores all of them or none, in one statement. */
   readonly sendBatch: SendMessages<TTransaction>
@@ -56,8 +59,8 @@ export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
 }
 
 /**
- * The context of a handler in a bus. Without a type argument, it accepts that of any handler on any storage. Minor
- * releases add members, so type a fake as a `Pick` of those that it has.
+ * The context of a handler in a bus. Without a type argument, this type accepts the context of any handler on any
+ * storage. Minor releases add members, so give a fake context the type `Pick<MessageBusContext, …>`.
  */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
 export interface MessageBusContext<TTransaction = any>

@@ -16,7 +16,7 @@ import type { BusContext } from './message-sender.ts'
 export interface BatchItem<T, TTransaction = unknown> {
   /** The decoded message. */
   readonly message: T
-  /** Its own context: what is sent through it inherits this message's tenant and correlation id. */
+  /** The context of this message. What you send through it inherits this message's tenant and correlation id. */
   readonly context: TransactionalContext<TTransaction> & BusContext<TTransaction>
 }
 
@@ -31,11 +31,22 @@ export interface BatchHandlerOptions<T, TTransaction = unknown> extends Omit<
   MessageHandler<T, TTransaction>,
   'handle' | 'batch' | 'transactional' | 'maxPerCommit'
 > {
-  /** Maximum number of messages per call, from 1 to 1000. A batch never waits for more. @defaultValue 100 */
+  /**
+   * Maximum number of messages per call, from 1 to 1000. The handler is called with the messages that are ready, and
+   * never waits for a batch to fill.
+   * @defaultValue 100
+   */
   readonly maxMessages?: number
-  /** Runs the handler without middleware, which wraps single messages. Required in a bus that has any. @defaultValue false */
+  /**
+   * Runs the handler without middleware, because middleware wraps single messages. A bus that has middleware requires
+   * this option.
+   * @defaultValue false
+   */
   readonly skipMiddleware?: boolean
-  /** Handles one or more messages, those of one ordering key in order. A throw or a returned result rolls all back. */
+  /**
+   * Handles one or more messages. Messages with the same ordering key are in order. If the function throws, or returns
+   * `retry`, `postpone` or `reject`, the whole batch rolls back.
+   */
   readonly handle: (
     items: readonly BatchItem<T, TTransaction>[],
     context: BatchContext<TTransaction>,

@@ -15,7 +15,10 @@ export interface ErrorContext {
   readonly failure: Failure
   /** What happens next: another attempt, or none. */
   readonly next: 'retry' | 'deadLetter'
-  /** The step of a workflow that has failed. `attempt` and `next` are then its own: the workflow may catch its final failure. */
+  /**
+   * The name of the failed step, if a step of a workflow has failed. `attempt` and `next` then refer to that step. Even
+   * if `next` is `deadLetter`, the workflow may catch the failure and continue.
+   */
   readonly step?: string
   /** Tenant of the message. */
   readonly tenantId?: string

@@ -4,17 +4,22 @@ import type { TraceContext } from '../messages/trace-context.ts'
 export interface HandlerIdentity {
   /** Id of the message that is handled. */
   readonly messageId: string
-  /** The sender's id of that message, if it is stored under another one. */
+  /** The id under which the sender knows the handled message, if the inbox stores it under another id. */
   readonly sourceId?: string | undefined
   /** Name of the handler, unique within its service. */
   readonly handler: string
-  /** Counts what the handler sent, by digest; owned by the library, fresh for each attempt. */
+  /**
+   * Counts what the handler has sent, by digest. Each attempt gets a new map. It belongs to LiteBus: do not change it.
+   */
   readonly sent: Map<string, number>
-  /** Tenant of the message that is handled; what is sent inherits it. */
+  /** The tenant of the handled message. The messages that the handler sends inherit it. */
   readonly tenantId?: string
-  /** Correlation id of the message that is handled; what is sent inherits it, or else gets the id of that message. */
+  /**
+   * The correlation id of the handled message. The messages that the handler sends inherit it. If there is none, they
+   * get the id of the handled message as their correlation id.
+   */
   readonly correlationId?: string
-  /** Trace context of the message that is handled; what is sent inherits it. */
+  /** The trace context of the handled message. The messages that the handler sends inherit it. */
   readonly trace?: TraceContext
 }
 
@@ -32,13 +37,16 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly transaction?: TTransaction
   /** Ordering key. */
   readonly orderingKey?: string
-  /** Causation id. */
+  /** The id of the message whose handler has sent this message. */
   readonly causationId?: string
-  /** Present if a replay has delivered the message, which may then be older than others of its key that were handled. */
+  /**
+   * Present if a replay has delivered the message. The message may then be older than messages of its ordering key that
+   * were already handled.
+   */
   readonly replayId?: string
   /** Present if the message has succeeded before, and an operator runs it again. */
   readonly rerunId?: string
-  /** In a rerun: the original position of the message in its inbox. A later message has a greater one. */
+  /** In a rerun: the position that the original message had in its inbox. A later message has a greater position. */
   readonly rerunPosition?: number
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>

@@ -28,7 +28,10 @@ export interface HandlersFor<TTransaction> {
   ): MessageHandler<T, TTransaction>
 }
 
-/** Types `transaction` in handlers as that of a storage. Only the type of the storage is used. */
+/**
+ * Returns functions that declare handlers whose `transaction` has the type of this storage's transactions. Only the
+ * type of the storage is used.
+ */
 export const handlersFor: <TTransaction>(storage: {
   readonly inbox: MessageStore<TTransaction>
 }) => HandlersFor<TTransaction> = () => ({ defineHandler, defineTransactionalHandler, defineBatchHandler })

@@ -11,7 +11,8 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** Contract in the version that the handler knows; older stored versions are upcast to it. */
   readonly contract: MessageContract<T>
   /**
-   * Name, unique within the service. Ids of what the handler sends depend on it.
+   * The name of the handler, unique within the service. The ids of the messages that the handler sends depend on this
+   * name.
    * @defaultValue the contract name
    */
   readonly name?: string
@@ -35,14 +36,15 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** True: the handler runs in the transaction that completes its message. @defaultValue false */
   readonly transactional?: boolean
   /**
-   * For a transactional handler: up to this many waiting messages, at most 1000, run one after another in one transaction.
-   * They share its locks, `SET LOCAL` values and `timeoutMs`. Inbox only.
+   * For a transactional handler: up to this many waiting messages, at most 1000, run one after another in one
+   * transaction. They share the transaction's locks, its `SET LOCAL` values, and one `timeoutMs`. Inbox only.
    * @defaultValue 1
    */
   readonly maxPerCommit?: number
   /**
-   * Runs a message even if a workflow has stored steps for it, and so repeats their effects. Otherwise such a message waits.
-   * `defineWorkflow` sets it. Inbox only.
+   * Lets this handler run a message for which a workflow has stored steps. The handler then repeats the effects of
+   * those steps. If false, such a message waits for an instance with the workflow. `defineWorkflow` sets this option.
+   * Inbox only.
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean
@@ -54,7 +56,10 @@ export interface MessageHandler<T, TTransaction = unknown> {
 
 /** How a transactional handler takes several messages at once. */
 export interface HandlerBatching<TTransaction = unknown> {
-  /** The `handle` of the handler for which batches stand in. With another one, messages run singly. */
+  /**
+   * The `handle` function that batches replace. If the handler has another `handle`, for example because it was
+   * wrapped, each message runs alone.
+   */
   readonly insteadOf: unknown
   /** Maximum number of messages per call. */
   readonly maxMessages: number
@@ -78,14 +83,19 @@ export interface AnyMessageHandler<TTransaction = unknown> extends Omit<
 /** The context of a handler that opens its own transactions. */
 export interface HandlingContext<TTransaction = unknown> extends HandlerContext<TTransaction> {
   /**
-   * Completes the message in the handler's own transaction, so that its effects happen once: a commit stores both the
-   * effects and the completion, a rollback neither. Call it last, await it, and roll back if it throws. Only available
-   * in an inbox. The handler of a job passes its result.
+   * Completes the message in the handler's own transaction, so that the handler's effects happen once. A commit stores
+   * both the effects and the completion, and a rollback stores neither.
+   *
+   * Call this function last, await it, and roll back if it throws. The handler of a job passes its result as the second
+   * argument. Only available in an inbox.
    */
   readonly completeIn: (transaction: TTransaction, result?: unknown) => Promise<void>
 }
 
-/** A handler that runs in the transaction that completes its message: its effects in the same database happen once. */
+/**
+ * The context of a handler that runs in the transaction that completes its message. The handler's writes in that
+ * transaction happen once.
+ */
 export interface TransactionalContext<TTransaction> extends HandlerContext<TTransaction> {
   /** The open transaction. It is committed by the library, after the handler. */
   readonly transaction: TTransaction

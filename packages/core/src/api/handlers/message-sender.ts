@@ -7,7 +7,10 @@ import type { Timers } from './timers.ts'
 export interface SendReceipt {
   /** Id of the message. */
   readonly id: string
-  /** `alreadySent`: a message of the same id or idempotency key was there before, or one of the same `uniqueKey` waits. */
+  /**
+   * `alreadySent` means that no new message was stored. Either a message with the same id or idempotency key exists, or
+   * a message with the same `uniqueKey` is waiting.
+   */
   readonly outcome: 'sent' | 'alreadySent'
 }
 
@@ -18,14 +21,18 @@ export interface SendOptions<TTransaction> extends TransactionalWriteOptions<TTr
   /** When the message is due. Short for `visibility: { at }`. @defaultValue at once */
   readonly at?: Date
   /**
-   * For `send` to the service's own handlers: messages of this key, contract and tenant run one at a time, and a send joins
-   * one that no handler has started. That message keeps its payload. 1 to 500 characters.
+   * Makes a `send` to the service's own handlers unique. Messages with the same key, contract and tenant run one at a
+   * time. If such a message is still waiting for its handler, the send joins it instead of adding another, and the
+   * waiting message keeps its payload. The key has 1 to 500 characters.
    * @defaultValue none
    */
   readonly uniqueKey?: string
 }
 
-/** Stores a message in the given transaction, or in one of its own. It is delivered after the commit. */
+/**
+ * Stores a message in the given transaction, or else in a transaction of its own. The message is delivered after the
+ * commit.
+ */
 export type SendMessage<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   message: Payload<TInput> | PayloadOf<TContract>,

@@ -5,8 +5,8 @@ import type { HandlerResult } from './handler-result.ts'
 import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
 
 /**
- * Runs around a handler, inside its transaction if it has one. If the middleware returns nothing, the result or error
- * of `next` counts. If it does not call `next`, the message is completed without its handler.
+ * Runs around a handler, inside the handler's transaction if there is one. If the middleware returns nothing, the
+ * result or error of `next` applies. If it does not call `next`, the message is completed without its handler.
  */
 export type HandlerMiddleware<TTransaction = unknown> = (
   context: HandlerContext<TTransaction>,
@@ -15,7 +15,7 @@ export type HandlerMiddleware<TTransaction = unknown> = (
 ) => HandlerReturn
 
 /**
- * Wraps a handler in middleware, the first outermost.
+ * Wraps a handler in middleware. The first middleware of the list is the outermost.
  *
  * @throws OptionsError for a batch handler without `skipMiddleware`.
  */

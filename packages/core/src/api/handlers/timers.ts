@@ -15,10 +15,14 @@ export interface CancelOptions<TTransaction> extends Pick<
 /** Options of {@link Timers.schedule}: the key, either `at` or `afterMs`, and the metadata of the message. */
 export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
   Visibility & {
-    /** Debounces: calls with this option move the timer to at most this many milliseconds after the first of them. */
+    /**
+     * Debounces the timer. Each call with this option moves the timer, but never further than this many milliseconds
+     * after the first such call.
+     */
     readonly maxWaitMs?: number
     /**
-     * Jobs of the key run one at a time, and at most one waits. A waiting job keeps its payload.
+     * Jobs with this key run one at a time, and at most one of them waits. A further call joins the waiting job, which
+     * keeps its payload.
      * @defaultValue false
      */
     readonly unique?: boolean
@@ -28,15 +32,21 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
 export interface TimerReceipt {
   /** Id that its message will have. */
   readonly id: string
-  /** `rescheduled`: it replaces the time and message of a timer that has not started, or joins a waiting unique job. */
+  /**
+   * `rescheduled` means that the call has replaced the time and message of a timer whose handler had not started, or
+   * has joined a waiting unique job.
+   */
   readonly outcome: 'scheduled' | 'rescheduled'
-  /** An earlier attempt of the handler made this call. Nothing has changed; `id` and `outcome` are those of that call. */
+  /**
+   * Set if an earlier attempt of the handler has already made this call. Nothing has changed; `id` and `outcome` come
+   * from the earlier call.
+   */
   readonly isRepeat?: true
 }
 
 /** Messages for the service's own handlers that are due later, and can be moved or cancelled until a handler starts. */
 export interface Timers<TTransaction = unknown> {
-  /** Sets or moves a timer. Its message joins its ordering key only when it is due. */
+  /** Sets or moves a timer. Until it is due, its message does not block the other messages of its ordering key. */
   readonly schedule: <T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,

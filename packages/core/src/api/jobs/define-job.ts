@@ -15,7 +15,7 @@ export interface JobContract<T, TResult, TInput = T, TReturned = TResult> extend
   readonly '~result'?: (returned: TReturned) => TResult
 }
 
-/** Any contract. If it is that of a job, `TReturned` is what its handler returns. */
+/** Any contract. If it is the contract of a job, `TReturned` is what its handler returns. */
 export type ContractReturning<T, TReturned> = MessageContract<T> &
   Pick<JobContract<T, unknown, T, TReturned>, '~result'>
 

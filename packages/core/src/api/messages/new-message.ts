@@ -7,7 +7,10 @@ export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 /** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
 export type IdempotencyMode = 'returnExisting' | 'strict'
 
-/** Idempotency of one write. Keys are scoped to axis and tenant; messages without a tenant share one scope. */
+/**
+ * The idempotency of one write. Inbox and outbox have separate keys, and so does each tenant. Messages without a tenant
+ * share one set of keys.
+ */
 export interface Idempotency {
   /** 1 to 512 characters. */
   readonly key: string
@@ -21,7 +24,11 @@ export interface MessageMetadata {
   readonly tenantId?: string
   /** Messages of one key (within a tenant) are handled one at a time, in the order in which they were written. */
   readonly orderingKey?: string
-  /** Ranks the message in the inbox or outbox that stores it. It never passes an earlier one of its key. @defaultValue 'normal' */
+  /**
+   * The priority of the message in the inbox or outbox that stores it. A message never overtakes an earlier message
+   * with the same ordering key.
+   * @defaultValue 'normal'
+   */
   readonly priority?: Priority
   /** Destination of an outbox message, unless a resolver overrides it. */
   readonly topic?: string
@@ -33,41 +40,65 @@ export interface MessageMetadata {
   readonly trace?: TraceContext
   /** Application headers; names of the `litebus-` and `msg.` families are reserved. */
   readonly headers?: Readonly<Record<string, string>>
-  /** At ingress: the id under which the source delivered it. */
+  /** For a received message: the id under which its source delivered it. */
   readonly sourceId?: string
-  /** The replay that has delivered it or, in the outbox, the latest that has queued it. */
+  /**
+   * In the inbox: the id of the replay that has delivered the message. In the outbox: the id of the latest replay that
+   * has queued it.
+   */
   readonly replayId?: string
-  /** In the inbox: the rerun that has copied it from a succeeded message. */
+  /** In the inbox: the id of the rerun that has created this message as a copy of a succeeded one. */
   readonly rerunId?: string
-  /** With `rerunId`: the position of that message in the inbox. */
+  /** With `rerunId`: the position of the original message in the inbox. */
   readonly rerunPosition?: number
-  /** In the inbox: identifies the firing of a timer that can still be cancelled. All copies of its message share it. */
+  /**
+   * In the inbox: identifies the firing of a timer that can still be cancelled. The rows of all handler groups have the
+   * same value.
+   */
   readonly timerId?: string
-  /** The store may start that timer when it leases the message as the first of its key, and then omit `timerId`. */
+  /**
+   * Allows the store to mark the timer as started when it leases the message as the first of its ordering key. The
+   * store then omits `timerId` from the leased message.
+   */
   readonly startsWithLease?: true
-  /** Its ordering key is the business key in the saga of its group. */
+  /** Set if the message's group is a saga, and its ordering key is the business key in that saga. */
   readonly hasSagaKey?: true
-  /** In the outbox: a `sendKey` has determined its id, so a restored sender may repeat it with another body. */
+  /**
+   * In the outbox: set if a `sendKey` has determined the message's id. After a restore, the sender may repeat such a
+   * message with another body.
+   */
   readonly hasSendKey?: true
-  /** For a saga: the ordering key of its sender. */
+  /** For a message in the group of a saga: the ordering key that its sender gave it. */
   readonly sourceKey?: string
-  /** In the inbox: the saga instance of its tenant that has sent it, directly or through handlers. */
+  /**
+   * In the inbox: the saga instance that has sent this message, directly or through a chain of handlers. The instance
+   * has the same tenant as the message.
+   */
   readonly sagaInstance?: {
     readonly id: string
     readonly saga: string
     readonly key: string
-    /** Begins the entry in `sagaRequests`, if a follow-up leaves the service. */
+    /** If a follow-up of this message leaves the service, its entry in `sagaRequests` begins with this value. */
     readonly step?: string
-    /** If a handler has sent it: the id of the step's message from which it follows. */
+    /** Set if a handler has sent this message: the id of the message with which the saga's step started the chain. */
     readonly via?: string
   }
-  /** Set by LiteBus: the messages that sagas have sent through a broker, and from which this one follows. */
+  /**
+   * Set by LiteBus: identifies the requests that sagas have sent through a broker, in the chain that led to this
+   * message.
+   */
   readonly sagaRequests?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
-  /** In the inbox: the `lineage` of the row's subscription, unless that is the name of its group. */
+  /**
+   * In the inbox: the name from which the id of the row was derived, which is the `lineage` of its subscription. Absent
+   * if that is the name of the row's group.
+   */
   readonly lineage?: string
-  /** In the inbox, for a row that followed its handler to another group, or that a saga has queued again: its first id, which the handler still sees. */
+  /**
+   * In the inbox: the id that the message had first, which its handler still sees. Set if the row has moved with its
+   * handler to another group, or if a saga has queued it again.
+   */
   readonly originalId?: string
 }
 
@@ -82,9 +113,8 @@ export interface NewMessage extends MessageMetadata {
    */
   readonly idIsNew?: boolean
   /**
-   * The id identifies one send of a handler, regardless of its body: a later attempt, even by another version of the
-   * handler, keeps the message that was stored first.
-   *
+   * True if the id identifies one send of a handler, regardless of its body. If a later attempt sends another body
+   * under this id, the message that was stored first is kept.
    * @defaultValue false
    */
   readonly idNamesSend?: boolean
@@ -118,7 +148,7 @@ export interface StoredMessage extends MessageMetadata {
   readonly createdAt: Date
   /** Handler group; absent for the default group. */
   readonly group?: string
-  /** In the outbox: the only service that is to handle the copy of its latest replay. */
+  /** In the outbox: if the latest replay of the message was addressed to one service, the name of that service. */
   readonly replayTo?: string
   /** Idempotency key of the write. */
   readonly idempotencyKey?: string

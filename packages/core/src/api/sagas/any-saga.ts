@@ -10,7 +10,7 @@ import type { SagaKey, SagaStore } from '../../ports/saga-store.ts'
 export interface SagaHost {
   /** The service's inbox. Available once the bus is created. */
   readonly inbox: () => Required<Pick<MessageStore, 'append' | 'sagas'>>
-  /** Like that of the store, without the messages that are known to be for other instances. */
+  /** Like `findUnkeyed` of the saga store, but omits the messages that are known to be for other instances. */
   readonly findUnkeyed?: (
     instance: SagaKey,
     messageId: string,
@@ -20,7 +20,7 @@ export interface SagaHost {
   readonly keyOfRow?: (messageId: string, transaction: unknown) => Promise<string | undefined>
   /** Calls `undo` if a surrounding savepoint of `bus.transaction` rolls back. */
   readonly onRollback: (undo: () => void) => void
-  /** That of the store. Absent if the bus has no middleware that could set a role. */
+  /** `suspendRole` of the saga store. Absent if the bus has no middleware that could set a role. */
   readonly suspendRole?: SagaStore['suspendRole']
   /** With a transport: the name of the service, and how long its outbox keeps the id of a published message. */
   readonly outbox?: { readonly service: string; readonly retentionMs: () => number }

@@ -12,7 +12,7 @@ export interface SagaInstance<TState> {
   readonly state: TState
   /** The names of its pending timeouts. */
   readonly timeouts: readonly string[]
-  /** Jobs whose report it has not handled. */
+  /** The number of jobs whose report the instance has not handled yet. */
   readonly pendingJobs: number
 }
 

@@ -16,7 +16,10 @@ export interface EncryptionOptions {
     | ((keyId: string, signal: AbortSignal) => EncryptionKey | undefined | Promise<EncryptionKey | undefined>)
   /** Id of the key for new messages, or a function that names it for a tenant. @defaultValue none: only decrypts */
   readonly currentKey?: string | ((tenantId: string | undefined) => string)
-  /** Id of the key with which repeated messages are compared. Required with `currentKey`. It stays when that changes. */
+  /**
+   * The id of the key with which LiteBus recognizes a repeated message. Required with `currentKey`. Keep it unchanged
+   * when you rotate `currentKey`.
+   */
   readonly identityKey?: string
   /** Dead-letters deliveries in clear text, unless their contract has `clearOnBroker`. @defaultValue false */
   readonly requireEncrypted?: boolean

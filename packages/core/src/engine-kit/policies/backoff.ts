@@ -13,10 +13,14 @@ export interface BackoffOptions {
   readonly multiplier?: number
   /**
    * Longest delay before jitter, in milliseconds.
-   * @defaultValue 300 000, at least 16 times `initialDelayMs`
+   * @defaultValue 300 000, or 16 times `initialDelayMs` if that is more
    */
   readonly maxDelayMs?: number
-  /** `full`: uniform in [0, delay]; `equal`: uniform in [delay / 2, delay]; `none`. @defaultValue 'full', but never below a given or `fixed` initial delay */
+  /**
+   * Randomizes each delay. `full` picks a value between 0 and the delay, `equal` a value between half the delay and the
+   * delay, and `none` keeps the delay.
+   * @defaultValue 'full', but never below an `initialDelayMs` that you have set, or that of a `fixed` backoff
+   */
   readonly jitter?: 'full' | 'equal' | 'none'
 }
 

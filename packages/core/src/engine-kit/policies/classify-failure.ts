@@ -3,7 +3,7 @@ import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import { failureCode, isFailure, type Failure, type FailureCategory } from './failure.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
-/** Classifies a failure, or defers to the next classifier. Throwing also defers. */
+/** Gives an error its category and code. If it returns `undefined` or throws, the next classifier decides. */
 export type FailureClassifier = (error: unknown) => Failure | undefined
 
 const categoryOfCode: Readonly<Record<LiteBusErrorCode, FailureCategory>> = {

@@ -16,7 +16,10 @@ export type FailureCategory =
   | 'CANCELLED'
   | 'UNKNOWN'
 
-/** A failure without any text that could carry a secret: it is stored and travels in dead-letter headers. */
+/**
+ * The category and code of a failure. It has no text, which could contain a secret, because it is stored and is sent in
+ * the headers of dead letters.
+ */
 export interface Failure {
   /** The kind of failure. */
   readonly category: FailureCategory

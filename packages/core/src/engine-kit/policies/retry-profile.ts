@@ -16,8 +16,8 @@ export interface RetryProfile {
   /** Total attempts, including the first delivery. @defaultValue 1 for mode `none`, 10 otherwise */
   readonly maxAttempts?: number
   /**
-   * Whether later messages may overtake a retried one.
-   * @defaultValue unset: modes that need either value are rejected
+   * Whether later messages may overtake a message that is being retried.
+   * @defaultValue none; a mode that needs one of the values is then rejected
    */
   readonly ordering?: 'preserve' | 'allowReorder'
   /** Whether the destination is ordered. @defaultValue false */

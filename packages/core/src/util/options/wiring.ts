@@ -1,48 +1,66 @@
-/** What one LiteBus package passes to another along with options, a dispatcher or a result. No public type declares it. */
+/**
+ * Internal settings that one LiteBus package passes to another, attached to options, a dispatcher or a result. No
+ * public type declares them.
+ */
 export interface Wiring extends ProcessorWiring {
-  /** For an inbox processor of `runOnce`. */
+  /** On the options of an inbox processor: set if the processor belongs to a call of `runOnce`. */
   readonly shortRun?: ShortRun
-  /** Of its dispatcher: whether it is too late to lease or start messages of a contract in `handles`. */
+  /**
+   * On the dispatcher of such a processor: whether too little time is left to lease or start the messages of a
+   * contract.
+   */
   readonly isTooLateFor?: (contractName: string) => boolean
-  /** Of the `control` of a relay: whether it could read the paused contracts the last time. */
+  /** On the `control` of a relay: whether its last attempt to read the paused contracts succeeded. */
   readonly readsPauses?: () => boolean
   /** For an ingress: the contract versions to which `storeEverything` always applies. */
   readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
   /** For the write of a delivery: the saga requests that caused it. */
   readonly sagaRequests?: string | undefined
-  /** Of a saga's rejection: the dead letter causes no reaction and blocks no key. */
+  /** On a saga's `reject` result: the dead letter causes no `failureOf` reaction and blocks no key. */
   readonly isRepeatedStart?: true
-  /** Of a postponement: the error of the encryption key that the message waits for. */
+  /** On a `postpone` result: the error that names the encryption key for which the message waits. */
   readonly keyError?: unknown
   /** For a workflow in NestJS, whose bus sends like the context of the running handler or step. */
   readonly busSendsAsStep?: true
 }
 
-/** The wiring of every processor. The objects are only identities. */
+/**
+ * The wiring that any processor can have. The objects have no content: processors that are given the same object share
+ * something.
+ */
 export interface ProcessorWiring {
   /** Processors with the same object share `maxHeldBytes`. */
   readonly sharedBudget?: object
-  /** They share `concurrency`, and take turns. From a `concurrency` of 3, each leaves one slot to the others. */
+  /**
+   * Processors with the same object share `concurrency`, and take turns. If `concurrency` is 3 or more, each leaves one
+   * slot to the others.
+   */
   readonly sharedConcurrency?: object
-  /** They lease less often while several of them get small batches. */
+  /** Processors with the same object lease less often while several of them get small batches. */
   readonly sharedPolling?: object
-  /** A later one continues the `timeoutBudget` of an earlier one. */
+  /** A processor continues the `timeoutBudget` of an earlier processor that had the same object. */
   readonly timeoutBudgetKey?: object
-  /** For its lease requests. The bus sets it, since it runs the workflows, and may be older than the other packages. */
+  /**
+   * Passed on in the processor's lease requests. The bus sets this flag, because it runs the workflows, and may be
+   * older than the other packages.
+   */
   readonly keepsWorkflowLifetime?: true
 }
 
-/** One of a series of short runs, each with a processor of its own. */
+/** One call of `runOnce`. Each call has its own processor. */
 export interface ShortRun {
-  /** Monotonic time at which its handlers are aborted. */
+  /** The monotonic time at which the handlers of this run are aborted. */
   readonly abortsAt: number
-  /** Milliseconds from the start of a run to that time. */
+  /** Milliseconds from the start of the run to `abortsAt`. */
   readonly lengthMs: number
-  /** How many of them this run has spent waiting for the previous one. */
+  /** How many of those milliseconds this run has spent waiting for the previous run to end. */
   readonly waitedMs: number
 }
 
-/** Not a symbol, which an application's inbox would lose if it clones or serializes the options of a write. */
+/**
+ * The property that holds the wiring. It is not a symbol, because an application's own inbox would lose a symbol if it
+ * clones or serializes the options of a write.
+ */
 export const wiringKey = '~litebus'
 
 const none: Wiring = {}

@@ -10,7 +10,7 @@ export const systemClock: Clock = Object.freeze({
       cancel: () => {
         clearTimeout(timer)
       },
-      // The timers of a simulated browser are numbers.
+      // In a simulated browser, such as jsdom, a timer is a number and has no `unref`.
       unref: () => void (timer as Partial<NodeJS.Timeout>).unref?.(),
     }
   },

@@ -1,4 +1,4 @@
-/* Waits that a timeout or a signal ends. */
+/* Functions that wait for a promise, but no longer than a timeout or an abort signal allows. */
 import type { Clock } from '../../ports/clock.ts'
 
 /** Limits a wait. */
@@ -14,8 +14,8 @@ export interface Timeout {
 }
 
 /**
- * Awaits `work` until the timeout or the signal. The work itself is not cancelled: `release` closes a resource that it
- * returns after the wait has ended.
+ * Awaits `work` until the timeout passes or the signal aborts. The work itself is not cancelled. If it returns a
+ * resource after the wait has ended, `release` is called to close that resource.
  */
 export function withTimeout<T>(
   work: Promise<T>,
