@@ -71,8 +71,8 @@ describe('selected rows', () => {
 
 it.each([
   [
-    'To set them aside at once, pass cleanup: false (--no-cleanup).',
-    'To set them aside at once, choose “Cancel without cleanup”.',
+    'To skip the cleanup and cancel them at once, pass cleanup: false (--no-cleanup).',
+    'To skip the cleanup and cancel them at once, choose “Cancel without cleanup”.',
   ],
   [
     'Keep that step (--keep-step), or discard the signal (--new-signals).',

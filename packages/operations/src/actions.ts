@@ -32,18 +32,18 @@ const portion = 500
 
 const consequences: Partial<Record<Action['action'], string>> = {
   runNow:
-    'A message still waits for the earlier ones of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but does not end a sleep or other wait.',
+    'A message still waits for the earlier messages of its ordering key, and for the limits of its group. In a workflow, this ends the backoff of a step, but does not end a sleep or other wait.',
   cancel:
-    'Cancelled messages are kept as dead letters that block nothing. A worker that holds one may run it until its next heartbeat, but cannot complete it. A workflow that becomes such a dead letter refuses all signals until it is redriven, even those with keepIfFailed.',
-  skip: 'The later messages of the key run without it. If it is redriven, it runs out of order.',
+    'Cancelled messages are kept as dead letters that block nothing. A worker that has leased such a message may run it until its next heartbeat, but cannot complete it. A workflow that becomes such a dead letter refuses all signals until it is redriven, even those with keepIfFailed.',
+  skip: 'The later messages of the ordering key run without the skipped dead letter. If you redrive the dead letter later, it runs out of order.',
   purge:
-    'Purged messages cannot be restored, and a duplicate of one would be handled. Leased messages are left.',
+    'Purged messages cannot be restored, and if one of them arrives again, it is handled as a new message. Messages that a worker has leased are not purged.',
   correct:
-    'A dead letter stays one until it is redriven. The copies of other handler groups are not changed.',
+    'A corrected dead letter does not run until you redrive it. If other handler groups have a copy of the message, those copies are not changed.',
   endSaga:
-    'Nothing is compensated, and this cannot be undone. Its timeouts are deleted, its jobs continue, and further messages count as late.',
+    'Nothing is compensated, and this cannot be undone. The timeouts of the saga instance are deleted, its jobs continue, and further messages go to the late function of their step.',
   unsubscribe:
-    'The unfinished messages of the subscription are cancelled, and its dead letters skipped. A release with the handler subscribes again.',
+    'The unfinished messages of the subscription are cancelled, and its dead letters skipped. If you deploy a release that has the handler, the group subscribes again.',
 }
 
 /** The messages that an action changes, among those that it selects. */
@@ -183,7 +183,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const keepsSteps = isWorkflow({ steps, isWorkflow: found?.item.workflow && true })
       const renewed = keepsSteps ? [] : steps.map((step) => ({ ...step, hasValue: step.value !== undefined }))
       const repeats = keepsSteps
-        ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals belong to the former payload. Only a rerun from a step (--from-step) repeats them.`
+        ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals are based on the payload before the correction. Only a rerun from a step (--from-step) repeats them.`
         : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
@@ -201,7 +201,9 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
     }
     case 'endSaga': {
       const { action, saga, key, tenant: tenantId, freeKey } = request
-      const note = freeKey === true && { note: 'The next start of its key creates a new instance.' }
+      const note = freeKey === true && {
+        note: 'The next start message with this business key creates a new saga instance.',
+      }
       return { service: { action, instance: { saga, key, tenantId }, freeKey }, messages: [], ...note }
     }
     case 'runSchedule': {

@@ -48,10 +48,11 @@ export async function noteOnEarlyStarts(
     `Delayed messages that start early: ${String(delayed)}. Their sender or handler has chosen a later time.`,
     `Backoffs that end early: ${String(Math.max(0, backoffs))}. The message or step makes its next attempt now.`,
     besideWaits.length > 0 &&
-      `Workflows among those that retry a step beside another wait: ${String(besideWaits.length)}. Their ids ${besideWaits.length > 20 ? 'include' : 'are'} ${besideWaits.slice(0, 20).join(', ')}.`,
-    waiting > 0 && `Workflows that go on waiting: ${String(waiting)}. They only run their function again.`,
+      `Workflows that retry a step while another branch waits: ${String(besideWaits.length)}. Their ids ${besideWaits.length > 20 ? 'include' : 'are'} ${besideWaits.slice(0, 20).join(', ')}.`,
+    waiting > 0 &&
+      `Workflows that go on waiting: ${String(waiting)}. Their function runs again, but their sleeps and other waits do not end.`,
     !isComplete &&
-      'Some workflows that only wait may be counted as delays or backoffs, since there are too many, or this database role may not read steps.',
+      'Some workflows that only wait may be counted as delays or backoffs, because there are too many workflows to examine, or because this database role may not read steps.',
   ].filter((note) => note !== false)
 }
 

@@ -213,7 +213,7 @@ async function resultOf(
   const warnings = [
     ...ofFamilies,
     shared.length > 0 &&
-      `The selection has changed sagas that it did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
+      `The selected messages have changed saga instances that they did not start. Check their states, and erase them by key if necessary: ${shared.join(', ')}.`,
     trail === undefined &&
       `Follow-ups were not searched: ${work.tracesFollowUps ? `the trail has more than ${String(maxTrailIds)} ids` : 'update the storage'}.`,
     sampled.length > 0 &&

@@ -60,7 +60,7 @@ export function describeSends(sends: readonly string[] | undefined, { sent }: Fo
     ...sent.map(({ name, count }) => `Sent before: ${String(count)} of ${name}.${fateOf(name)}`),
     ...describeUnseen(sends ?? [], sent),
     sends === undefined
-      ? 'Warning: no follow-ups were chosen, so a changed charge can be sent twice, and a correction with a sendKey can be dropped. Choose them with sends (--send CONTRACT or --send-nothing).'
+      ? 'Warning: no follow-ups were chosen. A follow-up whose payload has changed, such as a charge, can be sent a second time, and a corrected follow-up with a sendKey can be dropped. Choose them with sends (--send CONTRACT or --send-nothing).'
       : sends.length === 0
         ? 'Nothing is sent: all messages, timer calls, signals and child jobs are withheld.'
         : `Only ${sends.join(', ')} will be sent, as new messages. All other messages, timer calls, signals and child jobs are withheld.`,

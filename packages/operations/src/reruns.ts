@@ -284,7 +284,7 @@ function consequencesOf(
     !skipOvertaken &&
       overtaken > 0 &&
       `Messages that run after a newer one of their ordering key: ${String(overtaken)}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,
-    'If a copy fails, nothing is compensated, and its dead letter blocks its ordering key.',
+    'If the rerun of a message fails, nothing is compensated, and its dead letter blocks its ordering key.',
   ]
 }
 

@@ -129,7 +129,7 @@ function tellResult(
   }
   const advanced = report.groups.reduce((sum, one) => sum + (one.advanced ?? 0), 0)
   if (advanced > 0)
-    terminal.err(`Jobs that have got further in their steps, and continue: ${String(advanced)}`)
+    terminal.err(`Workflows that have made progress, but have not ended yet: ${String(advanced)}`)
   const unknown = report.groups.reduce((sum, one) => sum + unknownOutcomes(one), 0)
   if (unknown > 0)
     terminal.err(
@@ -139,7 +139,7 @@ function tellResult(
   if (report.groups.some(({ failedAgain }) => failedAgain > 0)) {
     // A resumed redrive skips the messages that were dead-lettered again during it.
     terminal.err(
-      'For what is left, start a new redrive; --error selects one error text, and --max-failures tolerates failures',
+      'For the remaining dead letters, start a new redrive; --error selects one error text, and --max-failures tolerates failures',
     )
     return false
   }

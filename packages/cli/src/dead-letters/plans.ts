@@ -19,7 +19,9 @@ export function coversAll(
       `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it up to that total`,
     )
   if (omittedCount > 0)
-    terminal.err(`At least ${String(omittedCount)} dead letters stay: the total of --up-to is reached`)
+    terminal.err(
+      `At least ${String(omittedCount)} dead letters remain, because the total of --up-to is reached`,
+    )
   return cutOff.length + refusedCount + omittedCount === 0
 }
 

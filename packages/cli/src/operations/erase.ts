@@ -117,7 +117,7 @@ async function tellReceivers(
 ): Promise<void> {
   if (published.length > 0)
     terminal.err(
-      'Other services may have follow-ups that this selection does not find. Run this for each receiver, also for those that it does not name:',
+      'Other services may have follow-ups that this selection does not find. Run the following command for each receiver, including receivers that are not listed here:',
     )
   for (let start = 0; start < published.length; start += mostIds) {
     const sent = {

@@ -89,7 +89,7 @@ export async function planAfterCorrection(
     terminal.err(
       isDone
         ? 'The workflow runs again from that step.'
-        : 'A worker has taken the workflow since: use litebus rerun --from-step.',
+        : 'A worker has leased the workflow since the correction: use litebus rerun --from-step.',
     )
     return isDone
   }

@@ -84,7 +84,7 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
       ...noteOn(
         'Workflows that clean up',
         cleaning,
-        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. They run again, and end as their functions do; only steps with mustFinish can still begin.${action === 'cancel' ? ' To set them aside at once, pass cleanup: false (--no-cleanup).' : ''}`,
+        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. Their functions run again to clean up, and decide how each workflow ends. Only steps with mustFinish can still begin.${action === 'cancel' ? ' To skip the cleanup and cancel them at once, pass cleanup: false (--no-cleanup).' : ''}`,
       ),
       ...noteOnSteps('Their finished steps', finishedSteps(cleaning)),
       ...warnOfRemainingWork(cleaning),
@@ -162,12 +162,12 @@ function cancellationNotes(children: readonly FamilyMember[], parents: readonly 
     ...noteOn(
       'Parents that keep waiting',
       parents.filter(isWorkflow),
-      'Each waits until its child is redriven or purged, or reaches its timeoutMs.',
+      'Each parent waits until you redrive or purge its child, or until the timeoutMs of the child has passed.',
     ),
     ...noteOn(
       'Parents with a resumable handler',
       parents.filter((one) => !isWorkflow(one)),
-      'Each continues with the outcome "cancelled", and may compensate the child. To restart a child, cancel and redrive its parent instead.',
+      'Each parent continues with the outcome "cancelled", and may compensate the child. To restart a child, cancel and redrive its parent instead.',
     ),
   ]
 }

@@ -53,7 +53,7 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
         ...noteOn(
           'Workflows that will fail again, unless a new release catches their failure',
           members.filter(({ id }) => final.has(id)),
-          'They can stop the redrive, so rerun them first.',
+          'Their failures can stop the redrive, so first rerun these workflows from a step.',
         ),
       )
       return {

@@ -98,7 +98,7 @@ function refusalFor({ parent, step }: Link, above: Link | undefined): string | u
   const rerun = `Rerun the parent from the step ${JSON.stringify(step.name)}`
   if (isFinalFailure(step, true)) {
     const [later = ''] = noteOnSteps('Steps since then', laterSteps(parent.steps, step))
-    return `its parent ${parent.id} has gone on after the failure, and may have compensated it. ${later} ${rerun}`
+    return `its parent ${parent.id} has run further steps after the failure, and may have compensated it. ${later} ${rerun}`
   }
   if (parent.state === 'cancelled') return `its parent ${parent.id} is cancelled for good. Send a new job`
   if (parent.state !== 'succeeded' || above === undefined) return undefined
@@ -142,7 +142,7 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
     ...noteOnSteps(
       'Failed steps that stay failed',
       final,
-      'To try one again, rerun the workflow from that step (rerun --from-step).',
+      'To try such a step again, rerun the workflow from that step (rerun --from-step).',
     ),
     ...noteOnSteps(
       'Steps that began after those failures, and may have compensated them',
@@ -151,7 +151,7 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
     ...noteOnSteps(
       'Steps of resumable handlers that began after a failure',
       failures.flatMap(({ isOfWorkflow, later }) => (isOfWorkflow ? [] : later)),
-      'The failed step can run again even if they have compensated it.',
+      'The failed step can run again even if these later steps have compensated it.',
     ),
   ]
 }

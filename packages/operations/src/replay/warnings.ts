@@ -27,12 +27,12 @@ export function replayWarnings(
   ]
   if (retained !== undefined && group !== undefined)
     warnings.push(
-      `A message can be counted for each other group that has it. ${group} gets it once, unless it has it already.`,
+      `The count includes a message once for each other group that has it. ${group} gets one copy of each message that it does not have yet.`,
     )
   else if (retained !== undefined) warnings.push(...deliveries(filter, retained.firstAt, relays))
   if (retained !== undefined)
     warnings.push(
-      'A handler that has succeeded for a message does not run again. For that, use rerun in its service.',
+      'A handler that has succeeded for a message does not run again. To run it again, use rerun in the service of that handler.',
     )
   return warnings.filter((warning) => warning !== false)
 }
@@ -74,8 +74,8 @@ function deliveries({ to }: ReplayFilter, firstAt: Date, relays: readonly LiveIn
   return [
     `Consumers without an inbox get duplicates. So does an inbox whose dedupRetentionMs does not reach back to ${firstAt.toISOString()}. A message that was purged from an inbox is handled again.`,
     to === undefined
-      ? 'In every subscriber, a handler group or saga that is younger than the events handles them. To prevent that, replay to one service (--to).'
-      : `Only a service named ${to} handles the events, also in its new handler groups and sagas. It skips them if it runs a release of LiteBus without replay --to.`,
+      ? 'In every subscriber, a handler group or saga that was added after the events handles them as new. To prevent that, replay to one service (--to).'
+      : `Only a service named ${to} handles the events, also in its new handler groups and sagas. That service skips them if its version of LiteBus is too old for replay --to.`,
     relays.length === 0 && 'No running instance reports a relay. Nothing is published until one runs.',
     warningOfUnmarkedReplays(relays),
   ]

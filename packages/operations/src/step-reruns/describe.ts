@@ -32,7 +32,7 @@ export function describe(
     (name) => name,
   )
   const ofSends = [
-    `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps stay, and no effect is undone.`,
+    `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps do not run again, and no effect is undone.`,
     `Sent so far, by all steps: ${sent.map(({ name, count }) => `${name} (${String(count)})`).join(', ') || 'nothing that is retained'}.`,
     `Steps that had finished send ${describeLimit(sends)}. A step that has never finished sends as usual.`,
     ...describeUnseen(sends ?? [], sent),
@@ -54,7 +54,7 @@ export function describe(
       ...noteOnSteps(
         'Warning: steps that began after a failure, and may have compensated it',
         rewinds.flatMap(({ compensations }) => compensations),
-        'Their effects stay. Those that you do not keep (--keep-step, --alone) run again if they are reached.',
+        'Their effects are not undone. Unless you keep these steps (--keep-step, --alone), they run again if the workflow reaches them.',
       ),
       ...warnOfWithheldCompensations(rewinds, sent, sends),
       ...noteOn(
@@ -69,7 +69,7 @@ export function describe(
       ...noteOnSteps(
         'Steps that send new child jobs',
         having('repeats', 'children'),
-        'Those run in full, with all their sends.',
+        'The new child jobs run from the start, and none of their sends is withheld.',
       ),
       ...noteOnSteps('Steps that read the outcomes of their former child jobs again', having('rereads')),
       ...noteOnSteps('Later steps that stay as they are', having('stays')),
@@ -84,7 +84,7 @@ export function describe(
       ...noteOn(
         'Parents that keep the former outcome',
         plans.flatMap(({ parents }) => parents),
-        'Afterwards, rerun them from the step of that child.',
+        'After this rerun, rerun each parent from the step that started its child.',
       ),
       ...noteOn(
         'Workflows that run after a newer message of their ordering key',

@@ -13,16 +13,17 @@ const workflowsPerRead = 100
 /** Why a selected message does not run again. */
 export const omissions = {
   noStep: 'they have not reached the step, or retention or erasure has deleted their steps',
-  running: 'they are running. Pause their contract, or repeat this when they wait or have ended',
+  running: 'they are running. Pause their contract, or repeat this command when they wait or have ended',
   setAside: 'an operator has cancelled them. To revive them, select their ids',
   cancelled: 'they were cancelled while they ran. To undo their cancellation, select their ids',
   repeated: 'an earlier rerun has repeated the step. To include them, pass again (--again)',
-  copying: 'the copy of an earlier rerun has not succeeded. Select that copy',
+  copying: 'an earlier rerun has made a copy of them, which has not succeeded. Select that copy',
   unhandled: 'they were cancelled or forwarded, or are finished copies of an earlier rerun',
   overtaken: 'their ordering key has a newer message',
-  replaced: 'the rerun of a selected ancestor replaces them',
+  replaced: 'they are children of a selected workflow, whose rerun replaces them',
   erased: 'an erasure has removed a result of their children',
-  deadline: 'a kept sleep ran beside a repeated step, and could now win their race. Keep both, or neither',
+  deadline:
+    'a sleep that you keep ran at the same time as a step that you repeat, and could now end before that step. Keep both, or neither',
   lateSignal:
     'a signal came after its wait had timed out. Keep that step (--keep-step), or discard the signal (--new-signals)',
 } as const
