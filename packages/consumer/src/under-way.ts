@@ -16,14 +16,14 @@ export interface UnderWay {
   ): Promise<HandlerOutcome>
 }
 
-interface Run extends Pick<HandlerRun, 'revoked' | 'delivery'> {
+interface RunningHandler extends Pick<HandlerRun, 'revoked' | 'delivery'> {
   readonly body: Uint8Array
   readonly outcome: Promise<HandlerOutcome>
 }
 
 /** Creates an empty tracker. */
 export function createUnderWay(): UnderWay {
-  const runs = new Map<string, Run>()
+  const runs = new Map<string, RunningHandler>()
   return {
     async run(name, { message: { body }, revoked, delivery }, work) {
       const earlier = runs.get(name)
@@ -34,7 +34,7 @@ export function createUnderWay(): UnderWay {
         const isDone = outcome.kind === 'succeeded' && Buffer.compare(earlier.body, body) === 0
         if (isDone) return { kind: 'duplicate' }
       }
-      const run: Run = { body, revoked, delivery, outcome: work() }
+      const run: RunningHandler = { body, revoked, delivery, outcome: work() }
       runs.set(name, run)
       try {
         return await run.outcome

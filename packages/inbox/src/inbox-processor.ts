@@ -172,8 +172,19 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
   const readElsewhere = ignoredVersions?.handledElsewhere ?? handledElsewhere
   const handles = readableVersions(contracts)
   const dispatcher = createDispatcher({
-    ...{ registry, store, cipher, largestBatch, onUnknownContract, ignoredVersions, waited },
-    ...{ clock, random: options.random, givenUp, logger, telemetry, classifier: options.classifier },
+    registry,
+    store,
+    cipher,
+    largestBatch,
+    onUnknownContract,
+    ignoredVersions,
+    waited,
+    clock,
+    random: options.random,
+    givenUp,
+    logger,
+    telemetry,
+    classifier: options.classifier,
   })
   return createProcessor({
     ...options,

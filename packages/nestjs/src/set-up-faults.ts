@@ -69,8 +69,8 @@ export function conflictFaults(
   earlier: readonly HandlerMethod[],
 ): string[] {
   return earlier.flatMap((other) => {
-    if (slotOf(other.options) === slotOf(options))
-      return `expected one handler of ${slotOf(options)}, found ${other.label} too; give each its own group, and list each class in one module only`
+    if (registrationOf(other.options) === registrationOf(options))
+      return `expected one handler of ${registrationOf(options)}, found ${other.label} too; give each its own group, and list each class in one module only`
     if (classGroup?.options === undefined || other.classGroup?.options === undefined) return []
     return classGroup.name === other.classGroup.name && !isDeepStrictEqual(classGroup, other.classGroup)
       ? `expected one set of options for group ${classGroup.name}, found another at ${other.label}; give them to one @HandlerGroup only`
@@ -78,6 +78,9 @@ export function conflictFaults(
   })
 }
 
-function slotOf({ contract, group = defaultGroup }: Pick<AnyMessageHandler, 'contract' | 'group'>): string {
+function registrationOf({
+  contract,
+  group = defaultGroup,
+}: Pick<AnyMessageHandler, 'contract' | 'group'>): string {
   return `${contract.name} version ${String(contract.version)} in group ${group}`
 }

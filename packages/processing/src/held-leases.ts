@@ -30,13 +30,13 @@ export function createHeldLeases(): HeldLeases {
     },
     add: (work) => {
       bytes += work.bytes
-      work.place = held.push(work) - 1
+      work.heldIndex = held.push(work) - 1
     },
     remove: (work) => {
       const last = held.at(-1)
-      if (last === undefined || held[work.place] !== work) return
-      held[work.place] = last
-      last.place = work.place
+      if (last === undefined || held[work.heldIndex] !== work) return
+      held[work.heldIndex] = last
+      last.heldIndex = work.heldIndex
       held.pop()
       bytes -= work.bytes
     },

@@ -93,7 +93,7 @@ export class HeldWork {
   /** What its dispatch threw. */
   error: unknown
   /** The index of this row in the array of `HeldLeases`. */
-  place = -1
+  heldIndex = -1
   /** Size limit of its next batch; lowered after a batch has failed. */
   batchLimit: number = Number.POSITIVE_INFINITY
   /**

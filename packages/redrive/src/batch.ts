@@ -44,13 +44,13 @@ export async function moveBatch(
       fresh.map((letter) => ({ letter })),
     )
     const answers = await open.publish(fresh, { redriveId, ...(target === undefined ? {} : { target }) })
-    fresh.forEach((letter, slot) => results.set(letter, answers[slot] ?? unanswered))
+    fresh.forEach((letter, index) => results.set(letter, answers[index] ?? unanswered))
     await writeResults({ went: 'published', stayed: 'kept' }, fresh, { results, write })
   }
   const published = letters.filter((letter) => results.get(letter)?.kind !== 'kept')
   const settled = await open.settle(published)
-  published.forEach((letter, slot) => {
-    const answer = settled[slot] ?? unanswered
+  published.forEach((letter, index) => {
+    const answer = settled[index] ?? unanswered
     if (answer.kind === 'kept') results.set(letter, answer)
   })
   // A dead letter that was published but not removed stays `published`: a resumed redrive only has to remove it.
@@ -69,9 +69,9 @@ export async function purgeBatch(
     letters.map((letter) => ({ letter })),
   )
   const answers = await parts.open.purge(letters)
-  const results = new Map(letters.map((letter, slot) => [letter, answers[slot] ?? unanswered]))
+  const results = new Map(letters.map((letter, index) => [letter, answers[index] ?? unanswered]))
   await writeResults({ went: 'settled', stayed: 'kept' }, letters, { results, write })
-  return letters.map((letter, slot) => ({ letter, result: answers[slot] ?? unanswered }))
+  return letters.map((letter, index) => ({ letter, result: answers[index] ?? unanswered }))
 }
 
 const outcomeCodes = { completed: 'COMPLETED', failedAgain: 'FAILED_AGAIN' } as const
@@ -83,7 +83,7 @@ export async function auditOutcomes(
   { audit, redriveId }: BatchParts,
 ): Promise<void> {
   for (const [state, outcome] of Object.entries(outcomeCodes)) {
-    const ended = letters.filter((_, slot) => states[slot] === state)
+    const ended = letters.filter((_, index) => states[index] === state)
     if (ended[0] === undefined) continue
     const messageIds = ended.map(({ messageId }) => messageId)
     await audit.setOutcome?.({ redriveId, place: ended[0].place, messageIds }, outcome)

@@ -157,10 +157,10 @@ async function* redriveGroup(
       const advanced = await open.relatives?.advanced(asked, isLastLook)
       const states = await open.aftermath(asked, since, move)
       await auditOutcomes(asked, states, parts).catch(parts.onUnaudited)
-      const again = asked.filter((_, slot) => states[slot] === 'failedAgain')
+      const again = asked.filter((_, index) => states[index] === 'failedAgain')
       if (again.length > 0) final += (await open.relatives?.finalFailures?.(again))?.size ?? 0
-      asked.forEach((letter, slot) => {
-        const told = states[slot] ?? 'untold'
+      asked.forEach((letter, index) => {
+        const told = states[index] ?? 'untold'
         const state = told === 'pending' && advanced?.has(letter.messageId) === true ? 'advanced' : told
         if (state === 'pending') waiting += 1
         if (state === 'pending' || state === 'untold') left.push(letter)

@@ -110,7 +110,7 @@ function matchesDetails(
 }
 
 /** Whether a dead letter matches a filter. */
-export function isMeant(letter: DeadLetter, filter: DeadLetterFilter): boolean {
+export function matchesFilter(letter: DeadLetter, filter: DeadLetterFilter): boolean {
   const { places, groups, contracts, tenants, messageIds, offsets, from, before } = filter
   const { deadSince, partition, offset = -1 } = letter
   return (

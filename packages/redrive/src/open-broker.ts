@@ -176,9 +176,9 @@ export async function openBroker(
       // Only messages can be missing here, since a plan excludes dead letters without a target.
       if (copies.length < chosen.length) return chosen.map((letter) => (isGone(letter) ? gone : unread))
       const outcomes = await transport.publisher.publish(copies)
-      return chosen.map((letter, slot) =>
+      return chosen.map((letter, index) =>
         resultOf(
-          outcomes[slot],
+          outcomes[index],
           idsOf(letter).some((id) => handled.has(id)),
         ),
       )

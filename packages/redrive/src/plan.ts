@@ -1,7 +1,7 @@
 import { requestDefaults, type RedriveRequest } from './arguments.ts'
 import { isCancelled, leavesCancelled } from './cancelled.ts'
 import type { DeadLetter } from './dead-letter.ts'
-import { isMeant, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
+import { matchesFilter, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
 import { restoreKeyOrder } from './key-order.ts'
 import type { OpenPlace } from './place.ts'
@@ -98,7 +98,7 @@ export async function selectLetters(
   const refused: RefusedLetter[] = []
   let cancelled = 0
   for (const letter of presentLetters(open, history)) {
-    if (!isMeant(letter, request)) continue
+    if (!matchesFilter(letter, request)) continue
     const reason = reasonOf(letter)
     if (isCancelled(letter) && leavesCancelled(request)) cancelled += 1
     else if (reason === undefined) chosen.push(letter)

@@ -14,7 +14,7 @@ import { purgeBatch } from './batch.ts'
 import { leavesCancelled, openPlace, type Opening } from './cancelled.ts'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { createRateLimiter, redriveGroups, type GroupReport } from './execute.ts'
-import { groupLetters, isMeant, type DeadLetterGroup } from './groups.ts'
+import { groupLetters, matchesFilter, type DeadLetterGroup } from './groups.ts'
 import { assertAllowed, maxBatch, type Approval } from './guard.ts'
 import { readHistory, type History } from './history.ts'
 import { completeAudit, unfinishedRecords } from './interrupted.ts'
@@ -128,7 +128,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           return
         }
         await within(place, { filter, onlyLooks: true }, (open, history) => {
-          const letters = presentLetters(open, history).filter((letter) => isMeant(letter, filter))
+          const letters = presentLetters(open, history).filter((letter) => matchesFilter(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
           if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
@@ -161,7 +161,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         if (found.length >= limit) break
         const request = place.canSearch === true ? { ...filter, limit: limit - found.length } : wide
         await within(place, { filter: request, onlyLooks: true }, (open, history) => {
-          const letters = presentLetters(open, history).filter((letter) => isMeant(letter, filter))
+          const letters = presentLetters(open, history).filter((letter) => matchesFilter(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
           if (open.hasMore && found.length < limit)
             logger.warn(

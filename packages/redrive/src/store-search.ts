@@ -10,7 +10,7 @@ import {
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { errorsOf, groupIdOf, isMeant, maxErrors, type DeadLetterGroup } from './groups.ts'
+import { errorsOf, groupIdOf, matchesFilter, maxErrors, type DeadLetterGroup } from './groups.ts'
 import type { DeadLetterPlace } from './place.ts'
 import { readRecords } from './read-records.ts'
 
@@ -75,7 +75,7 @@ function scanning(store: Pick<MessageStore<never>, 'query'>, location: Location)
           location,
           isLookup(filter),
         )
-        if (isMeant(letter, filter)) letters.push(letter)
+        if (matchesFilter(letter, filter)) letters.push(letter)
         if (letters.length >= limit) break
       }
       return letters

@@ -97,16 +97,16 @@ export function append(context: AppendContext, messages: readonly NewMessage[]):
 }
 
 function refuseInFlight(context: AppendContext, messages: readonly NewMessage[]): void {
-  const slots: ConflictingSlot[] = []
+  const inFlight: ConflictingSlot[] = []
   messages.forEach((message, index) => {
     const names = reservationsOf(context, message.id, scopeOf(message))
     const taken = names.findIndex((name) => context.transactions.isReservedByOther(name, context.transaction))
-    if (taken >= 0) slots.push({ index, id: message.id, on: taken === 0 ? 'id' : 'key' })
+    if (taken >= 0) inFlight.push({ index, id: message.id, on: taken === 0 ? 'id' : 'key' })
   })
-  if (slots.length > 0) {
+  if (inFlight.length > 0) {
     throw new DuplicateInFlightError(
-      `${String(slots.length)} of ${String(messages.length)} messages are being written by another transaction; nothing was written`,
-      slots,
+      `${String(inFlight.length)} of ${String(messages.length)} messages are being written by another transaction; nothing was written`,
+      inFlight,
     )
   }
 }

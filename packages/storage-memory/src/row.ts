@@ -14,7 +14,7 @@ import type {
 import { cancelledByOperator } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
-type Place = 'queue' | 'dead' | 'done' | 'gone'
+type RowLocation = 'queue' | 'dead' | 'done' | 'gone'
 
 /** One message with everything that changes about it. */
 export interface Row {
@@ -61,7 +61,7 @@ export interface Row {
   parent?: Row | undefined
   /** Resolves when the transaction of `completeIn` has ended. */
   completing?: Promise<void> | undefined
-  place: Place
+  place: RowLocation
   dueAt: number
   /** The row's place in the line. */
   queuedAt: number

@@ -16,7 +16,7 @@ export interface Difference {
   readonly evidence: unknown
 }
 
-interface Place extends Pick<Difference, 'evidence'> {
+interface ComparedField extends Pick<Difference, 'evidence'> {
   readonly field: string
   readonly isSubset: IsSubset
 }
@@ -38,7 +38,7 @@ export function compareSchemas(writer: Schema, reader: Schema, isSubset: IsSubse
     : differences
 }
 
-function compare(writer: Schema, reader: Schema, given: Place): Difference[] {
+function compare(writer: Schema, reader: Schema, given: ComparedField): Difference[] {
   const place = { ...given, evidence: [writer, reader] }
   if (isSame(reader, {}) || writer === nothing) return []
   if (isSame(writer, reader) && !mentions(reader, uncheckedKeyword)) return []
@@ -62,7 +62,7 @@ function compareWithUnion(
   writer: Schema,
   reader: Schema,
   candidates: readonly Schema[],
-  place: Place,
+  place: ComparedField,
 ): Difference[] {
   const [first, ...others] = candidates.map((branch) => compare(writer, branch, place))
   if (first === undefined)
@@ -72,11 +72,11 @@ function compareWithUnion(
   return isAccepted ? [] : compareValues(writer, reader, place)
 }
 
-function compareObjects(writer: Schema, reader: Schema, place: Place): Difference[] {
+function compareObjects(writer: Schema, reader: Schema, place: ComparedField): Difference[] {
   const [written, read] = [fieldsOf(writer), fieldsOf(reader)]
   const { additionalProperties: otherWritten = nothing } = writer
   const { additionalProperties: otherRead = {} } = reader
-  const at = (name: string): Place => ({
+  const at = (name: string): ComparedField => ({
     ...place,
     field: place.field === '' ? name : `${place.field}.${name}`,
     evidence: [written.get(name), read.get(name), otherWritten],
@@ -118,7 +118,7 @@ function compareObjects(writer: Schema, reader: Schema, place: Place): Differenc
   ]
 }
 
-function compareArrays(writer: Schema, reader: Schema, place: Place): Difference[] {
+function compareArrays(writer: Schema, reader: Schema, place: ComparedField): Difference[] {
   const length = Math.max(writer.prefixItems?.length ?? 0, reader.prefixItems?.length ?? 0)
   const itemOf = (schema: Schema, index: number): Schema => schema.prefixItems?.[index] ?? schema.items ?? {}
   const rest = (schema: Schema): Schema => without(schema, 'prefixItems', 'items')
@@ -133,7 +133,7 @@ function compareArrays(writer: Schema, reader: Schema, place: Place): Difference
   ]
 }
 
-function compareValues(writer: Schema, reader: Schema, place: Place): Difference[] {
+function compareValues(writer: Schema, reader: Schema, place: ComparedField): Difference[] {
   const refused = refusedValues(writer, reader)
   if (refused !== undefined) return refused.length === 0 ? [] : conflict(place, refusalOf(refused))
   if (areDisjoint(writer, reader)) return conflict(place, mismatch(writer, reader))
@@ -184,10 +184,10 @@ function mismatch(writer: Schema, reader: Schema): string {
   return `The writer allows ${plain(JSON.stringify(writer), 200)}, and the reader ${plain(JSON.stringify(reader), 200)}.`
 }
 
-const conflict = ({ field, evidence }: Place, problem: string): Difference[] => [
+const conflict = ({ field, evidence }: ComparedField, problem: string): Difference[] => [
   { severity: 'conflict', field, problem, evidence },
 ]
-const unchecked = ({ field, evidence }: Place, problem: string): Difference[] => [
+const unchecked = ({ field, evidence }: ComparedField, problem: string): Difference[] => [
   { severity: 'unchecked', field, problem, evidence },
 ]
 const converts = (schema: Schema): boolean => schema[uncheckedKeyword] === 'conversion'

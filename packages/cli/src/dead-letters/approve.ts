@@ -85,8 +85,8 @@ function refuseApplication(
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
-  const isMeant = places.filter(({ name }) => scope.includes(name))
-  const used = isMeant.find(({ principal }) => principal !== undefined && application.includes(principal))
+  const selected = places.filter(({ name }) => scope.includes(name))
+  const used = selected.find(({ principal }) => principal !== undefined && application.includes(principal))
   if (application.length > 0 && used === undefined) return
   if (used !== undefined && !isStore(used.name) && !withoutUser.includes(used.name)) {
     throw new UsageError(

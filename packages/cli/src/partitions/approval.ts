@@ -9,7 +9,7 @@ import { UsageError } from '../usage-error.ts'
 import { storeOf, type PartitionedStorage } from './storage.ts'
 
 /** One run of a `partitions` command. */
-export interface Run extends Pick<PartitionedStorage, 'partitions'> {
+export interface PartitionCommandContext extends Pick<PartitionedStorage, 'partitions'> {
   readonly settings: Settings
   readonly terminal: Terminal
   readonly json: boolean
@@ -27,7 +27,7 @@ interface Change {
 }
 
 /** Applies the guard of a purge: an operator's role, a reason and a confirmed count. Returns the note for the audit, unless this is a dry run. */
-export async function approve(run: Run, change: Change): Promise<ActionNote | undefined> {
+export async function approve(run: PartitionCommandContext, change: Change): Promise<ActionNote | undefined> {
   const { terminal, options } = run
   const { writesTo, intent, count, subject } = change
   terminal.err(plain(intent))
@@ -43,7 +43,10 @@ export async function approve(run: Run, change: Change): Promise<ActionNote | un
 }
 
 /** Each store is asked on its own, since the view of all leaves out a copy. */
-async function refusalIn({ partitions, settings }: Run, name: string): Promise<string | undefined> {
+async function refusalIn(
+  { partitions, settings }: PartitionCommandContext,
+  name: string,
+): Promise<string | undefined> {
   const storage = storeOf(partitions, name)
   const options = credentialsOf(settings)
   // The usual advice, to start the service, would spoil a split.

@@ -3,7 +3,7 @@ import { confirmed, guarded, type ActionOptions } from '../operations/perform.ts
 import type { Settings } from '../settings.ts'
 import { json as toJson, table, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { approve, type Run } from './approval.ts'
+import { approve, type PartitionCommandContext } from './approval.ts'
 import { remove } from './remove.ts'
 import { planSplit } from './split.ts'
 import { recordOf } from './storage.ts'
@@ -19,7 +19,10 @@ export function addPartitionCommands(
     work: (settings: Settings, json: boolean) => Promise<void>,
   ) => Promise<void>,
 ): void {
-  const withRun = ({ application, ...options }: Options, work: (run: Run) => Promise<void>): Promise<void> =>
+  const withRun = (
+    { application, ...options }: Options,
+    work: (run: PartitionCommandContext) => Promise<void>,
+  ): Promise<void> =>
     withSettings(application === undefined ? {} : { application }, async (settings, json) => {
       if (settings.partitioned === undefined)
         throw new UsageError('expected a partitioned storage, found none: pass --storage MODULE')
@@ -44,7 +47,7 @@ export function addPartitionCommands(
     )
 }
 
-async function split(run: Run, source: string, copy: string): Promise<void> {
+async function split(run: PartitionCommandContext, source: string, copy: string): Promise<void> {
   const { partitions, terminal, json } = run
   const { losses, isDone, execute } = await planSplit(partitions, source, copy)
   const count = losses.reduce((sum, { rows }) => sum + rows, 0)
@@ -76,7 +79,7 @@ async function split(run: Run, source: string, copy: string): Promise<void> {
   if (json) terminal.out(toJson({ count, partitions: losses }))
 }
 
-async function forget(run: Run, name: string, tenant: string): Promise<void> {
+async function forget(run: PartitionCommandContext, name: string, tenant: string): Promise<void> {
   const { partitions, terminal, json } = run
   const record = await recordOf(partitions, name)
   const requireIdle = (state: Awaited<ReturnType<typeof record.forget | typeof record.stateOf>>): void => {

@@ -1,11 +1,11 @@
 import { isLiteBusError } from '@litebus/core'
 import { json as toJson } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
-import { approve, type Run } from './approval.ts'
+import { approve, type PartitionCommandContext } from './approval.ts'
 import { recordOf, requireStopped, storeOf } from './storage.ts'
 
 /** Takes a partition out of the records of its service. One that `isLost` has no database to check or change. */
-export async function remove(run: Run, name: string, isLost: boolean): Promise<void> {
+export async function remove(run: PartitionCommandContext, name: string, isLost: boolean): Promise<void> {
   const { partitions, terminal, json } = run
   if (name === partitions.home) throw new UsageError(`expected another partition than home, found ${name}`)
   const others = [...partitions.stores.keys()].filter((one) => one !== name)
@@ -24,7 +24,7 @@ export async function remove(run: Run, name: string, isLost: boolean): Promise<v
   else if (note !== undefined) terminal.out(`Partition ${name} is removed. Delete it from the module.`)
 }
 
-async function requireEmpty({ partitions }: Run, name: string): Promise<void> {
+async function requireEmpty({ partitions }: PartitionCommandContext, name: string): Promise<void> {
   const { inbox, outbox, timers } = storeOf(partitions, name)
   if ((await inbox.partition?.read())?.name !== name)
     throw new UsageError(
@@ -51,7 +51,11 @@ async function requireEmpty({ partitions }: Run, name: string): Promise<void> {
   }
 }
 
-async function requireLost({ partitions }: Run, name: string, others: readonly string[]): Promise<void> {
+async function requireLost(
+  { partitions }: PartitionCommandContext,
+  name: string,
+  others: readonly string[],
+): Promise<void> {
   // An instance that has known the partition would record it again.
   for (const one of others) await requireStopped(partitions, one)
   const places = await Promise.all(others.map(async (one) => (await recordOf(partitions, one)).read()))

@@ -21,7 +21,7 @@ export interface VerifyOptions {
   readonly json: boolean
 }
 
-interface Run {
+interface VerifyContext {
   readonly services: Services
   readonly report: Report
   readonly timeout: number
@@ -77,7 +77,7 @@ async function verifyTransport(
   if (dryRun) return report.finish()
 
   using interruption = watchSignals(report)
-  const run: Run = { services, report, timeout, interrupted: interruption.signal, begun: [] }
+  const run: VerifyContext = { services, report, timeout, interrupted: interruption.signal, begun: [] }
   await runChecks(run)
   report.mute()
   const hasCreated = run.begun.length > 1
@@ -125,7 +125,7 @@ function watchSignals(report: Report): Disposable & { readonly signal: AbortSign
   }
 }
 
-async function runChecks(run: Run): Promise<void> {
+async function runChecks(run: VerifyContext): Promise<void> {
   let obstacle: string | undefined
   for (const check of checks) {
     const startedAt = Date.now()
@@ -139,7 +139,7 @@ async function runChecks(run: Run): Promise<void> {
 
 async function runCheck(
   check: Check,
-  { services, report, timeout, interrupted, begun }: Run,
+  { services, report, timeout, interrupted, begun }: VerifyContext,
 ): Promise<Pick<Result, 'status' | 'detail'>> {
   const expired = AbortSignal.timeout(Math.ceil(timeout * 1000))
   const signal = AbortSignal.any([interrupted, expired])

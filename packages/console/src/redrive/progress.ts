@@ -4,7 +4,7 @@ import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount } from '../ui/format.ts'
 import { failureText, searchLink } from '../ui/messages.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
-import { problemsOf, type Run } from './runs.ts'
+import { problemsOf, type StartedRedrive } from './runs.ts'
 import {
   countLetters,
   filterOf,
@@ -23,7 +23,7 @@ export async function progressPage(visit: Visit): Promise<View> {
   return run === undefined ? await storedProgress(id, visit) : await ownProgress(run, visit)
 }
 
-async function ownProgress(run: Run, visit: Visit): Promise<View> {
+async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
   const { plan, reports, isRunning } = run
   const mayStop = isRunning && visit.access.permissions.includes('act')
   return {
@@ -66,11 +66,14 @@ async function ownProgress(run: Run, visit: Visit): Promise<View> {
   }
 }
 
-function total({ reports }: Run, field: 'moved' | 'completed' | 'advanced' | 'failedAgain'): number {
+function total(
+  { reports }: StartedRedrive,
+  field: 'moved' | 'completed' | 'advanced' | 'failedAgain',
+): number {
   return [...reports.values()].reduce((sum, report) => sum + (report[field] ?? 0), 0)
 }
 
-async function outcome(run: Run, visit: Visit): Promise<Content> {
+async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
   const succeeded = total(run, 'completed')
   const advanced = total(run, 'advanced')
   const pending = total(run, 'moved') - succeeded - advanced - total(run, 'failedAgain')
@@ -142,7 +145,11 @@ function planAgain(visit: Visit): Content {
   return actionLink(visit, urlOf('redrive', selectionOf(visit)), 'Plan the rest…')
 }
 
-function approvalCard(id: string, { actor, reason }: Pick<Run, 'actor' | 'reason'>, visit: Visit): Content {
+function approvalCard(
+  id: string,
+  { actor, reason }: Pick<StartedRedrive, 'actor' | 'reason'>,
+  visit: Visit,
+): Content {
   const { key, message } = selectionOf(visit)
   return card(
     'Approval',

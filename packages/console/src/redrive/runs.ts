@@ -13,7 +13,7 @@ interface RunRequest {
 }
 
 /** A redrive that this process has started. */
-export interface Run extends RunRequest {
+export interface StartedRedrive extends RunRequest {
   /** The latest report of each group that has begun. */
   readonly reports: Map<string, GroupReport>
   isRunning: boolean
@@ -25,7 +25,7 @@ export interface Run extends RunRequest {
 
 /** The redrives of this process. They run in the background, since they outlast a request. */
 export interface Runs {
-  get(redriveId: string): Run | undefined
+  get(redriveId: string): StartedRedrive | undefined
   /** Does nothing if the redrive has been started before. */
   start(request: RunRequest): void
   readonly close: () => Promise<void>
@@ -43,7 +43,7 @@ interface RunOptions {
 }
 
 export function createRuns(options: RunOptions): Runs {
-  const runs = new Map<string, Run>()
+  const runs = new Map<string, StartedRedrive>()
   let isClosed = false
   return {
     get: (redriveId) => runs.get(redriveId),
@@ -65,13 +65,13 @@ export function createRuns(options: RunOptions): Runs {
   }
 }
 
-function startRun(request: RunRequest, options: RunOptions): Run {
+function startRun(request: RunRequest, options: RunOptions): StartedRedrive {
   const { plan, actor, reason } = request
   const { deadLetters, clock, logger } = options
   const stopping = new AbortController()
   const expiresAt = new Date(clock.now() + approvalMs)
   const approval = { approver: actor, reason, scope: plan.groups.map(({ place }) => place), expiresAt }
-  const run: Run = {
+  const run: StartedRedrive = {
     ...request,
     reports: new Map(),
     isRunning: true,
@@ -100,7 +100,7 @@ function startRun(request: RunRequest, options: RunOptions): Run {
 }
 
 /** Why a redrive, or some of its groups, ended early. */
-export function problemsOf({ interruption, reports }: Run): readonly string[] {
+export function problemsOf({ interruption, reports }: StartedRedrive): readonly string[] {
   const problems = [interruption, ...[...reports.values()].map(({ stoppedBecause }) => stoppedBecause)]
   return [...new Set(problems)].filter((problem) => problem !== undefined)
 }

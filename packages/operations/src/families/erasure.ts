@@ -114,16 +114,16 @@ async function without(
   { value, children = [] }: StepRecord,
   erased: ReadonlySet<string>,
 ): Promise<{ readonly count: number; readonly value?: string }> {
-  const slots = children.flatMap((id, slot) => (erased.has(id) ? slot : []))
-  if (value === undefined || slots.length === 0) return { count: 0 }
+  const indexes = children.flatMap((id, index) => (erased.has(id) ? index : []))
+  if (value === undefined || indexes.length === 0) return { count: 0 }
   const text = await cipher.decryptText('step', value).catch(() => undefined)
-  if (text === undefined) return { count: slots.length }
+  if (text === undefined) return { count: indexes.length }
   const stored = JSON.parse(text) as ChildEnds
   let count = 0
-  for (const slot of slots) {
-    const end = emptied(stored.ends[slot])
+  for (const index of indexes) {
+    const end = emptied(stored.ends[index])
     if (end === undefined) continue
-    stored.ends[slot] = end
+    stored.ends[index] = end
     count += 1
   }
   return { count, value: await cipher.encryptTextLike('step', value, JSON.stringify(stored)) }

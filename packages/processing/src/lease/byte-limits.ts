@@ -15,7 +15,7 @@ export interface ByteShare {
    */
   hasLargeQueue(): boolean
   /** Reserves `bytes` while a lease call is in flight, so that other processors do not count on the same bytes. */
-  claim<T>(bytes: number, lease: () => Promise<T>): Promise<T>
+  reserve<T>(bytes: number, lease: () => Promise<T>): Promise<T>
   /** Has to be called after a row was removed. */
   freed(): void
   /** Leaves the budget, so that the other processors can use this share. */
@@ -24,7 +24,7 @@ export interface ByteShare {
 
 interface Member {
   readonly held: HeldLeases
-  claimed: number
+  reservedBytes: number
 }
 
 interface Budget {
@@ -44,7 +44,7 @@ const batchShare = 1 / 4
  * The fraction of a budget that is divided evenly among its processors and never lent, since a hung handler does not
  * give bytes back.
  */
-const reservedShare = 1 / 2
+const guaranteedShare = 1 / 2
 
 /**
  * Adds a processor to a byte budget, and returns its share. The only processor of a budget has all of `maxHeldBytes`.
@@ -57,19 +57,19 @@ export function createByteShare(
   const budget: Budget = budgets.get(sharedBudget) ?? { members: new Set(), waiting: new Set() }
   budgets.set(sharedBudget, budget)
   const { members, waiting } = budget
-  const own: Member = { held, claimed: 0 }
+  const own: Member = { held, reservedBytes: 0 }
   members.add(own)
 
   const limit = (): number => {
-    const reserve = Math.ceil((maxHeldBytes * reservedShare) / Math.max(1, members.size))
+    const guaranteed = Math.ceil((maxHeldBytes * guaranteedShare) / Math.max(1, members.size))
     let left = maxHeldBytes
     let borrowers = 1
     for (const other of members) {
       if (other === own) continue
-      left -= Math.max(reserve, other.held.bytes + other.claimed)
-      if (other.held.bytes >= reserve) borrowers += 1
+      left -= Math.max(guaranteed, other.held.bytes + other.reservedBytes)
+      if (other.held.bytes >= guaranteed) borrowers += 1
     }
-    return Math.max(reserve, Math.min(left, Math.floor(maxHeldBytes / borrowers)))
+    return Math.max(guaranteed, Math.min(left, Math.floor(maxHeldBytes / borrowers)))
   }
   const wakeIfRoom = (): void => {
     if (held.bytes >= limit()) return
@@ -96,12 +96,12 @@ export function createByteShare(
         batchBytes
       )
     },
-    async claim(bytes, lease) {
-      own.claimed += bytes
+    async reserve(bytes, lease) {
+      own.reservedBytes += bytes
       try {
         return await lease()
       } finally {
-        own.claimed -= bytes
+        own.reservedBytes -= bytes
         freed()
       }
     },

@@ -158,12 +158,12 @@ export function createLeaser<TTransaction>(
       if (!operator.isKnown) await operator.read()
       if (!parts.mayLease()) return emptyPass()
       const settings = { limits: operator.limits, paused: operator.pausedContracts, demand }
-      // There must be no `await` between this line and `bytes.claim`, or several processors would count on the same
+      // There must be no `await` between this line and `bytes.reserve`, or several processors would count on the same
       // bytes.
       const size = sizeNow()
       const limit = Math.max(1, Math.min(size.limit, leasable()))
       const leased = await parts.leaseCalls.run(() =>
-        bytes.claim(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
+        bytes.reserve(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
       )
       record(leased, size)
       // A stop, a pause or a change of limits during the lease call has released only the rows that were queued at that

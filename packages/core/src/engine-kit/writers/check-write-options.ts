@@ -15,7 +15,7 @@ import type { LogFields, Logger } from '../../ports/logger.ts'
 /** The names of a set of options; the compiler checks that none is missing. */
 type Names<T> = Readonly<Record<keyof Required<T>, true>>
 
-const slotParts: Readonly<Record<string, true>> = {
+const itemMembers: Readonly<Record<string, true>> = {
   contract: true,
   message: true,
   options: true,
@@ -25,7 +25,7 @@ const slotParts: Readonly<Record<string, true>> = {
 export const batchNames: Names<BatchOptions<unknown>> = { transaction: true }
 
 /** Options of one item of a batch write. */
-export const slotNames: Names<WriteOptions> = {
+export const itemOptionNames: Names<WriteOptions> = {
   messageId: true,
   idempotency: true,
   visibility: true,
@@ -47,7 +47,7 @@ export const slotNames: Names<WriteOptions> = {
 }
 
 /** Options of a write of one message. */
-export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...slotNames, ...batchNames }
+export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...itemOptionNames, ...batchNames }
 
 /** Metadata that is often copied from a request or a handler context, where it may be absent. */
 const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
@@ -65,7 +65,7 @@ const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
  *
  * @throws OptionsError saying what was expected.
  */
-function refuseOthers(axis: string, value: unknown, expected: string): void {
+function assertObject(axis: string, value: unknown, expected: string): void {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return
   const found = value === null ? 'null' : Array.isArray(value) ? 'a list' : typeof value
   throw new OptionsError(axis, [`expected ${expected}, found ${found}`])
@@ -76,17 +76,17 @@ function refuseOthers(axis: string, value: unknown, expected: string): void {
  *
  * @throws OptionsError naming the first fault.
  */
-export function refuseMisshapen(axis: string, slots: readonly WriteItem[]): void {
-  const isList: boolean = Array.isArray(slots)
+export function assertBatchShape(axis: string, items: readonly WriteItem[]): void {
+  const isList: boolean = Array.isArray(items)
   if (!isList) throw new OptionsError(axis, ['expected a list of messages'])
-  for (const slot of slots) refuseMisshapenSlot(axis, slot)
+  for (const item of items) assertItemShape(axis, item)
 }
 
-function refuseMisshapenSlot(axis: string, slot: WriteItem): void {
-  refuseOthers(axis, slot, 'messages of a batch as { contract, message, options }')
-  refuseOthers(axis, slot.contract, 'a contract of defineContract')
-  for (const name in slot) {
-    if (slotParts[name] === true) continue
+function assertItemShape(axis: string, item: WriteItem): void {
+  assertObject(axis, item, 'messages of a batch as { contract, message, options }')
+  assertObject(axis, item.contract, 'a contract of defineContract')
+  for (const name in item) {
+    if (itemMembers[name] === true) continue
     throw new OptionsError(axis, [
       name === 'transaction'
         ? 'expected transaction in the options of the whole batch, found it in one of its messages'
@@ -102,7 +102,7 @@ function refuseMisshapenSlot(axis: string, slot: WriteItem): void {
  * @throws OptionsError naming every fault.
  */
 export function refuseMisspelt(axis: string, options: object, names: Readonly<Record<string, true>>): void {
-  refuseOthers(axis, options, 'an object of write options')
+  assertObject(axis, options, 'an object of write options')
   const faults: string[] = []
   // Avoids allocating an array of option names: this runs for each message of a batch, and faults are rare.
   for (const name in options) {

@@ -27,9 +27,9 @@ import { isTransactionEnded } from '../../api/errors/transaction-ended.ts'
 import { recordRepeat } from '../../util/ids/deterministic-ids.ts'
 import {
   batchNames,
-  refuseMisshapen,
+  assertBatchShape,
   refuseMisspelt,
-  slotNames,
+  itemOptionNames,
   writeNames,
   createWarnOnce,
   warnOfOptions,
@@ -180,7 +180,7 @@ export function createMessageWriter<TTransaction>(
   }
   const write: MessageWriter<TTransaction>['write'] = async (items, batch = {}) => {
     refuseMisspelt(axis, batch, batchNames)
-    refuseMisshapen(axis, items)
+    assertBatchShape(axis, items)
     const { transaction = transactionOfHandler(items) } = batch
     if (requireTransaction && transaction === undefined) {
       throw new InvalidOperationError(
@@ -188,7 +188,7 @@ export function createMessageWriter<TTransaction>(
       )
     }
     for (const item of items) {
-      if (item.options !== undefined) refuseMisspelt(axis, item.options, slotNames)
+      if (item.options !== undefined) refuseMisspelt(axis, item.options, itemOptionNames)
     }
     // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
     const messages = prepareAll(
@@ -222,8 +222,8 @@ export function createMessageWriter<TTransaction>(
     prepare: (item) => prepareNow(item, settings),
     async writeOne(contract, message, options = {}) {
       refuseMisspelt(axis, options, writeNames)
-      const { transaction, ...slot } = options
-      const items = [{ contract, message, options: slot }]
+      const { transaction, ...itemOptions } = options
+      const items = [{ contract, message, options: itemOptions }]
       const [result] = await write(items, transaction === undefined ? {} : { transaction })
       if (result === undefined)
         throw new OptionsError(axis, ['expected one result a message from the store, found none'])
