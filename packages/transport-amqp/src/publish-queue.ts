@@ -9,7 +9,7 @@ import type { ServerClose } from './server-close.ts'
 export interface PublishQueue {
   /** Sends it as soon as there is a channel with room. */
   add(publish: OutstandingPublish): void
-  /** Abandons a publish whose caller has stopped waiting: it is not sent, or its slot in the window is freed. */
+  /** Abandons a publish whose caller has stopped waiting: it is not sent, or it stops counting towards the window. */
   abandon(publish: OutstandingPublish): void
   /** Resolves when nothing is waiting and nothing is unconfirmed. */
   idle(): Promise<void>

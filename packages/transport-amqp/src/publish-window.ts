@@ -49,7 +49,7 @@ export interface PublishWindow<T extends PublishIdentity> {
   closed(close: ServerClose | undefined): readonly Answered<T>[]
 }
 
-interface Slot<T> {
+interface PendingPublish<T> {
   readonly entry: T
   returned: boolean
   abandoned: boolean
@@ -60,43 +60,43 @@ interface Slot<T> {
 /** The window of a fresh channel: its first publish has number 1. */
 export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<T> {
   /** In sequence number order. */
-  const slots = new Map<number, Slot<T>>()
+  const pendingByTag = new Map<number, PendingPublish<T>>()
   let lastTag = 0
   let active = 0
   let activeBytes = 0
 
-  const release = (slot: Slot<T>): void => {
-    if (slot.abandoned) return
-    slot.abandoned = true
+  const release = (pending: PendingPublish<T>): void => {
+    if (pending.abandoned) return
+    pending.abandoned = true
     active -= 1
-    activeBytes -= slot.entry.body.byteLength
+    activeBytes -= pending.entry.body.byteLength
   }
 
-  const take = (tag: number): readonly Slot<T>[] => {
-    const slot = slots.get(tag)
-    if (slot === undefined) return []
-    slots.delete(tag)
-    release(slot)
-    return [slot]
+  const take = (tag: number): readonly PendingPublish<T>[] => {
+    const pending = pendingByTag.get(tag)
+    if (pending === undefined) return []
+    pendingByTag.delete(tag)
+    release(pending)
+    return [pending]
   }
 
-  const takeUpTo = (tag: number): readonly Slot<T>[] => {
-    const taken: Slot<T>[] = []
-    for (const [key, slot] of slots) {
+  const takeUpTo = (tag: number): readonly PendingPublish<T>[] => {
+    const taken: PendingPublish<T>[] = []
+    for (const [key, pending] of pendingByTag) {
       if (key > tag) break
-      slots.delete(key)
-      release(slot)
-      taken.push(slot)
+      pendingByTag.delete(key)
+      release(pending)
+      taken.push(pending)
     }
     return taken
   }
 
   const answer = (tag: number, multiple: boolean, outcome: PublishOutcome): readonly Answered<T>[] =>
-    (multiple ? takeUpTo(tag) : take(tag)).map((slot) => ({
-      entry: slot.entry,
-      outcome: slot.returned
+    (multiple ? takeUpTo(tag) : take(tag)).map((pending) => ({
+      entry: pending.entry,
+      outcome: pending.returned
         ? rejected(publishFailures.unroutable)
-        : slot.doubted && outcome.status === 'confirmed'
+        : pending.doubted && outcome.status === 'confirmed'
           ? returnUnmatched
           : outcome,
     }))
@@ -110,24 +110,24 @@ export function createPublishWindow<T extends PublishIdentity>(): PublishWindow<
     },
     sent(entry) {
       lastTag += 1
-      slots.set(lastTag, { entry, returned: false, abandoned: false, doubted: false })
+      pendingByTag.set(lastTag, { entry, returned: false, abandoned: false, doubted: false })
       active += 1
       activeBytes += entry.body.byteLength
     },
     abandon(entry) {
       // Linear search: abandoning is rare, and an index would slow down every publish.
-      for (const slot of slots.values()) if (slot.entry === entry) release(slot)
+      for (const pending of pendingByTag.values()) if (pending.entry === entry) release(pending)
     },
     returned(identity) {
-      const candidates = [...slots.values()].filter(
-        (slot) => !slot.returned && sameAddress(slot.entry, identity),
+      const candidates = [...pendingByTag.values()].filter(
+        (pending) => !pending.returned && sameAddress(pending.entry, identity),
       )
       // Several outstanding publishes may share an id. If their content differs, the return belongs to the matching
       // one; if not, they are the same message and it does not matter which is reported as rejected.
-      const slot =
+      const pending =
         candidates.length < 2 ? candidates[0] : candidates.find(({ entry }) => sameContent(entry, identity))
-      if (slot !== undefined) slot.returned = true
-      else for (const open of candidates.length > 0 ? candidates : slots.values()) open.doubted = true
+      if (pending !== undefined) pending.returned = true
+      else for (const open of candidates.length > 0 ? candidates : pendingByTag.values()) open.doubted = true
     },
     acked: (tag, multiple) => answer(tag, multiple, { status: 'confirmed' }),
     nacked: (tag, multiple) => answer(tag, multiple, rejected(publishFailures.brokerRefused)),

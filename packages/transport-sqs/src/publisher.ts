@@ -35,11 +35,11 @@ export interface SqsPublisherSetup {
   /** True once the transport was closed. */
   readonly isClosed: () => boolean
   /** Aborts at the end of a close: nothing is sent after that. */
-  readonly over: AbortSignal
+  readonly closedSignal: AbortSignal
 }
 
 /** A queue to publish to, or the outcome if its lookup failed. */
-type Place = QueueFacts | { readonly refused: PublishOutcome }
+type QueueLookup = QueueFacts | { readonly refused: PublishOutcome }
 
 /** Publishes in requests of up to ten messages, with at most one unconfirmed message of each ordering key. */
 export function createSqsPublisher({
@@ -47,7 +47,7 @@ export function createSqsPublisher({
   calls,
   queues,
   isClosed,
-  over: closed,
+  closedSignal: closed,
 }: SqsPublisherSetup): TransportPublisher {
   const { clock, logger, random, publishTimeoutMs } = options
   const batchers = new Map<string, PublishBatcher>()
@@ -80,7 +80,7 @@ export function createSqsPublisher({
     setBounded(batchers, url, batcher)
     return batcher
   }
-  const placeOf = async (name: string): Promise<Place> => {
+  const placeOf = async (name: string): Promise<QueueLookup> => {
     try {
       const facts = await queues.find(name)
       unfound.delete(name)
@@ -99,7 +99,9 @@ export function createSqsPublisher({
       return { refused: { status: 'unavailable', failure: publishFailures.connectionLost } }
     }
   }
-  const placesOf = async (messages: readonly OutboundMessage[]): Promise<ReadonlyMap<string, Place>> => {
+  const placesOf = async (
+    messages: readonly OutboundMessage[],
+  ): Promise<ReadonlyMap<string, QueueLookup>> => {
     // JavaScript callers may pass any value.
     const names = new Set<unknown>(messages.map((message) => message.destination))
     const wanted = [...names].filter((name) => typeof name === 'string' && name !== '') as string[]
@@ -149,7 +151,7 @@ export function createSqsPublisher({
 
       const send = (
         message: OutboundMessage,
-        places: ReadonlyMap<string, Place>,
+        places: ReadonlyMap<string, QueueLookup>,
         answer: (outcome: PublishOutcome) => void,
       ): void => {
         const place = places.get(message.destination)
@@ -173,7 +175,7 @@ export function createSqsPublisher({
         }
       }
       try {
-        const places = (await call.unlessEnded(() => placesOf(messages))) ?? new Map<string, Place>()
+        const places = (await call.unlessEnded(() => placesOf(messages))) ?? new Map<string, QueueLookup>()
         return await publishInKeyOrder(messages, (message, answer) => {
           send(message, places, answer)
         })

@@ -24,7 +24,7 @@ export interface SettlementsOptions {
   /** Extends the visibility timeout of held messages. */
   readonly keeper: VisibilityKeeper
   /** Aborts when the transport is closed: nothing is tried again then. */
-  readonly over: AbortSignal
+  readonly closedSignal: AbortSignal
   /** Clock for timers and timestamps. */
   readonly clock: Clock
   /** Uniform in [0, 1). */
@@ -36,7 +36,7 @@ const longestDelayS = 12 * 3600
 
 /** Settles in requests of up to ten, and tries again for as long as the queue hides the message. */
 export function createSettlements(options: SettlementsOptions): Settlements {
-  const { calls, url, lingerMs, keeper, over, clock, random } = options
+  const { calls, url, lingerMs, keeper, closedSignal, clock, random } = options
   const removals = createEntryBatcher({ send: (entries) => calls.remove(url(), entries), lingerMs, clock })
   const returns = createEntryBatcher({ send: (entries) => calls.hide(url(), entries), lingerMs, clock })
 
@@ -53,9 +53,9 @@ export function createSettlements(options: SettlementsOptions): Settlements {
       // SQS may report success for an expired handle without settling anything.
       const isOurs = isHidden(held, clock)
       if (result === 'done') return isOurs ? 'settled' : 'unknown'
-      if (result === 'refused' || !isOurs || over.aborted) return 'unknown'
+      if (result === 'refused' || !isOurs || closedSignal.aborted) return 'unknown'
       const pauseMs = backoffDelayMs(attempt, pauses, random)
-      return sleep(clock, pauseMs, over).then(() => send(held, batcher, entry, attempt + 1))
+      return sleep(clock, pauseMs, closedSignal).then(() => send(held, batcher, entry, attempt + 1))
     })
   }
   const settle = (held: HeldMessage, batcher: EntryBatcher, entry: HeldEntry): Promise<SendResult> => {

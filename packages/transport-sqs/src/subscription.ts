@@ -36,7 +36,7 @@ export interface SqsSubscriptionSetup {
   /** Registers work that continues after the subscription has ended. */
   readonly afterwards: (work: Promise<unknown>) => void
   /** Aborts when the transport is closed, which ends that work too. */
-  readonly over: AbortSignal
+  readonly closedSignal: AbortSignal
 }
 
 /**
@@ -52,7 +52,7 @@ const awaitedPollMs = 2000
 export async function createSqsSubscription(
   setup: SqsSubscriptionSetup,
 ): Promise<ManagedSubscription<HeldMessage>> {
-  const { options, calls, queues, request, over } = setup
+  const { options, calls, queues, request, closedSignal } = setup
   const { clock, logger, random, reconnect, visibilityTimeoutMs } = options
   const { source, maxInFlight, prefetch } = request
   const lines = createGroupLines()
@@ -85,7 +85,7 @@ export async function createSqsSubscription(
     url: () => url,
     lingerMs: isFifo(source) ? 0 : lingerMs,
     keeper,
-    over,
+    closedSignal,
     clock,
     random,
   })
@@ -183,7 +183,7 @@ export async function createSqsSubscription(
     receiver.stop()
     isDraining = true
     for (const one of subscription.takeUnstarted()) handOut(one)
-    if (expectsLastReceives()) await receiver.idle(over)
+    if (expectsLastReceives()) await receiver.idle(closedSignal)
     while ([...held].some(isLastReceive)) await new Promise<void>((resolve) => (onLeft = resolve))
   }
 
@@ -231,7 +231,7 @@ export async function createSqsSubscription(
         const returned = returnAll(left).finally(() => {
           heldCalls.close()
         })
-        setup.afterwards(Promise.all([returned, receiver.idle(over)]))
+        setup.afterwards(Promise.all([returned, receiver.idle(closedSignal)]))
       },
       isLost: (one) => !isHidden(one, clock),
       accept: remove,

@@ -21,7 +21,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
   const { clock, closeTimeoutMs } = options
   const calls = createSqsCalls(options)
   const queues = createQueues(options, calls)
-  const over = new AbortController()
+  const closing = new AbortController()
   const leftOver = new Set<Promise<unknown>>()
   let closing: Promise<void> | undefined
 
@@ -30,12 +30,20 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
     leftOver.add(ending)
   }
   const consumer = createTransportConsumer('SQS', (request, onDelivery) =>
-    createSqsSubscription({ options, calls, queues, request, onDelivery, afterwards, over: over.signal }),
+    createSqsSubscription({
+      options,
+      calls,
+      queues,
+      request,
+      onDelivery,
+      afterwards,
+      closedSignal: closing.signal,
+    }),
   )
   const shut = async (): Promise<void> => {
     await consumer.close()
     await withTimeoutOr(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs }, undefined)
-    over.abort()
+    closing.abort()
     calls.close()
   }
   const close = (): Promise<void> => (closing ??= shut())
@@ -57,7 +65,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
       calls,
       queues,
       isClosed: () => closing !== undefined,
-      over: over.signal,
+      closedSignal: closing.signal,
     }),
     consumer,
     async estimateDepth(source) {

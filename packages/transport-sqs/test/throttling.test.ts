@@ -22,8 +22,8 @@ it('answers unavailable, and not ambiguous, for what a throttled queue never too
     },
   }
   const queues = createQueues(options, calls)
-  const over = new AbortController().signal
-  const publisher = createSqsPublisher({ options, calls, queues, isClosed: () => false, over })
+  const closedSignal = new AbortController().signal
+  const publisher = createSqsPublisher({ options, calls, queues, isClosed: () => false, closedSignal })
   const message = { destination: 'orders', messageId: 'a', body: Buffer.from('a'), headers: {} }
   const publishing = publisher.publish([message])
   await clock.advance(options.publishTimeoutMs)

@@ -61,7 +61,7 @@ function arrange(): Arranged {
     url: () => 'url',
     lingerMs: 0,
     keeper,
-    over: new AbortController().signal,
+    closedSignal: new AbortController().signal,
     clock,
     random: () => 0.5,
   })

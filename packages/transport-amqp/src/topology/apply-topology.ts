@@ -38,7 +38,7 @@ export async function applyTopology(
   { only, without, withoutExclusive, onRefusedByLoss }: TopologyPart,
 ): Promise<TopologyProblems> {
   const problems = new Map<string, TopologyMismatchError>()
-  const isMeant = (name: string): boolean => (only === undefined || only.has(name)) && !without.has(name)
+  const isSelected = (name: string): boolean => (only === undefined || only.has(name)) && !without.has(name)
   const isForeign = (name: string | undefined): boolean =>
     withoutExclusive && topology.queues?.find((queue) => queue.name === name)?.exclusive === true
   const attempt = async (name: string, work: (channel: AmqpDriverChannel) => Promise<unknown>) => {
@@ -54,7 +54,7 @@ export async function applyTopology(
       if (!problems.has(name)) problems.set(name, explainRefusal(name, close, error))
     }
   }
-  for (const exchange of (topology.exchanges ?? []).filter(({ name }) => isMeant(name))) {
+  for (const exchange of (topology.exchanges ?? []).filter(({ name }) => isSelected(name))) {
     await attempt(exchange.name, (channel) =>
       topology.mode === 'verify'
         ? channel.checkExchange(exchange.name)
@@ -71,14 +71,14 @@ export async function applyTopology(
           }),
     )
   }
-  for (const queue of allQueues(topology).filter(({ name }) => isMeant(name) && !isForeign(name))) {
+  for (const queue of allQueues(topology).filter(({ name }) => isSelected(name) && !isForeign(name))) {
     await attempt(queue.name, (channel) =>
       topology.mode === 'verify' ? channel.checkQueue(queue.name) : assertQueue(channel, queue),
     )
   }
   if (topology.mode === 'verify') return problems
   for (const binding of (topology.bindings ?? []).filter(
-    ({ exchange, queue }) => isMeant(exchange) && !without.has(queue ?? '') && !isForeign(queue),
+    ({ exchange, queue }) => isSelected(exchange) && !without.has(queue ?? '') && !isForeign(queue),
   )) {
     await attempt(binding.exchange, (channel) => bind(channel, binding))
   }

@@ -1,13 +1,13 @@
 import { untilAborted } from '@litebus/core/adapter'
 import { processWide } from '@litebus/core/internal'
 
-/** Runs work when a slot is free, in the order of the calls. If the signal aborts first, the work never runs. */
+/** Runs work when a permit is free, in the order of the calls. If the signal aborts first, the work never runs. */
 export type Semaphore = <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>
 
-/** A slot stays taken until its work has ended, even if no caller waits for it any more. */
-export function createSemaphore(slots: number): Semaphore {
+/** A permit stays taken until its work has ended, even if no caller waits for it any more. */
+export function createSemaphore(permits: number): Semaphore {
   const waiting = new Set<() => void>()
-  let free = slots
+  let free = permits
   const release = (): void => {
     const [next] = waiting
     if (next === undefined) free += 1

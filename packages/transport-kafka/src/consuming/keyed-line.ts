@@ -8,7 +8,7 @@ interface Entry<R> {
   notBeforeMs: number
 }
 
-/** Maximum consumed slots at the front of the array before it is compacted. */
+/** Maximum consumed elements at the front of the array before it is compacted. */
 const mostEmpty = 1024
 
 /** Held records up to this number do not count toward the prefetch limit. */
@@ -24,7 +24,7 @@ export function createKeyedLine<R extends OffsetRecord>(
 ): PartitionLine<R> {
   /** Records not yet delivered, and not known to be blocked by another record. */
   let fresh: (Entry<R> | undefined)[] = []
-  /** Index of the first record in `fresh`. Earlier slots are cleared, so that they retain no bodies. */
+  /** Index of the first record in `fresh`. Earlier elements are cleared, so that they retain no bodies. */
   let head = 0
   /** By key: requeued records and those blocked behind them, in offset order. Empty until a record is requeued. */
   const held = new Map<string, Entry<R>[]>()

@@ -48,12 +48,12 @@ interface Entry<R> {
   notBeforeMs: number
 }
 
-/** Maximum consumed slots at the front of the array before it is compacted. */
+/** Maximum consumed elements at the front of the array before it is compacted. */
 const mostEmpty = 1024
 
 /** Creates an empty queue. */
 export function createPartitionLine<R extends OffsetRecord>(onQueued?: OnQueued<R>): PartitionLine<R> {
-  /** Slots before `head` are cleared, so that they retain no bodies. */
+  /** Elements before `head` are cleared, so that they retain no bodies. */
   let line: (Entry<R> | undefined)[] = []
   /** Index of the first record in `line`. */
   let head = 0

@@ -89,8 +89,8 @@ export function createPublishBatcher(options: PublishBatcherOptions): PublishBat
     batch: readonly OutstandingPublish[],
   ): Promise<void> => {
     const refused: { readonly publish: OutstandingPublish; readonly refusal: BrokerRefusal }[] = []
-    batch.forEach((publish, slot) => {
-      const failure = failures[slot]
+    batch.forEach((publish, index) => {
+      const failure = failures[index]
       const refusal = failure === undefined ? undefined : options.refusalOf(failure)
       if (failure === undefined) publish.settle({ status: 'confirmed' })
       else if (refusal === undefined) publish.settle(unanswered(failure))

@@ -18,7 +18,7 @@ export interface KafkaPublisher extends TransportPublisher {
 }
 
 /** Partitions of a topic, or why nothing can be sent to it. */
-type Place =
+type TopicLookup =
   | { readonly partitions: readonly DescribedPartition[]; readonly batchers: Map<number, PublishBatcher> }
   | { readonly refused: PublishOutcome }
 
@@ -78,7 +78,7 @@ export function createKafkaPublisher(
       maxMessages: options.maxBatchMessages,
     })
 
-  const placeOf = async (topic: string): Promise<Place> => {
+  const placeOf = async (topic: string): Promise<TopicLookup> => {
     if (closed) return { refused: unavailable(publishFailures.closed) }
     try {
       const partitions = await topics.partitionsOf(topic)
@@ -101,10 +101,10 @@ export function createKafkaPublisher(
     }
   }
 
-  const placesOf = async (names: ReadonlySet<string>): Promise<ReadonlyMap<string, Place>> =>
+  const placesOf = async (names: ReadonlySet<string>): Promise<ReadonlyMap<string, TopicLookup>> =>
     new Map(
       await Promise.all(
-        [...names].map(async (topic): Promise<[string, Place]> => [topic, await placeOf(topic)]),
+        [...names].map(async (topic): Promise<[string, TopicLookup]> => [topic, await placeOf(topic)]),
       ),
     )
 
@@ -115,16 +115,16 @@ export function createKafkaPublisher(
       using call = createPublishCall({ clock, timeoutMs: options.publishTimeoutMs, signal })
       const prepared = messages.map(prepareRecord)
       const names = new Set<string>()
-      prepared.forEach((one, slot) => {
-        const destination = messages[slot]?.destination
+      prepared.forEach((one, index) => {
+        const destination = messages[index]?.destination
         if ('parts' in one && destination !== undefined) names.add(destination)
       })
       const places = await call.unlessEnded(() => placesOf(names))
       const notFound = { refused: unavailable(call.ended ?? publishFailures.connectionLost) }
       const chains = new Map<string, KeyChain>()
-      return await collectOutcomes(messages, (message, answer, slot) => {
+      return await collectOutcomes(messages, (message, answer, index) => {
         const chain = chainOf(chains, message)
-        const record = prepared[slot] ?? notFound
+        const record = prepared[index] ?? notFound
         const place = places?.get(message.destination) ?? notFound
         if (chain?.closed === true) answer(unavailable(call.ended ?? publishFailures.orderHeld))
         else if ('refused' in record) answer(record.refused)

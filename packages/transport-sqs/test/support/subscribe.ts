@@ -19,6 +19,6 @@ export function subscribe(
     request: { source: 'orders.fifo', maxInFlight, prefetch: maxInFlight, scans: false },
     onDelivery,
     afterwards: () => undefined,
-    over: new AbortController().signal,
+    closedSignal: new AbortController().signal,
   })
 }
