@@ -21,7 +21,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
   const { clock, closeTimeoutMs } = options
   const calls = createSqsCalls(options)
   const queues = createQueues(options, calls)
-  const closing = new AbortController()
+  const closed = new AbortController()
   const leftOver = new Set<Promise<unknown>>()
   let closing: Promise<void> | undefined
 
@@ -37,13 +37,13 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
       request,
       onDelivery,
       afterwards,
-      closedSignal: closing.signal,
+      closedSignal: closed.signal,
     }),
   )
   const shut = async (): Promise<void> => {
     await consumer.close()
     await withTimeoutOr(Promise.all(leftOver), { clock, limitMs: closeTimeoutMs }, undefined)
-    closing.abort()
+    closed.abort()
     calls.close()
   }
   const close = (): Promise<void> => (closing ??= shut())
@@ -65,7 +65,7 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
       calls,
       queues,
       isClosed: () => closing !== undefined,
-      closedSignal: closing.signal,
+      closedSignal: closed.signal,
     }),
     consumer,
     async estimateDepth(source) {
