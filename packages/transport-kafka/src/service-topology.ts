@@ -1,12 +1,15 @@
 import { isLiteBusError, OptionsError, TopologyMismatchError } from '@litebus/core'
 import {
   brokerUnavailable,
+  missingPermission,
+  missingResource,
+  serviceLayout,
+  serviceNames,
   sleep,
   type Finding,
   type ServiceDescription,
   type ServiceTopology,
 } from '@litebus/core/adapter'
-import { missingPermission, missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
 import type { DescribedPartition, KafkaDriver, NewTopic } from './driver.ts'
 import { innerErrorOf, safeText } from './errors.ts'
 import type { ResolvedKafkaOptions } from './options.ts'
@@ -124,8 +127,12 @@ export function kafkaServiceTopology(
     apply: () => run(true),
     verify: () => run(false),
     async remove({ kind, name }) {
-      if (kind === 'topic' && (await describe(name)) === undefined) return
-      await driver.remove(kind, name).catch(explain('Delete', name, kind))
+      const isMissing = async (): Promise<boolean> => kind === 'topic' && (await describe(name)) === undefined
+      if (await isMissing()) return
+      await driver.remove(kind, name).catch(async (error: unknown) => {
+        // The metadata of a broker can still list a topic that has just been deleted.
+        if (!(await isMissing())) explain('Delete', name, kind)(error)
+      })
     },
     findings: () => [...findings.values()].flat(),
     inspect: async (stream) => ({

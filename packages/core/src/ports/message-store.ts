@@ -234,7 +234,10 @@ export interface MessageStore<TTransaction = unknown>
    * @defaultValue a bus refuses `defineJob` and `failureOf`
    */
   readonly jobs?: JobStore
-  /** Stores the steps of workflows. Only an inbox has this member. @defaultValue resumable handlers fail */
+  /**
+   * Stores the steps of workflows. Only an inbox has this member.
+   * @defaultValue a bus warns at its start, and the messages of workflows fail
+   */
   readonly steps?: StepStore<TTransaction>
   /**
    * Stores what the copies of a rerun may send. Only an inbox has this member.
