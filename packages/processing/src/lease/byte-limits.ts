@@ -1,30 +1,30 @@
 import { processWide } from '@litebus/core/internal'
 import type { HeldLeases } from '../held-leases.ts'
 
-/** One processor's part of `maxHeldBytes`. */
+/** One processor's share of `maxHeldBytes`, which several processors may have in common. */
 export interface ByteShare {
-  /** Whether it may lease more. If not, `onRoom` is called when that has changed. */
+  /** Whether the processor may lease more. If not, `onRoom` is called as soon as it may. */
   hasRoom(): boolean
-  /** How many bytes it may hold now. */
+  /** How many bytes the processor may hold now. */
   limit(): number
   /** The byte limit of the loop's next lease call. */
   nextBatchBytes(): number
   /**
-   * Whether unstarted rows take the bytes of a whole batch. Only one row per ordering key is leased then; otherwise the rows
-   * behind a few slow handlers would use up the share and stall all other keys.
+   * Whether the rows that have not started take as many bytes as a whole batch. The processor then leases only one row
+   * per ordering key. Otherwise the rows behind a few slow handlers would use up the share, and stall all other keys.
    */
   hasLargeQueue(): boolean
-  /** Keeps other processors from claiming the bytes that a lease call may return. */
-  claim<T>(bytes: number, lease: () => Promise<T>): Promise<T>
+  /** Reserves `bytes` while a lease call is in flight, so that other processors do not count on the same bytes. */
+  reserve<T>(bytes: number, lease: () => Promise<T>): Promise<T>
   /** Has to be called after a row was removed. */
   freed(): void
-  /** Leaves its part to the others. */
+  /** Leaves the budget, so that the other processors can use this share. */
   close(): void
 }
 
 interface Member {
   readonly held: HeldLeases
-  claimed: number
+  reservedBytes: number
 }
 
 interface Budget {
@@ -35,12 +35,20 @@ interface Budget {
 
 const budgets = processWide('byteBudgets', () => new WeakMap<object, Budget>())
 
-/** The part of its limit that one batch of the loop may take, so that leasing overlaps with dispatching. */
+/**
+ * The fraction of a processor's limit that one batch may take. It is less than 1, so that leasing overlaps with
+ * dispatching.
+ */
 const batchShare = 1 / 4
-/** The part of a budget that is divided evenly and never lent, since a hung handler does not give bytes back. */
-const reservedShare = 1 / 2
+/**
+ * The fraction of a budget that is divided evenly among its processors and never lent, since a hung handler does not
+ * give bytes back.
+ */
+const guaranteedShare = 1 / 2
 
-/** Joins a budget. A processor that is alone in it has all of `maxHeldBytes`. */
+/**
+ * Adds a processor to a byte budget, and returns its share. The only processor of a budget has all of `maxHeldBytes`.
+ */
 export function createByteShare(
   { maxHeldBytes, sharedBudget = {} }: { readonly maxHeldBytes: number; readonly sharedBudget?: object },
   held: HeldLeases,
@@ -49,19 +57,19 @@ export function createByteShare(
   const budget: Budget = budgets.get(sharedBudget) ?? { members: new Set(), waiting: new Set() }
   budgets.set(sharedBudget, budget)
   const { members, waiting } = budget
-  const own: Member = { held, claimed: 0 }
+  const own: Member = { held, reservedBytes: 0 }
   members.add(own)
 
   const limit = (): number => {
-    const reserve = Math.ceil((maxHeldBytes * reservedShare) / Math.max(1, members.size))
+    const guaranteed = Math.ceil((maxHeldBytes * guaranteedShare) / Math.max(1, members.size))
     let left = maxHeldBytes
     let borrowers = 1
     for (const other of members) {
       if (other === own) continue
-      left -= Math.max(reserve, other.held.bytes + other.claimed)
-      if (other.held.bytes >= reserve) borrowers += 1
+      left -= Math.max(guaranteed, other.held.bytes + other.reservedBytes)
+      if (other.held.bytes >= guaranteed) borrowers += 1
     }
-    return Math.max(reserve, Math.min(left, Math.floor(maxHeldBytes / borrowers)))
+    return Math.max(guaranteed, Math.min(left, Math.floor(maxHeldBytes / borrowers)))
   }
   const wakeIfRoom = (): void => {
     if (held.bytes >= limit()) return
@@ -88,12 +96,12 @@ export function createByteShare(
         batchBytes
       )
     },
-    async claim(bytes, lease) {
-      own.claimed += bytes
+    async reserve(bytes, lease) {
+      own.reservedBytes += bytes
       try {
         return await lease()
       } finally {
-        own.claimed -= bytes
+        own.reservedBytes -= bytes
         freed()
       }
     },
