@@ -16,7 +16,7 @@ export interface Entry {
 }
 
 /** A run of one key in one worker. */
-export interface Run {
+export interface KeyRun {
   readonly worker: string
   readonly key: string
   /** Real time after which others may have the key. */
@@ -25,7 +25,7 @@ export interface Run {
   readonly guard: LeaseGuard | undefined
 }
 
-function isTrusted({ expiresAtMs, guard }: Run, nowMs: number): boolean {
+function isTrusted({ expiresAtMs, guard }: KeyRun, nowMs: number): boolean {
   return nowMs < expiresAtMs && guard?.isValid() !== false
 }
 
@@ -40,8 +40,8 @@ export class Ledger {
   /** Handler runs of messages that had been handled before. */
   duplicates = 0
   readonly #byKey = new Map<string, Set<Entry>>()
-  readonly #runs = new Map<string, Set<Run>>()
-  readonly #lastRuns = new Map<string, Run>()
+  readonly #runs = new Map<string, Set<KeyRun>>()
+  readonly #lastRuns = new Map<string, KeyRun>()
   #tick = 0
 
   /** A producer begins to write a message. */
@@ -66,10 +66,10 @@ export class Ledger {
   }
 
   /** A worker begins a run. */
-  runStarted(run: Run, nowMs: number): void {
+  runStarted(run: KeyRun, nowMs: number): void {
     // The response arrived after the lease expired: the run is not handled, and another worker may have the key.
     if (!isTrusted(run, nowMs)) return
-    const runs = this.#runs.get(run.key) ?? new Set<Run>()
+    const runs = this.#runs.get(run.key) ?? new Set<KeyRun>()
     this.#runs.set(run.key, runs)
     for (const other of runs) {
       if (!isTrusted(other, nowMs)) runs.delete(other)
@@ -84,12 +84,12 @@ export class Ledger {
   }
 
   /** A worker ends a run: nothing of it is in flight. */
-  runEnded(run: Run): void {
+  runEnded(run: KeyRun): void {
     this.#runs.get(run.key)?.delete(run)
   }
 
   /** A worker handles a message; it may come again once its lease has expired. */
-  handling(id: string, run: Run, nowMs: number): void {
+  handling(id: string, run: KeyRun, nowMs: number): void {
     this.handled += 1
     const lastRun = this.#lastRuns.get(id)
     this.#lastRuns.set(id, run)
@@ -125,7 +125,7 @@ export class Ledger {
   }
 
   /** Whether a message was handled in another run after this one. */
-  isTakenOver(id: string, run: Run): boolean {
+  isTakenOver(id: string, run: KeyRun): boolean {
     return this.#lastRuns.get(id) !== run
   }
 
