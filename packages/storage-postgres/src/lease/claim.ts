@@ -8,8 +8,8 @@
  * Terms.
  * - A slot is the capacity to run one message. With each poll, a processor passes an offer, through which the
  *   store can count its free slots and hand it rows at any later time.
- * - A group is caught up in this process if its last poll left no ready row behind, and every new row is
- *   notified. Only then are rows claimed, so that a new row does not overtake a backlog.
+ * - A group is caught up in this process if its last poll left no ready row behind, and the process is
+ *   listening, so that it learns of every new row. Only then are rows claimed, so that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
  *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the
  *   commit, and replaces the notification. Otherwise the claim follows a notification that names the row.
@@ -20,7 +20,8 @@
  *
  * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
  * always correct: the notification that the claim replaced is then sent, and a poll finds the row. A claim
- * that fails never fails the sender's commit.
+ * that fails never fails the sender's commit: the store then rolls back to a savepoint before the claim, and
+ * commits without it.
  *
  * Example. A processor has 10 free slots, and its group is caught up. In the same process, `bus.transaction`
  * sends a job, which is inserted as row 41 without a notification. One slot is reserved, and the commit is

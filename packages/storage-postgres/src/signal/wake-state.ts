@@ -14,8 +14,10 @@
  *   and filter. The peers then stand by, and ignore notifications. An announcement holds for 500 ms.
  * - A recheck is an extra poll after 5, 20, 80 and 320 ms. It finds the rows of transactions that wrote
  *   before the subscription began, and so commit without a notification.
- * - The epoch counts the signs of rows that this process has not leased. If it is unchanged when a message
- *   succeeds, no row can be waiting behind that message, and no poll is needed.
+ * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not
+ *   leased, for example from a notification, or from a poll that left rows behind. The success of a message
+ *   can free the next row of its ordering key, which normally takes a poll. But if the epoch has not changed
+ *   since that message was leased, there is no such row, and the poll is skipped.
  *
  * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
  * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a

@@ -29,9 +29,10 @@
  *   work that would have finished in time. So the later waits keep their original distance from the first
  *   one, up to a minute, for as long as a step is running.
  * - Grace. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
- *   sleep, so it may end the run too early. If the function then continues, say 300 ms after its last call,
- *   the message is woken. Its next run in this process stays alive at that point for a second plus twice that
- *   delay: 1600 ms.
+ *   sleep, so it may end the run too early. Suppose that this happens after the function's second call, and
+ *   that the `fetch` returns 300 ms later. The function then makes a third call, by which the engine notices
+ *   its mistake, and wakes the message. The next run in this process gets a grace: after the second call, it
+ *   stays alive for a second plus twice the observed delay, here 1600 ms, so that the third call is in time.
  *
  * Invariant. An outcome is stored before it is delivered, and every run delivers the outcomes in the order of
  * their positions. An unchanged function therefore takes the same path in each run, and each race has the

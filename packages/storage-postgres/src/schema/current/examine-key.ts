@@ -22,9 +22,10 @@
  * Invariant. A key has at most one run at a time, and a run starts at the key's first committed row in the
  * queue. A dead letter of the key prevents any run, unless `onKeyDeadLetter` is `skip`.
  *
- * Example. A key has rows 1 to 5, and `maxPerKey` is 2.
- * - A call meets row 1, takes the mutex, and leases the run 1, 2. Row 3 becomes the anchor, and `behind_seq`
- *   hides it from other calls until that run has ended. Rows 4 and 5 are put to sleep when a call meets them.
+ * Example. A key has rows 1 to 5, and a run may have two rows (`maxPerKey`).
+ * - A call meets row 1, takes the mutex, and leases the run 1, 2. Row 3 becomes the anchor. It stays in the
+ *   line, but its column `behind_seq` makes other calls pass over it until that run has ended. Rows 4 and 5
+ *   are put to sleep when a call meets them.
  * - Row 1 succeeds. Row 2 fails, and is to be retried in an hour.
  * - The next call meets row 3, reads the key, and finds that row 2 comes first and is not due. Row 2 becomes
  *   the anchor, and row 3 falls asleep too. For the next hour, no call reads these rows.

@@ -11,8 +11,8 @@
  * apply it: they check what the job is waiting for, make its row due if it can continue, and delete the
  * wake-up.
  *
- * Invariant. A wake-up commits together with its cause, and a job that is leased or locked always keeps one
- * wake-up. So an event cannot get lost between a run's last read and the moment at which the run postpones
+ * Invariant. A wake-up commits together with its cause, and while a job is leased or its row is locked,
+ * lease calls leave at least one of its wake-ups in place. So an event cannot get lost between a run's last read and the moment at which the run postpones
  * its row.
  *
  * Example. At 10:00:00.000, a run finds no signal `approved`, and decides to wait for a day. At .010, a
