@@ -231,8 +231,9 @@ function openStorage(
           },
         })
   const signals = createStorageSignals({ database: housekeeping.database, names, clock, listener, notify })
-  // A movable store does not use the listening connection here, because only its pool knows on which server
-  // the tables are now.
+  // If the pool has no free connection, lease renewals and heartbeats fall back to the listening connection.
+  // A store whose tables can move between servers has no such fallback, because only its pool knows on which
+  // server the tables are now.
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
@@ -388,8 +389,9 @@ function openStorage(
     const own = hasChosenNames
       ? storage
       : openStorage({ ...source, schema: ownNames.schemaName }, { hasChosenNames: true })
-    // Until `locate` has run, calls go to the service's own schema. If the service really uses the unnamed
-    // schema, its own does not exist, so nothing is written to the wrong place.
+    // Until `locate` has run, calls go to the service's own schema. `locate` may find that the service still
+    // uses the default schema, from the time before it had a name. In that case its own schema does not
+    // exist, so earlier calls fail instead of writing to the wrong place.
     let current = own
     const forwarded = forwardTo(() => current)
     shareAbsence(pool, [forwarded.inbox, forwarded.outbox, forwarded.schema])

@@ -112,8 +112,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const heldLeases: HeldLeaseMethods = {
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
-      // Renewals also look for the transactions of a frozen process. If all handlers here are waiting for its
-      // locks, this process makes no lease call, which would otherwise trigger that search.
+      // A renewal also starts the search for transactions that a frozen process has left open. Normally lease
+      // calls start that search, but if all handlers here are waiting for the locks of such a transaction,
+      // this process makes no lease calls.
       if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
       if (results.includes('lost')) wakeNextOfKey(leases[0])
       return results
@@ -216,8 +217,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
         await appendTo(messages, { transaction })
         const ids = [lease.id, messages.map(({ id }) => id)]
         if (messages[0]?.rerunId !== undefined) await transaction.query(forwardRerunTerms(axis), ids)
-        // If an operator has corrected the message, its copies inherit the digest of the original body, so
-        // that a redelivery of the original still counts as a duplicate.
+        // If an operator has corrected the message, the messages that replace it inherit the digest of the
+        // body before the correction, so that a redelivery of the original still counts as a duplicate.
         await transaction.query(
           `update ${axis.message} m set body_digest = o.body_digest from ${axis.message} o
           where o.id = $1::uuid and o.body_digest is not null and m.id = any ($2::uuid[]) and m.body_digest is null and m.body = o.body`,
@@ -227,8 +228,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
     },
-    // Uses the short statement timeout. Processors call `get` after storing an outcome got no response, and
-    // other connections of the pool may then be dead too.
+    // Uses the short statement timeout. A processor calls `get` when the statement that stores an outcome got
+    // no response, and other connections of the pool may then be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery, queryOptions) =>
       query(maintenance, axis, {

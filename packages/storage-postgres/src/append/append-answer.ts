@@ -10,15 +10,19 @@ type AppendAnswer =
     }
   /** Other transactions hold the locks of the messages at `lockedOffsets`. The list is empty if they are unknown. */
   | { readonly kind: 'lockedByOthers'; readonly lockedOffsets: readonly number[] }
-  /** Only the function that waits for locks can write the messages, for example beside a large batch. */
+  /**
+   * Nothing was written, and the call has to be repeated with `append_waiting`, which waits for concurrent
+   * inserts. That happens, for example, while another transaction is writing a batch that is too large to
+   * lock each id.
+   */
   | { readonly kind: 'mustWait' }
   /** One statement is not enough, for example because a message conflicts with another. */
   | { readonly kind: 'needsTransaction' }
 
 /**
- * Parses the result of an append function. If the function has written nothing, the text begins with a sign.
- * Otherwise it is the time of the write in milliseconds. If some messages were skipped, that time is followed
- * by a colon and the offsets of the inserted messages, as in `1700000000000:0,2`.
+ * Parses the result of an append function. If the function has written nothing, the text begins with `?`, `~`
+ * or `!`. Otherwise it is the time of the write in milliseconds. If some messages were skipped, that time is
+ * followed by a colon and the offsets of the inserted messages, as in `1700000000000:0,2`.
  */
 export function readAppendAnswer(text: string): AppendAnswer {
   if (text.startsWith('?')) return { kind: 'needsTransaction' }

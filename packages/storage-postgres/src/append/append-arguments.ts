@@ -67,8 +67,9 @@ interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
-   * Whether the insert waits briefly for concurrent inserts of the same id or key. That is needed if either
-   * side takes no lock for each message, as a large batch does not.
+   * Whether the insert waits briefly for concurrent inserts of the same id or key. Normally, an advisory lock
+   * on each id and key reveals such inserts. A large batch (`isLarge`) takes no such locks, so waiting is
+   * needed if either this batch or the concurrent one is large.
    *
    * @defaultValue true for a large batch
    */
@@ -184,14 +185,17 @@ export function isLarge(messages: readonly NewMessage[]): boolean {
   return messages.reduce((sum, message) => sum + locksOf(message), 0) > maxIdentityLocks
 }
 
-/** How many locks a message takes: one if its id may repeat, and one if it has an idempotency key. */
+/**
+ * How many locks a message takes: one unless its id was freshly generated, and one if it has an idempotency
+ * key.
+ */
 export function locksOf(message: NewMessage): number {
   return (idMayRepeat(message) ? 1 : 0) + (message.idempotency === undefined ? 0 : 1)
 }
 
 /**
- * Whether an id may repeat. Freshly generated ids do not; derived and caller-supplied ones may, whatever their UUID
- * version.
+ * Whether a message with this id may have been written before. That is impossible for a freshly generated id,
+ * but possible for one that was derived or supplied by the caller, whatever its UUID version.
  */
 function idMayRepeat({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true

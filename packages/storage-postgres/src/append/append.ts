@@ -58,8 +58,9 @@ export interface AppendTarget extends CheckedServer, SchemaCheck {
 const doing = 'append messages'
 
 /**
- * Implements `MessageStore.append`. It takes hold of the caller's transaction before it awaits anything, so
- * that the write cannot end up in a later transaction on the same client.
+ * Implements `MessageStore.append`. Before it awaits anything, it sends either the write itself or a
+ * statement that identifies the caller's transaction. So the write cannot end up in a later transaction on
+ * the same client.
  */
 export async function append(
   target: AppendTarget,
@@ -75,9 +76,9 @@ export async function append(
 /**
  * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
  *
- * If the message sequence turns out to be behind its table, a new schema check is forced. That check refuses
- * later calls before their writes can abort their callers' transactions, and lets them pass again once the
- * sequence is repaired.
+ * If the message sequence turns out to be behind its table, that is, to return numbers that are already in
+ * use, the next call has to check the schema again. That check refuses later calls before their writes can
+ * abort their callers' transactions, and lets them pass again once the sequence is repaired.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -170,8 +171,8 @@ function wakeProcessors(
     if (visibility === undefined) {
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
-    // The SQL function sends no notification for a delayed message, so the leader of the group would not
-    // learn when it is due. This process polls instead.
+    // The SQL function sends no notification for a delayed message, so no other process learns when it is
+    // due. This process therefore polls, even if it otherwise leaves the group's new rows to another process.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -275,13 +276,17 @@ export function ownContext(
 /** What is known about the server that is written to. */
 interface CheckedServer {
   readonly axis: AxisNames
-  /** For each axis, the start time of the server on which its sequence was last verified. */
+  /**
+   * For each axis, the start time of the server on which its message sequence was last found to be ahead of
+   * all stored rows.
+   */
   readonly checkedServers: Record<Axis, string>
 }
 
 /**
  * Wraps a write so that it checks the message sequence if the server has changed. After a switch-over, the
- * sequence can be behind its table, and a new message would then overtake older messages of its ordering key.
+ * sequence can return lower numbers than its table already has, and a new message would then overtake older
+ * messages of its ordering key.
  *
  * The check is part of the writing statement. A separate statement would delay the write after a mere restart
  * of the server, and a caller that does not await the write could commit without it.

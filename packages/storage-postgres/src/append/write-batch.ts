@@ -54,8 +54,9 @@ export function planOf(messages: readonly NewMessage[]): 'oneStatement' | 'oneSt
 }
 
 /**
- * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing if one
- * conflicts with a stored message or another in the batch, or is locked.
+ * Writes the messages in one statement if all are new, the usual case. Returns `undefined` and writes nothing
+ * if a message has the id or idempotency key of a stored message or of another one in the batch, or if
+ * another transaction has locked its id or key.
  */
 export async function writeIfAllNew(
   { axis, write, inCommitOrder }: Pick<AppendContext, 'axis' | 'write' | 'inCommitOrder'>,
@@ -102,7 +103,8 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // A message without a conflict is skipped a second time only if its sequence number is already in use.
+    // The insert has now twice skipped a message whose id and key are not taken. The remaining explanation is
+    // that its sequence number is already in use, so the sequence is checked.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -137,8 +139,9 @@ function independentParts(messages: readonly NewMessage[]): readonly (readonly n
 }
 
 /**
- * How many rounds without progress are tried before an append fails. Retention may delete a conflicting row
- * between the insert and the lookup, but not again and again.
+ * An append inserts its messages, looks up those that were skipped as taken, and repeats both steps for those
+ * that the lookup did not find. It fails after this many such rounds in a row that resolve no message.
+ * Retention may delete a conflicting row between the insert and the lookup, but not again and again.
  */
 const maxRoundsWithoutProgress = 10
 
@@ -158,8 +161,8 @@ function isRefusal(error: unknown): boolean {
 }
 
 /**
- * Returns the indexes of the messages that share no id or key with an earlier message in `indexes`. The other
- * messages are resolved after these have been written.
+ * Returns the indexes of the messages that share no id or key with an earlier message in `indexes`. Whether
+ * the other messages are duplicates or conflicts is decided after these have been written.
  */
 function firstOfEachIdentity(messages: readonly NewMessage[], indexes: readonly number[]): readonly number[] {
   if (indexes.length === 1) return indexes
@@ -212,8 +215,8 @@ async function insert(progress: Progress, indexes: readonly number[]): Promise<s
 
 /**
  * Continues an insert that has found messages locked by other transactions. A lock alone does not prove that
- * a message is being written, because a transaction that only repeats a committed message holds its lock too.
- * So the insert fails only if a locked message is not stored yet.
+ * a message is being written, because a transaction that sends a duplicate of a committed message also holds
+ * the lock on that message's id or key. So the insert fails only if a locked message is not stored yet.
  *
  * `lockedOffsets` are offsets into `indexes`. If the list is empty, any message that takes a lock may be the
  * locked one.
@@ -242,8 +245,9 @@ export function takesLock(message: NewMessage | undefined): boolean {
 }
 
 function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
-  // The write of a batch marks the caller's transaction, so that a later statement can undo its rows in that
-  // same transaction. A single message never has to be undone.
+  // The write of a batch also records which transaction it runs in (`marks`). If the batch is refused later,
+  // the statement that deletes its rows can then verify that it runs in the same transaction. A single
+  // message never has to be undone.
   const marks = !name.startsWith('append_one')
   return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }

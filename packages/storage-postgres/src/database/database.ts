@@ -26,8 +26,8 @@ import { createTransactionChains, type Link } from '../transaction/transaction-c
 import { createJointPoll } from './joint-poll.ts'
 
 /**
- * Returns the SQL that commits a transaction. With `chained`, that SQL may also begin the next transaction of
- * the group (`transaction-chains.ts`).
+ * Returns the SQL that commits a transaction. With `chained`, that SQL may also begin a new transaction on
+ * the same connection, for the group's next handler, which saves a round trip (`transaction-chains.ts`).
  */
 export type CommitSql = (how: 'alone' | 'chained') => string
 
@@ -35,7 +35,10 @@ export type CommitSql = (how: 'alone' | 'chained') => string
 export interface WorkOptions {
   /** Aborts the work. */
   readonly signal?: AbortSignal | undefined
-  /** The handler group whose share of the pool the transaction uses. */
+  /**
+   * The handler group against which the transaction is counted when the pool's connections are divided among
+   * groups.
+   */
   readonly group?: string
   /**
    * A tag for the transaction's `application_name`, from which other processes can tell which lease owner
@@ -67,9 +70,9 @@ export interface Database {
    * Runs the application's work in one READ COMMITTED transaction. The statements of the work have no
    * timeout. If the signal aborts, the connection is closed, which rolls back, and the call rejects.
    *
-   * The number of these transactions is limited so that the store keeps a connection. Otherwise leases could
-   * not be renewed while their handlers run. The work may append the SQL of `commitSql` to its last
-   * statement, and then has to throw if that statement fails.
+   * The number of these transactions is limited so that one connection of the pool remains for the store's
+   * own statements. Otherwise leases could not be renewed while their handlers run. The work may append the
+   * SQL of `commitSql` to its last statement, and then has to throw if that statement fails.
    */
   transactionOf<T>(
     doing: string,
@@ -96,9 +99,10 @@ export interface Database {
    */
   readonly poll: Database['read']
   /**
-   * An SQL condition that is true until the caller's timeout, and raises an error after it. It protects
-   * against a lost cancel request: a statement that was blocked on a lock would otherwise continue, and take
-   * leases that no processor holds.
+   * An SQL condition that is true until the statement timeout has passed, and raises an error after that. At
+   * that timeout, the client stops waiting and asks the server to cancel the statement, but the request can
+   * be lost. Without this condition, a statement that was blocked on a lock would then continue, and take
+   * leases that no processor receives.
    */
   readonly isAwaited: string
   /**
@@ -220,16 +224,17 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // No transaction is chained after a late statement of the handler. Such a statement reads the
-          // outcome of this transaction in the same session, and must not run inside the next transaction.
+          // The commit does not begin the next transaction if the handler has tried to send a statement after
+          // it ended. To decide what becomes of that statement, the outcome of this transaction is read in
+          // the same session, and that query must not run inside the next transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {
             if (!link.isBegun) {
-              // Only the sessions of handlers get a permanent keepalive. A process that only sends may be
-              // suspended between requests, as in a serverless function, and the server would then close its
-              // connections.
+              // TCP keepalive is enabled for the whole session only on connections that run handlers. A
+              // process that only sends may be suspended between requests, as in a serverless function, and
+              // the server would then close its connections.
               if (mark !== undefined && source.ownsPool === true) await keepSessionAlive(connection)
               await connection.run(beginSql())
             }
@@ -257,7 +262,8 @@ export function createDatabase(source: ConnectionSource): Database {
             signal?.removeEventListener('abort', onAbort)
           })
       }
-      // The permit is released once the caller stops waiting, even if the work never ends.
+      // A permit is the right to occupy one connection of the pool. It is released once the caller stops
+      // waiting, even if the work never ends.
       const withPermit = async (limitMs: number): ReturnType<typeof work> => {
         const permit = await budget.forTransaction(shareOf(group), { ...permitWaitLimit, limitMs })
         if (permit === undefined) {
@@ -283,8 +289,9 @@ export function createDatabase(source: ConnectionSource): Database {
         } finally {
           permit.release()
         }
-        // The server has refused a connection, and the budget has shrunk to the number that the server
-        // grants. So the transaction waits for a permit again.
+        // The server has refused a connection because it is full. The number of permits has therefore been
+        // reduced to fit the connections that this pool already has, and the transaction waits for a permit
+        // again.
         signal = given
         return withPermit(deadline - source.clock.monotonic())
       }

@@ -71,7 +71,10 @@ export function sqlStateOf(error: unknown): string | undefined {
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && severity !== undefined ? code : undefined
 }
 
-/** Whether a connection was refused for the limit of the server, the database, the role or PgBouncer. */
+/**
+ * Whether a connection was refused because the server, the database, the role or PgBouncer has reached its
+ * connection limit.
+ */
 export function isServerFull(error: unknown): error is Error {
   const state = sqlStateOf(error)
   // PgBouncer has one SQLSTATE for all its errors, and does not translate their texts.
@@ -227,7 +230,8 @@ function systemCode(error: object): string {
 }
 
 /**
- * Translates unique violations that are not the caller's fault: a sequence number in use, or a collision of a new id.
+ * Translates unique violations that are not the caller's fault: the sequence has returned a number that is
+ * already in use, or a newly generated message id already exists.
  */
 function takenBy(error: object): unknown {
   const { constraint } = error as { readonly constraint?: unknown }

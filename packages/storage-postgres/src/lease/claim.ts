@@ -6,8 +6,9 @@
  * row that was just written, and costs most of the message's latency.
  *
  * Terms.
- * - A slot is the capacity to run one message. With each poll, a processor passes an offer, through which the
- *   store can count its free slots and hand it rows at any later time.
+ * - A slot is the capacity to run one message. With each poll, a processor passes an offer
+ *   (`LeaseRequest.offer`): an object through which the store can count its free slots and hand it rows at
+ *   any later time.
  * - A group is caught up in this process if its last poll left no ready row behind, and the process is
  *   listening, so that it learns of every new row. Only then are rows claimed, so that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
@@ -41,8 +42,8 @@ import { runWithClaims, type Claim } from '../transaction/commit-claims.ts'
 import { filterArguments, readLeased, releaseRows, type LeaseContext } from './lease-context.ts'
 
 /**
- * Limits of one claim. More rows are left to a poll, and so are large bodies, which would slow the sender's
- * commit.
+ * The most rows that one claim leases, and the largest body that it accepts. If there are more rows, or a
+ * body is larger, a poll leases them instead. Large bodies would slow the sender's commit.
  */
 const maxRows = 16
 const maxBodyBytes = 64 * 1024
@@ -70,8 +71,8 @@ interface ClaimAnswer {
   readonly generation?: number | null
   readonly rows: readonly Row[]
   /**
-   * Whether the claim has declined a row, which then needs a poll. A row that another call has locked or
-   * leased does not count.
+   * Whether the claim has declined a row, that is, left it unleased, so that a poll has to find it. A row
+   * that another call has locked or leased does not count.
    */
   readonly hasDeclined: boolean
 }
@@ -84,13 +85,17 @@ interface ClaimParts {
   /** Sends the notification to the group that a sender would have sent. */
   readonly notifyGroup: () => Promise<unknown>
   /**
-   * Returns the guard for leases that are taken now. Undefined if no lease can be taken at once, because a
-   * suspect is running or the owner session first needs a sign of life.
+   * Returns the guard for leases that are taken now, which tells the processor when other processes may have
+   * taken those leases over. Returns undefined if no lease can be taken at once: either a suspect is running,
+   * or this process first has to show the database again that it is alive.
    */
   readonly guard: () => LeaseGuard | undefined
 }
 
-/** Starts the claims of one group, and hands the claimed rows to the processor that has offered its slots. */
+/**
+ * Starts the claims of one group, and hands the claimed rows to the processor that has polled the group last.
+ * The request of that poll says how to reach the processor (`LeaseRequest.offer`).
+ */
 export class GroupClaims {
   readonly #parts: ClaimParts
   /**
@@ -99,8 +104,8 @@ export class GroupClaims {
    */
   readonly #open = new WeakMap<object, () => Promise<LeaseBatch>>()
   /**
-   * The messages for which a claim has started. The append need not signal these, since the claim notifies
-   * the group if it declines any.
+   * The messages for which a claim has started. The append need not wake any processor for these, since the
+   * claim notifies the group if it leaves any of them unleased.
    */
   readonly covered: WeakSet<NewMessage> = new WeakSet()
   #request: LeaseRequest | undefined
@@ -109,8 +114,8 @@ export class GroupClaims {
   #startsAt: number
   #pausedUntil = -Infinity
   /**
-   * While claims for notified rows are running, the sequences of the further rows that notifications have
-   * named. Otherwise undefined.
+   * The sequence numbers of the rows that notifications have named, and that wait for the running claim to
+   * end before they are claimed too. Undefined while no claim that a notification has caused is running.
    */
   #named: string[] | undefined
 
@@ -120,13 +125,16 @@ export class GroupClaims {
     this.#startsAt = parts.context.monotonic() + initialPauseMs
   }
 
-  /** Records an ordinary poll. Later claims use the filter and the offer of its request. */
+  /**
+   * Records an ordinary poll. Later claims use the filter of its request, and hand their rows to the
+   * request's `offer`.
+   */
   polled(request: LeaseRequest, { envelopes }: LeaseBatch): void {
     this.#request = request
     if (envelopes.length > 0) this.#startsAt = -Infinity
   }
 
-  /** Declines all rows for a while. */
+  /** Makes no claims for `ms` milliseconds, so that new rows are left to polls. */
   pause(ms: number = pauseAfterFailureMs): void {
     this.#pausedUntil = Math.max(this.#pausedUntil, this.#parts.context.monotonic() + ms)
   }
@@ -147,8 +155,8 @@ export class GroupClaims {
   }
 
   /**
-   * Starts the claim of messages that were written without a notification. If the claim declines any of them,
-   * the group is notified when it ends.
+   * Starts the claim of messages that were written without a notification. If the claim leaves any of them
+   * unleased, the group is notified when it ends.
    */
   ofWritten(messages: readonly NewMessage[]): Claim | undefined {
     if (!this.accepts(messages)) return undefined
@@ -160,8 +168,9 @@ export class GroupClaims {
   }
 
   /**
-   * Sends the notification that was left out for messages that were not claimed after all. At most one such
-   * statement runs at a time. If it fails, the periodic poll finds the messages.
+   * Notifies the group of messages that were written without a notification in order to be claimed, but then
+   * were not claimed. At most one such statement runs at a time. If it fails, the periodic poll finds the
+   * messages.
    */
   notify(): void {
     this.#parts.signal.notified()
@@ -188,8 +197,8 @@ export class GroupClaims {
 
   /**
    * Whether this many rows can be claimed now. A claim never takes the last free slot. That slot is left to a
-   * poll, because a poll that fills all slots makes this process give up the lead, so that other processes
-   * help.
+   * poll, because a poll that fills all slots, unlike a claim, makes this process tell the others that it is
+   * busy. Until then, they may be ignoring notifications, and leaving all new rows to this process.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts
@@ -268,7 +277,7 @@ export class GroupClaims {
         if (outcome === 'refused') this.pause(pauseAfterRefusalMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
         // The claim may have leased rows whose response was lost. Only a poll of this process releases them,
-        // so it polls even if another process leads the group.
+        // so it polls even if it otherwise leaves the group's new rows to another process.
         if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
         resolve(asLeaseRows(answer))
         onEnd(answer ?? { rows: [], hasDeclined: true })

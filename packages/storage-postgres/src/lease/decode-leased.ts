@@ -8,9 +8,10 @@ import { readSnapshot, type Snapshot } from './positions.ts'
 /**
  * What a lease call found for one tenant, before it took any row.
  *
- * - `start` is the place of the tenant's first due row, or null if it has none.
+ * - `start` is the time, in microseconds, at which the tenant's first due row became ready. It is null if the
+ *   tenant has no due row.
  * - `state` is `busy` if all its due rows are leased or wait for their ordering keys, and `limited` if the
- *   tenant has no free slot or token.
+ *   tenant has reached its concurrency limit, or its rate limit has no token left.
  * - `waitMs` is the time until the tenant's next token, if a row is waiting for a token.
  */
 export type TenantVisit = readonly [
@@ -21,45 +22,49 @@ export type TenantVisit = readonly [
 ]
 
 /**
- * The summary of a lease call, which the SQL function returns as its last row. Times and places are in
- * microseconds.
+ * The summary of a lease call, which the SQL function returns as its last row. Times are in microseconds.
  */
 interface LeaseHeader {
   readonly generation: number
   /** The highest sequence number that had been given to a message when the call began. */
   readonly sequence: number
   readonly parked: number
-  /** Whether the call has ended any lost leases. A claim never does. */
+  /**
+   * Whether the call has ended any leases that had expired, or whose owner was dead. A claim never does that.
+   */
   readonly hasEndedLeases?: boolean
   readonly now: number
   /**
-   * The place of the first row that matches the filter and has no live lease, or the current time if there is
-   * no such row.
+   * Among the rows that match the filter and have no live lease, the time at which the first one became
+   * ready. If there is no such row, this is the current time.
    */
   readonly front: number
   /** Like `front`, among the rows without a tenant. Null if the call did not search for such rows. */
   readonly unscopedFront: number | null
   readonly nextDue: number | null
-  /** The id of the transaction that wrote the group's oldest wake-up, which serves as its place for scans. */
+  /**
+   * The id of the transaction that wrote the group's oldest wake-up (a note that a waiting workflow may be
+   * able to continue). Scans read wake-ups in the order of these ids.
+   */
   readonly firstWakeUp: number | null
   readonly xid: number | null
   readonly more: boolean
   /**
-   * Whether the call has met rows that wait for their ordering key. A row that a concurrent call is taking
-   * does not count.
+   * Whether the call has met rows that have to wait for an earlier row of their ordering key. A row that a
+   * concurrent call is leasing does not count.
    */
   readonly hasWaiting: boolean
   readonly isFull: boolean
   readonly bytesLeft: number
   /**
    * Whether the call leased nothing because some row has a priority other than `normal`. The caller then has
-   * to read the line of each priority.
+   * to make a separate call for each priority.
    */
   readonly hasPriorities: boolean
   readonly visits: readonly TenantVisit[] | null
   /** With `fairTenants`, the tenant that had the last turn. */
   readonly tenant: string | null
-  /** Sequences of the suspects that the call has skipped, because each needs a lease of its own. */
+  /** The sequence numbers of the suspects that the call has skipped, because each has to be leased alone. */
   readonly suspects: readonly string[] | null
 }
 

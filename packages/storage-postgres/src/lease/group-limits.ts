@@ -22,8 +22,9 @@ export async function leaseLimited(
   assertLeaseRequest(request)
   request.signal?.throwIfAborted()
   const { database, axis } = context
-  // Releasing lost responses and sweeping for dead owners both free slots of the group. So they run before
-  // the limit is checked, even while no slot is free.
+  // Two steps can free slots of the group: releasing the rows of lease calls whose response was lost, and the
+  // sweep, which ends the leases of dead processes. So both run before the limit is checked, even while no
+  // slot is free.
   await context.lostResponses.release(context, request.owner)
   await sweepWhenDue(context, states.of(request), request)
   const [row] = await database.run(
@@ -46,8 +47,8 @@ export async function leaseLimited(
 }
 
 /**
- * Thrown if the limits of a group do not admit a lease, because another owner has used the allowance first or
- * is leasing right now. It never leaves this package.
+ * Thrown if the limits of a group do not admit a lease, because another processor has used up the free slots
+ * or tokens first, or is leasing from the group right now. It never leaves this package.
  */
 export class NotAdmitted extends Error {}
 

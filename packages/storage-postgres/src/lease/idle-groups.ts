@@ -5,20 +5,21 @@ import { storedGroup } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'
 
 /**
- * How often an idle group still runs its own lease call, which advances its scan positions and runs its
- * sweep.
+ * How often an idle group still runs its own lease call, instead of relying on the query that checks all idle
+ * groups together. Only its own call runs its sweep, and advances the points at which its index scans start.
  */
 const ownLeaseMs = 60_000
 
 /**
- * A group counts as idle after this time without work. Until then it runs its own lease calls, which have
- * scan positions.
+ * A group counts as idle after this time without work. Until then it runs its own lease calls, which skip the
+ * index entries of recently finished rows.
  */
 const busyMs = 2000
 
 /**
- * The shared query has no scan positions, so it becomes slow while an old snapshot keeps vacuum from removing
- * dead rows. If it takes longer than this twice in a row, the groups poll separately for a minute.
+ * The query that checks all idle groups together always reads its indexes from the beginning, so it becomes
+ * slow while an old snapshot keeps vacuum from removing dead rows. If it takes longer than this twice in a
+ * row, the groups poll separately for a minute.
  */
 const slowMs = 100
 
@@ -34,8 +35,9 @@ interface IdleGroups {
 }
 
 /**
- * Creates the {@link IdleGroups} of a store. Any wake-up, leased row or row with an ordering key counts as
- * possible work, so that the shared query need not repeat the rules of leasing.
+ * Creates the {@link IdleGroups} of a store. One query checks all idle groups together. To avoid repeating
+ * the rules of leasing, that query reports possible work not only for a due row, but also for any leased row,
+ * any row with an ordering key, and any note that a waiting workflow may continue (a wake-up).
  */
 export function createIdleGroups({ database, axis, monotonic }: LeaseContext): IdleGroups {
   const idleUntil = new Map<string, number>()

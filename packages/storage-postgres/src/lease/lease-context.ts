@@ -28,13 +28,13 @@ export interface LeaseContext {
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
   /**
-   * Whether another process leads this group with the same filter, so that this process stands by.
-   * `signal/wake-state.ts` explains leaders.
+   * Whether this process currently leaves the new rows of this group to another process with the same filter,
+   * which has announced that it keeps up with them. `signal/wake-state.ts` calls that process the leader.
    */
   readonly standsBy: (group: string | undefined) => boolean
   /**
-   * Reports the number of ordering keys whose first row was asleep by mistake, and was woken by a repair
-   * pass.
+   * Reports how many stuck ordering keys a sweep has repaired. A key is stuck if its first row is still
+   * hidden from scans (asleep), although the earlier row for which it waited is gone.
    */
   readonly onRepaired: (keys: number) => void
 }
@@ -44,13 +44,13 @@ export interface LineRequest extends LeaseRequest {
   /** Absent while the group is believed to have only `normal` rows. */
   readonly priority?: Priority
   /**
-   * Whether a tenant's other rows may use the slots and tokens that are otherwise reserved for its waiting
-   * suspects.
+   * With tenant limits, a suspect that waits to run normally reserves a slot and a rate-limit token of its
+   * tenant. If this is true, the tenant's other rows may use them.
    */
   readonly passesSuspects?: boolean
   /**
-   * The tenant rotations of the lines that have already contributed to the same batch. A tenant that waits
-   * there is skipped in this line.
+   * For each priority that was read earlier for the same batch, the tenants that have due rows of that
+   * priority. A tenant whose rows are still waiting there is skipped for this priority.
    */
   readonly ahead?: readonly TenantRotation[]
 }
@@ -102,7 +102,7 @@ export function filterArguments(request: LeaseRequest): readonly unknown[] {
 
 /**
  * Encodes contracts as a JSON object with keys of the form `version:name`, or `*:name` for all versions. The
- * keys are sorted, so that equal filters have the same text and share their scan positions.
+ * keys are sorted, so that equal filters have the same text, and therefore share one `ScanState`.
  */
 function selectorSet(selectors: readonly ContractSelector[] | undefined, ...flags: string[]): string | null {
   if (selectors === undefined) return null
@@ -137,7 +137,10 @@ export async function readLeased(
   }
 }
 
-/** Returns the generation that all leases of one call share. It is in the header, which is the last row. */
+/**
+ * Returns the generation, the fencing number that all leases of one call share. It is in the header, which is
+ * the last row.
+ */
 export function generationOf(rows: readonly Row[]): number {
   const { generation = 0 } = JSON.parse(rows.at(-1)?.[10] ?? '{}') as { readonly generation?: number }
   return generation

@@ -18,9 +18,10 @@
  *   time at which it became, or will become, ready.
  * - An owner is one processor. A generation is a number that each lease call draws from a sequence.
  * - A suspect is a row that has repeatedly lost its lease, and so may be what crashes its process. It runs
- *   alone.
+ *   alone in that process.
  * - To park a row is to make it a dead letter.
- * - A sweep recovers the rows that scans have already passed (`sweep.ts`, `positions.ts`).
+ * - A sweep recovers rows in the part of the line that scans no longer read: rows whose lease was lost, and
+ *   rows that were committed late (`sweep.ts`, `positions.ts`).
  */
 import {
   gateSuspects,
@@ -72,8 +73,8 @@ export interface LeaserParts extends SchemaCheck {
 export type HeldLeaseMethods = Omit<SeparateLeaser<PostgresTransaction>, 'leaseOrdinary' | 'leaseSuspect'>
 
 /**
- * Builds `MessageStore.lease`. The result also has the methods of `held`, wrapped so that the suspect gate
- * learns when a suspect has finished.
+ * Builds `MessageStore.lease`. The result also has the methods of `held`, wrapped so that `parts.gate`, which
+ * holds back other messages while a suspect runs, learns when the suspect has finished.
  */
 export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): MessageLeaser<PostgresTransaction> {
   const { context, groups, signals, gate, ownerSession } = parts
@@ -107,8 +108,9 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   }
 
   /**
-   * Polls a group, and reports the start and the result to the group's work signal. An idle group is first
-   * checked with the statement that all idle groups share.
+   * Polls a group, and reports the start and the result to the group's work signal. If the group's last wait
+   * for work has timed out, one cheap statement that checks all idle groups together may answer the poll, and
+   * the group's own lease call is then skipped.
    */
   async function poll(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const signal = signals.of(group)
@@ -125,8 +127,8 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   }
 
   /**
-   * Applies the limits of the group, and leases through the suspect gate. The gate calls `leaseOrdinary`, or
-   * `pollSuspect` if a suspect is to run next.
+   * Applies the limits of the group, and leases through the suspect gate, which makes each suspect run alone
+   * in this process. The gate calls `leaseOrdinary`, or `pollSuspect` if a suspect is to run next.
    */
   async function leaseWithinLimits(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const leasing = groups.of(group)
@@ -135,7 +137,8 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     const guard = await ownerSession.guard()
     const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, take) : take(request))
     leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
-    // A batch of claimed rows already has the guard from the time of its claim, which overrides this one.
+    // The guard tells the processor when other processes may have taken over the leases. A batch of claimed
+    // rows already has the guard from the time of its claim, which overrides this one.
     return batch.envelopes.length === 0 ? batch : { guard, ...batch }
   }
 
@@ -148,9 +151,9 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   }
 
   /**
-   * Returns the claims of a group, or undefined if it makes none. The requests of `enqueue` are never
-   * claimed, because they have their own rules. Nor are the rows of tables that can move between servers,
-   * because only a poll notices a move.
+   * Returns the claims of a group, or undefined if it makes none. The requests that the SQL function
+   * `enqueue` stores are never claimed, because a claim would bypass the rules in `sql-requests.ts`. Nor are
+   * the rows of tables that can move between servers, because only a poll notices a move.
    */
   function claimsOf(group: string): GroupClaims | undefined {
     if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined
@@ -165,8 +168,8 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
 }
 
 /**
- * Limit on the remembered owners, since stopped owners are never removed. At the limit all are forgotten, and
- * live owners register again with their next lease call.
+ * Limit on the remembered lease owners (processors), since stopped owners are never removed. At the limit all
+ * are forgotten, and live owners register again with their next lease call.
  */
 const maxOwners = 1000
 
@@ -203,14 +206,18 @@ export class GroupLeasings {
 
   /**
    * Returns the group of a lease, or the default group if its owner was forgotten. A wrong answer is
-   * harmless: it only affects which processor is woken, and which share of the pool is used.
+   * harmless: it only affects which processor is woken, and against which group a transaction's connection is
+   * counted when the pool is divided.
    */
   groupOf(lease: Lease | undefined): string {
     return this.#groups.get(lease?.owner ?? '') ?? defaultGroup
   }
 }
 
-/** Whether a recent lease of the group has met a row that waits for its ordering key. */
+/**
+ * Whether a lease call of the group has recently met a row that has to wait for an earlier row of its
+ * ordering key.
+ */
 function hasWaitingRows({ usesKeys, hasWaitingUntilMs, context }: Leasing): boolean {
   return usesKeys && context.monotonic() < hasWaitingUntilMs
 }

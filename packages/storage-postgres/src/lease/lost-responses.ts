@@ -6,7 +6,8 @@ import type { AxisNames } from '../sql/names.ts'
 const rememberedOwners = 100
 
 /**
- * One lease call. If its response is lost, its rows can be recognized by their generation: it is greater than
+ * One lease call. If its response is lost, its rows can be recognized by their generation, an increasing
+ * number that each call stores in the rows that it leases. The generation of a lost call is greater than
  * `after`, and is not in `others`, which lists the generations that other calls have received since this call
  * began.
  */
@@ -23,15 +24,16 @@ interface Calls {
   /** The earliest call whose response was lost. */
   lost: Call | undefined
   /**
-   * The running release of the rows of a lost response. New lease calls wait for it, because it would release
-   * their rows too.
+   * Set while a statement is releasing the rows of a call whose response was lost. New lease calls wait for
+   * that statement, because it would release their rows too.
    */
   releasing: Promise<unknown> | undefined
 }
 
 /**
- * Tracks lease calls whose response was lost. The database may still have leased rows that no processor holds; they
- * would wait for lease expiry and then count as lost leases.
+ * Tracks lease calls whose response was lost. The database may have leased rows in such a call, although no
+ * processor has received them. Unless they are released, those rows wait until their leases expire, and are
+ * then treated as if their process had crashed.
  */
 export class LostResponses {
   readonly #owners = new Map<string, Calls>()
@@ -73,9 +75,9 @@ export class LostResponses {
   }
 
   /**
-   * Whether the rows of a lost response have yet to be released. In that case a call must start through
-   * {@link LostResponses.watch}, which waits for a running release, and not through
-   * {@link LostResponses.begin}.
+   * Whether a lease call of this owner has lost its response, and the rows that it may have leased are not
+   * released yet. In that case a call must start through {@link LostResponses.watch}, which waits for a
+   * running release, and not through {@link LostResponses.begin}.
    */
   hasLoss(owner: string): boolean {
     const calls = this.#owners.get(owner)

@@ -5,7 +5,7 @@ import type { AxisNames } from '../sql/names.ts'
 
 /** Minimum interval between lookups of dead letters: no index covers their time, so each lookup is a full scan. */
 const lookPauseMs = 1000
-/** Maximum messages identified per lookup. */
+/** The most dead letters whose ids one lookup returns. */
 const mostNamed = 10
 
 /** The messages that the lease calls of one owner have parked, that is, made dead letters. */
@@ -57,7 +57,10 @@ export class ParkedMessages {
     this.#of(owner).messages.push(...messages)
   }
 
-  /** Parks leased rows that cannot be read. If that fails, their leases expire and a later call tries again. */
+  /**
+   * Dead-letters leased rows that cannot be decoded. If that fails, their leases expire and a later call
+   * tries again.
+   */
   async park({ database, axis }: Parts, unreadable: readonly UnreadableRow[]): Promise<void> {
     const failure = { category: 'DESERIALIZATION', code: 'ROW_UNREADABLE' } as const
     const results = await settle(
@@ -73,7 +76,10 @@ export class ParkedMessages {
     })
   }
 
-  /** Returns and clears what was parked for an owner since the last call. */
+  /**
+   * Returns and forgets the dead letters that were recorded for a lease owner since the last call of this
+   * method.
+   */
   take(owner: string): Parked | undefined {
     const parked = this.#parked.get(owner)
     this.#parked.delete(owner)

@@ -1,7 +1,7 @@
 /*
- * A poll searches the queue for due rows. `pollOrdinary` goes through the line of each priority, `leaseLine`
- * sweeps and scans one line, and `callLease` runs the SQL function `lease`, which takes the rows and adds 1
- * to their attempts.
+ * A poll searches the queue for due rows. The rows of one group and priority form a line. `pollOrdinary` goes
+ * through the line of each priority, `leaseLine` sweeps and scans one line, and `callLease` runs the SQL
+ * function `lease`, which takes the rows and adds 1 to their attempts.
  */
 import type { LeaseBatch, LeasedEnvelope, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
 import { hasGroupLimit, maxPerKeyOf, priorities } from '@litebus/core/internal'
@@ -23,14 +23,15 @@ import { sweepWhenDue } from './sweep.ts'
 import type { TenantRotation, Turn } from './tenant-rotation.ts'
 
 /**
- * After a row with a priority was found, how long a group reads the lines of all priorities before it tries
- * the `normal` line alone again.
+ * After a row with a priority other than `normal` was found, how long each poll of the group searches every
+ * priority separately. After that time, polls again try a single search for `normal` rows.
  */
 const priorityMemoryMs = 10_000
 
 /**
  * After a lease call has met a row that waits for its ordering key, how long the group is assumed to have
- * such rows. Later calls cannot tell, because they no longer read those rows.
+ * such rows. Later calls cannot tell, because the first call hides such rows from scans until it is their
+ * turn.
  */
 const waitingMemoryMs = 1000
 
@@ -50,7 +51,7 @@ export async function pollOrdinary(leasing: Leasing, request: LineRequest): Prom
   return { batch, suspectsWaiting: lineWithSuspects(leasing, request) !== undefined }
 }
 
-/** Fills a batch from one line after another. */
+/** Fills a batch with the rows of one priority after another. */
 async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise<LeaseBatch> {
   const lines: LineLease[] = []
   const ahead: TenantRotation[] = []
@@ -67,8 +68,8 @@ async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise
       maxBytes &&= leased.header.bytesLeft
     } catch (error) {
       if (lines.every(({ envelopes, header }) => envelopes.length + header.parked === 0)) throw error
-      // The caller must get the rows that earlier lines have already leased. If the fault lasts, its next
-      // call fails.
+      // The caller must get the rows that were already leased for earlier priorities. If the fault lasts, its
+      // next call fails.
       return { ...batchOf(leasing, request, lines), more: true }
     }
   }
@@ -99,8 +100,8 @@ function lineWithSuspects({ states }: Leasing, request: LeaseRequest): LineReque
 }
 
 /**
- * Combines the results of the lines into one batch. The batch also reports the messages that an earlier,
- * failed call has dead-lettered.
+ * Combines the rows that were leased for each priority into one batch. The batch also reports the messages
+ * that an earlier, failed call has dead-lettered.
  */
 function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLease[]): LeaseBatch {
   // `concat` is used because `flatMap` copies element by element, which is slow.
@@ -123,15 +124,19 @@ function batchOf(leasing: Leasing, request: LeaseRequest, lines: readonly LineLe
 }
 
 /**
- * The most lease statements that one poll runs on a line. A statement is repeated if it has leased nothing,
- * but only ended lost leases or put rows to sleep.
+ * The most lease statements that one poll runs for one priority. A statement is repeated if it has leased
+ * nothing but reports that more work may remain, for example because it has only ended lost leases, or only
+ * set aside rows that wait for their ordering keys.
  */
 const maxStatements = 4
 
-/** The rows that were leased from one line, and what is known about the rows that remain in it. */
+/**
+ * The rows that were leased from one line (the rows of one group and priority), and what is known about the
+ * rows that remain in it.
+ */
 type LineLease = DecodedLease & Pick<LeaseBatch, 'more' | 'hasLimitedTenants' | 'nextDueInMs'>
 
-/** Leases the due messages of one line that are not suspects. */
+/** Leases the due messages of one group and priority, except for suspects. */
 async function leaseLine(context: LeaseContext, state: ScanState, request: LineRequest): Promise<LineLease> {
   const hasLimits = request.tenantLimits !== undefined
   await sweepWhenDue(context, state, request)
@@ -160,8 +165,8 @@ async function visitTenants(
 }
 
 /**
- * Runs one lease statement. It reads from the front of the line or, if they are given, only the rows of
- * `suspects` or of the tenants in `turns`.
+ * Runs one lease statement. Normally it reads the oldest ready rows. If `suspects` is given, it reads only
+ * those rows, and if `turns` is given, only the rows of those tenants.
  */
 async function scan(
   context: LeaseContext,
@@ -180,8 +185,9 @@ async function scan(
     maxPerKey: maxPerKeyOf(request),
     maxBytes: request.maxBytes ?? null,
     lineStart: tickets.line,
-    // A position advances only after a scan with a transaction id, and a scan that leases nothing gets no id
-    // by itself. With tenant limits, the position has to pass waiting rows even then.
+    // The starting point of later scans advances only after a scan that had a transaction id, and PostgreSQL
+    // assigns none to a scan that leases nothing. With tenant limits, every scan requests an id, because the
+    // starting point has to move past the rows of limited tenants even while nothing is leased.
     needsXid: tickets.needsXid || limits !== null,
     suspects: suspects ?? null,
     lastTenant: request.fairTenants === true ? state.lastTenant : null,
@@ -216,8 +222,9 @@ async function callLease(
   const call = { text: `${axis.fn('lease')}(${list})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
-  // On movable tables, the table's OID is part of the server's identity. A table that has moved away and back
-  // is a new table, whose rows got their places from another server's clock.
+  // If the tables can move between servers, as on Citus, the table's OID is part of the server's identity. A
+  // table that has moved away and back is a new table, whose rows are ordered by times from another server's
+  // clock.
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
@@ -240,8 +247,9 @@ interface FoundTenants {
 }
 
 /**
- * Adds the tenants of newly due rows to the line's rotation. After a sweep, the search goes back for late
- * commits without the usual limit.
+ * Adds the tenants of newly due rows to the rotation, the list of tenants that lease calls visit in turn. The
+ * search goes back for rows that were committed after earlier searches had passed them, normally by at most
+ * 500 rows. The first search after a sweep goes back without a limit.
  */
 async function findTenants(
   { database, axis }: LeaseContext,

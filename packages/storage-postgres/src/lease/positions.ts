@@ -13,8 +13,10 @@
  * - The position is the place at which scans start. It is kept in this process, and only increases.
  * - A writer is a transaction that was still open when the position moved, and so may have rows below the
  *   position. It is remembered together with the previous position.
- * - The lookback limits how far an ordinary scan goes back for a writer. Older rows are left to the sweep
- *   (`sweep.ts`), which has a position of its own, without such a limit.
+ * - The lookback limits how far an ordinary scan goes back for a writer. It is measured in rows, and not in
+ *   time: by default, a scan goes back only if scans have passed at most 20,000 rows since the writer's
+ *   previous position was recorded. Older rows are left to the sweep (`sweep.ts`), which has a position of
+ *   its own, without such a limit.
  *
  * The position moves in three scans:
  * 1. A scan reaches a place, which becomes the candidate.
@@ -62,25 +64,35 @@ function hasEnded(xid: number, { xmax, open }: Snapshot): boolean {
   return xid < xmax && !open.includes(xid)
 }
 
-/** Stands in for a transaction id where there is no transaction. Every snapshot treats this id as ended. */
+/**
+ * A dummy transaction id, for a starting point of scans that does not depend on the end of any transaction.
+ * Every snapshot treats this id as ended.
+ */
 const nobody = 0
 
 /** Tells a scan where to start. It is passed back to {@link ScanPositions.end} with the result. */
 export interface ScanTicket {
-  /** The position. The scan starts here, unless one of the `writers` has ended. */
+  /**
+   * The index key at which the scan starts. If one of the `writers` has ended, the scan starts further back.
+   */
   readonly start: number
   /**
-   * For each writer's transaction id, the place to which the scan goes back if that transaction has ended.
+   * The writers, that is, the transactions that were still open when `start` moved forward, and so may have
+   * rows below it. Each transaction id maps to the index key to which the scan goes back if that transaction
+   * has ended.
    */
   readonly writers: ReadonlyMap<number, number>
-  /** The highest place that earlier scans had reached when this scan began. */
+  /**
+   * The highest index key that earlier scans had reached when this scan began. Later scans may start there.
+   */
   readonly candidate: number | undefined
 }
 
 /**
  * Builds the argument list and the parameter values for the call of an SQL function. A {@link ScanTicket}
  * among the values becomes an expression for the start of the scan. That expression checks in the statement's
- * own snapshot which writers have ended, so the very first scan after a late commit finds its rows.
+ * own snapshot which of the ticket's `writers` (transactions that may have inserted rows below its `start`)
+ * have ended, and goes back for those. So the very first scan after such a late commit finds its rows.
  */
 export function callArguments(given: readonly unknown[]): {
   readonly list: string
@@ -107,10 +119,11 @@ function isTicket(value: unknown): value is ScanTicket {
 
 /** The result of a scan. */
 export interface ScanReport {
-  /** The place that the scan has reached: it saw no waiting row below this place. */
+  /** The index key that the scan has reached: it saw no waiting row with a lower key. */
   readonly value: number
   /**
-   * The number of rows that the scan has leased or may have skipped. The lookback is measured in these rows.
+   * The number of rows that the scan has leased or may have skipped. The limit on how far later scans go back
+   * for a late commit ({@link Lookback}) is measured in these rows.
    */
   readonly leased: number
   /**
@@ -128,14 +141,18 @@ interface Point {
   readonly leased: number
 }
 
-/** A place with a bound: no transaction with the id `xid` or a higher one writes rows below this place. */
+/**
+ * An index key at which scans can start, with a bound: no transaction with the id `xid` or a higher one
+ * writes rows below this key.
+ */
 interface Position extends Point {
   readonly xid: number
 }
 
 /**
- * How far a scan goes back for a late commit, as a number of rows and of scans. Rows that lie further back
- * are left to the sweep.
+ * How far a scan goes back for rows that were committed after earlier scans had passed them. It goes back
+ * over at most `rows` rows, and over the progress of at most `scans` scans. Rows that lie further back are
+ * left to the sweep.
  */
 export interface Lookback {
   readonly rows: number
@@ -144,8 +161,8 @@ export interface Lookback {
 
 /**
  * The lookback of each kind of scan. Going back happens whenever a long transaction ends, and reads the dead
- * index entries on the way. With tenant limits, it also fetches all waiting rows of the limited tenants, so
- * the lookback is much shorter.
+ * index entries on the way. With tenant limits, going back also fetches all waiting rows of the tenants that
+ * are at their limits, so the lookback is much shorter.
  */
 export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
@@ -153,7 +170,10 @@ export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited
   unlimited: { rows: Number.MAX_SAFE_INTEGER, scans: Infinity },
 }
 
-/** The position of one kind of scan, with its writers. The top of this file explains both. */
+/**
+ * Remembers where one kind of scan starts in its index (the position), and which open transactions may still
+ * commit rows below that point (the writers). The top of this file explains both.
+ */
 export class ScanPositions {
   #position: Position = { value: 0, xid: 0, leased: 0 }
   readonly #next: Position[] = []
@@ -166,12 +186,15 @@ export class ScanPositions {
   #leased = 0
   readonly #lookback: Lookback
 
-  /** Starts at the beginning of the line. */
+  /** The first scan starts at the beginning of the index. */
   constructor(lookback: Lookback = lookbacks.ordinary) {
     this.#lookback = lookback
   }
 
-  /** Returns the ticket for a new scan. It includes only the writers within the lookback. */
+  /**
+   * Returns where a new scan starts. A writer is left out if scans have passed more than `rows` rows since
+   * the point to which the scan would have to go back for it.
+   */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()
     for (const [xid, { value, leased }] of this.#writers)
@@ -192,9 +215,12 @@ export class ScanPositions {
   }
 
   /**
-   * Updates the writers that have ended. If the scan went back for such a writer, the writer's point moves up
-   * to the place that the scan has reached, and the writer is forgotten once that place is at the position.
-   * If the scan did not go back far enough, the point is kept under `nobody`.
+   * Updates the remembered transactions (`#writers`) that have ended. Each has a point to which scans go back
+   * to find its rows.
+   *
+   * - If this scan went back that far, the point moves up to where the scan has stopped. Once that is at or
+   *   beyond the normal start of scans (`#position`), the transaction is forgotten.
+   * - Otherwise the point is kept for a later scan, under the dummy transaction id `nobody`.
    */
   #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {
     let { start } = ticket

@@ -5,16 +5,18 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * A position advances only after a scan with a transaction id, which an idle scan does not get by itself.
- * Once idle scans are this far ahead of the position, the next scan asks for an id.
+ * The point at which scans start (the position, see `positions.ts`) advances only after a scan that had a
+ * transaction id. PostgreSQL assigns no id to a scan that leases nothing, because such a scan writes nothing.
+ * So once scans have read more than two seconds' worth of the queue beyond their starting point, the next
+ * scan explicitly requests a transaction id.
  */
 const idleLeadMicros = 2_000_000
 
-/** The tickets for all scans of one lease call. */
+/** Where each of the index scans of one lease call starts, and what was known when the call began. */
 interface ScanTickets {
   /**
-   * The scan positions when the lease call began. If they are replaced meanwhile, its result does not update
-   * the new positions.
+   * The object that held the starting points of scans when the lease call began. If it is replaced meanwhile,
+   * as after a failover, the result of the call updates only this old object.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
@@ -35,7 +37,10 @@ interface DatabaseProgress {
   readonly sequence: number
 }
 
-/** All scan positions of one filter on one server. `positions.ts` explains them. */
+/**
+ * How far the scans for one filter have come on one server. Each `ScanPositions` holds a position: the point
+ * in an index at which the next scan starts. `positions.ts` explains how it moves.
+ */
 export class PassedRows {
   readonly line: ScanPositions
   /** With `fairTenants`, the position among the rows without a tenant. */
@@ -53,52 +58,56 @@ export class PassedRows {
   arrivedSequence = 0
   isSwept = false
   /**
-   * The position of the sweeps. Unlike `line`, it stays below leased rows too, so that a sweep finds their
-   * leases if they are lost.
+   * The point in the index at which sweeps start. Ordinary scans (`line`) move past leased rows, but this
+   * point stays below them, so that a sweep finds their leases if they are lost.
    */
   readonly low: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /**
-   * The position among the wake-ups of the group. The place of a wake-up is the id of the transaction that
-   * wrote it.
+   * Where scans start among the group's wake-ups, which are notes that a waiting workflow may be able to
+   * continue. Wake-ups are ordered by the id of the transaction that wrote them.
    */
   readonly wakeUps: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /** The latest server state that a lease has reported. */
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 
-  /** Starts at the beginning of the line. */
+  /** The first scans start at the beginning of their indexes. */
   constructor(lookback: Lookback) {
     this.line = new ScanPositions(lookback)
   }
 }
 
 /**
- * What this process remembers between the lease calls for one line and filter. Each filter has its own state,
- * because each skips different rows.
+ * What this process remembers between the lease calls for one line (the rows of one group and priority) and
+ * one filter. Each filter has its own state, because each skips different rows.
  */
 export class ScanState {
-  /** The scan positions on the current server. */
+  /** Where the next scans start on the current server. */
   passed: PassedRows
   /** With `fairTenants`, the tenant that had the last turn. */
   lastTenant = ''
-  /** Sequences of the suspects that wait for a lease of their own. */
+  /**
+   * The sequence numbers of the suspects that ordinary lease calls have skipped, because each has to be
+   * leased alone.
+   */
   suspects: readonly string[] = []
   nextSweepMs = 0
   /** How long the last sweep took. */
   sweptInMs = 0
   nextRepairMs = 0
   /**
-   * The last ordering key, as a lane id, that the repair pass has checked. The next pass continues after it.
+   * The lane id of the last ordering key that the repair pass has checked. That pass looks for keys whose
+   * first row no scan would reach, a portion at a time, and continues after this key.
    */
   repairCursor = ''
   readonly #lookback: Lookback
 
-  /** Starts without positions. */
+  /** The first scans start at the beginning of their indexes. */
   constructor(lookback: Lookback = lookbacks.ordinary) {
     this.#lookback = lookback
     this.passed = new PassedRows(lookback)
   }
 
-  /** Returns the tickets for a new lease call. */
+  /** Returns where each scan of a new lease call starts. Pass the result to `learn` after the call. */
   begin(): ScanTickets {
     const { passed } = this
     const line = passed.line.begin()
@@ -115,7 +124,7 @@ export class ScanState {
 
   /**
    * Records the result of a lease call. If the server has changed, or its clock or sequence has gone
-   * backwards, discards all positions and returns false.
+   * backwards, returns false, and makes the next scans start at the beginning of their indexes again.
    */
   learn(tickets: ScanTickets, leased: DecodedLease): boolean {
     const { header, envelopes, server, snapshot } = leased
@@ -124,7 +133,7 @@ export class ScanState {
     const isOther = progress.server !== '' && server !== progress.server
     if (isOther || now < progress.now || sequence < progress.sequence) {
       // After a failover to a standby that was lagging, or after the clock was set back, finished rows may be
-      // queued again, and new rows may appear below all scan positions.
+      // queued again, and new rows may appear in the part of the index that scans have already passed.
       if (this.passed === passed) this.passed = new PassedRows(this.#lookback)
       return false
     }
@@ -149,7 +158,7 @@ export class ScanState {
   }
 }
 
-/** The scan states of a group, one per line and filter. */
+/** The scan states of a group, one for each combination of priority, filter and tenant limits. */
 export class ScanStates {
   readonly #states = new Map<string, ScanState>()
 
@@ -177,8 +186,9 @@ export interface Leasing {
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
   /**
-   * Whether a delayed row was written in a transaction, possibly by a handler. Nobody is notified of such a
-   * row, so a success may have to be followed by a poll.
+   * Whether this process has written a delayed row of the group in a caller's transaction, possibly that of a
+   * handler. No notification is sent for a delayed row, so after a handler has succeeded, the processor may
+   * have to poll to learn when that row is due.
    */
   usesDelays?: boolean
   hasWaitingUntilMs: number

@@ -23,12 +23,16 @@ import type { LeaseContext } from './lease-context.ts'
 type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>
 type Leaser = Pick<MessageStore, 'lease' | 'release'>
 
-/** If a search for other contracts finds none, the next search waits for this multiple of its duration. */
+/**
+ * After a full batch, `inContractTurns` searches for requests of the contracts that were not in it. If that
+ * search does not fill a batch, the next one waits for this multiple of its duration: 200 ms after a search
+ * of 20 ms.
+ */
 const restPerSearch = 10
 const repeatDelayMs = 500
 /**
  * Settings that force index scans. The planner expects one request per idempotency key, and would otherwise
- * read and sort all earlier requests for each repeat.
+ * read and sort all earlier requests for each request that repeats a key.
  */
 const byIndex = { enable_seqscan: 'off', enable_bitmapscan: 'off', enable_sort: 'off' }
 const soon = `now() + interval '${String(repeatDelayMs)} milliseconds'`
@@ -40,7 +44,10 @@ const soon = `now() + interval '${String(repeatDelayMs)} milliseconds'`
 export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): LeaseOrdinary {
   let served = new Set<string>()
   let searchAt = -Infinity
-  /** Taken only from calls with the complete filter, because suspects are leased under that filter. */
+  /**
+   * Whether suspects are waiting, according to the last call that left out no contract. Other calls do not
+   * count, because suspects are leased with the filter that includes all contracts.
+   */
   let suspectsWaiting = false
   return async (request) => {
     if (request.handles === undefined || request.except !== undefined) return lease(request)
@@ -70,8 +77,9 @@ function contractsOf(envelopes: readonly LeasedEnvelope[]): Set<string> {
 }
 
 /**
- * Wraps `lease` so that a repeat is released again while the first call of its idempotency key is unfinished.
- * The later requests of the repeat's ordering key are released with it.
+ * Wraps `lease` so that the requests with one idempotency key cannot overtake the first of them. If a leased
+ * request repeats the key of an earlier request that is still unfinished, it is released again, with a short
+ * delay. The later requests of its ordering key are released with it.
  */
 export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leaser['lease'] {
   return async (request) => {
@@ -119,8 +127,9 @@ function firstCall({ message, dead }: AxisNames): string {
 }
 
 /**
- * Returns the ids of the repeats in a batch whose first call is unfinished. For each first call in the batch,
- * it also makes the repeats that `setRepeatsAside` has delayed due again soon.
+ * Returns the ids of the requests in a batch that repeat the idempotency key of an earlier, unfinished
+ * request. If the batch has the first request of a key, this also makes the repeats of that key, which
+ * `setRepeatsAside` may have delayed, due again soon.
  */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,
@@ -148,12 +157,13 @@ async function sortOutRepeats(
 }
 
 /**
- * Delays the repeats at the front of the lines whose first call is not leased yet, so that they do not fill
- * every batch.
+ * Delays the repeats at the front of the queue, so that they do not fill every batch. A repeat is a request
+ * with the idempotency key of an earlier request, and is delayed only if that first request is not leased
+ * yet.
  *
- * Each first call is locked meanwhile, so the call that leases it later sees the delayed repeats, and brings
- * them back. The delay ends after a minute anyway, in case the first call is cancelled, or is leased by an
- * earlier version of this package.
+ * The statement locks each first request, so the call that leases it later sees the delayed repeats, and
+ * makes them due again. The delay ends after a minute anyway, in case the first request is cancelled, or is
+ * leased by an earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

@@ -3,12 +3,15 @@ import { filterArguments, lineArguments, type LeaseContext, type LineRequest } f
 import { callArguments, readSnapshot, snapshotColumn } from './positions.ts'
 import type { ScanState } from './scan-state.ts'
 
-/** The largest fraction of the time that a process may spend on the sweeps of one line. */
+/**
+ * The largest fraction of the time that a process may spend on the sweeps for one group, priority and filter.
+ */
 const maxShare = 0.05
 
 /**
- * Every fifth sweep includes a repair pass, which wakes rows that are asleep by mistake. After a pass has
- * woken a row, the next sweep includes another.
+ * Every fifth sweep includes a repair pass. That pass looks for ordering keys whose first row is hidden from
+ * scans by mistake, and makes the row visible again. If it has found such a row, the very next sweep includes
+ * another pass.
  */
 const sweepsPerRepair = 5
 
@@ -26,20 +29,22 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
 }
 
 /**
- * Whether this process can skip its sweep, because the leader of the group finds every row of the same filter
- * by its own scans and sweeps. With tenant limits it cannot, because each process needs its own sweeps to
- * keep its rotation of tenants complete.
+ * Whether this process can skip its sweep. It can while it leaves the group to a leader: another process with
+ * the same filter, which finds every row by its own scans and sweeps. With tenant limits it cannot, because
+ * each process needs its own sweeps to keep its list of tenants with due rows complete.
  */
 function isLeftToLeader(context: LeaseContext, { group, except, tenantLimits }: LeaseRequest): boolean {
   return except === undefined && tenantLimits === undefined && context.standsBy(group)
 }
 
 /**
- * Runs a sweep if one is due. A sweep recovers the rows below the scan position: rows whose lease has expired
- * or whose owner is dead, and rows that were committed late.
+ * Runs a sweep if one is due. A sweep recovers rows in the part of the index that ordinary scans have passed
+ * and no longer read: rows whose lease has expired or whose owner is dead, and rows that were committed only
+ * after the scans had passed them.
  *
- * A sweep is due every tenth of `leaseMs`, but between 50 ms and 2 s. It runs less often if sweeps are slow,
- * and again at once if it has hit its row limit.
+ * A sweep is due every tenth of `leaseMs`, but that interval is at least 50 ms and at most 2 s. If sweeps are
+ * slow, the interval grows to 20 times their duration. If a sweep has hit its row limit, the next one is due
+ * at once.
  */
 export async function sweepWhenDue(
   context: LeaseContext,

@@ -5,7 +5,8 @@ import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 export interface Turn {
   readonly tenant: string
   /**
-   * The place at which the search for the tenant's rows starts. None of its known rows has an earlier place.
+   * The time, in microseconds, from which the search for the tenant's rows starts. None of its known rows
+   * became ready earlier.
    */
   readonly start: number
   readonly state: TenantVisit[2]
@@ -17,19 +18,24 @@ export interface Turn {
 const searchBreadth = 250
 
 /**
- * Visiting a tenant costs more than leasing a row. So a large batch takes up to this many rows per tenant,
- * and visits fewer tenants.
+ * Searching the rows of one more tenant costs more than leasing one more row. So a large batch takes up to
+ * `longestTurn` rows per tenant, and visits fewer tenants, though no fewer than `leastBreadth`. For example,
+ * a batch of 100 rows may visit only 20 tenants.
  */
 const longestTurn = 5
 const leastBreadth = 16
 
-/** How many tenants without a token each lease call visits anyway, to notice if their rows are gone. */
+/**
+ * A lease call skips the tenants that have used up their rate limits, except for this many. Visiting those
+ * few lets it notice tenants whose rows are gone.
+ */
 const sampled = 4
 
 /**
- * The tenants of one line, in the order of their turns. The rotation only chooses which tenants a lease call
- * visits; the database applies the limits. A tenant stays in the rotation while it has due rows. Leased rows
- * count too, because a release returns them to their old places.
+ * The tenants that have rows in one line (one group and priority), in the order of their turns. The rotation
+ * only chooses which tenants a lease call visits, that is, searches for rows; the database applies the
+ * limits. A tenant stays in the rotation while it has due rows. Leased rows count too, because a released row
+ * returns to its old position in the queue, where the search for newly due rows would not find it.
  */
 export class TenantRotation {
   /**
@@ -45,7 +51,7 @@ export class TenantRotation {
   /** Whether the last call of `next` has left out tenants because it already had enough. */
   #isPartial = false
 
-  /** Records that a tenant has a row at a place. */
+  /** Records that a tenant has a row that became ready at the time `place`, in microseconds. */
   add(tenant: string, place: number): void {
     const known = this.#turns.get(tenant)
     this.#turns.set(tenant, {
@@ -56,14 +62,18 @@ export class TenantRotation {
     })
   }
 
-  /** Whether a tenant has rows in this line that wait for a slot, a token or the tenant's turn. */
+  /**
+   * Whether a tenant has rows of this priority that wait for its concurrency limit, its rate limit or its
+   * turn.
+   */
   isWaiting(tenant: string): boolean {
     return tenant !== '' && (this.#turns.get(tenant)?.state ?? 'busy') !== 'busy'
   }
 
   /**
-   * The tenants that may be visited. A tenant that is waiting in a line in `ahead` is left out, so that its
-   * next slot or token goes to that line.
+   * The tenants whose rows may be searched. `ahead` has the rotations of the priorities that were read
+   * earlier for the same batch. A tenant with waiting rows in one of those is left out, so that those rows
+   * run first when the tenant's limits allow another one.
    */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
@@ -71,8 +81,10 @@ export class TenantRotation {
   }
 
   /**
-   * Chooses the tenants that the next lease call visits. Tenants that wait for one of their leases to end are
-   * included without counting towards the limit, since there cannot be more such tenants than leases.
+   * Chooses the tenants whose rows the next lease call searches. It takes tenants in the order of their
+   * turns, until it has enough tenants with ready rows to fill a batch of `limit` rows. Tenants that wait for
+   * one of their leases to end are included without being counted, since there cannot be more such tenants
+   * than leases.
    */
   next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []

@@ -16,7 +16,10 @@ export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
  */
 export class UnboundPartitionError extends StoreUnavailableError {}
 
-/** Remembers as which partition this process uses a store, if any, and makes writes verify that. */
+/**
+ * Remembers which partition, if any, this process takes a store to be, and makes each write verify that it
+ * runs in the database of that partition.
+ */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /**
    * Wraps a write so that it first checks that it runs in the database of this partition, and records its
@@ -32,12 +35,13 @@ export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   refuseUnbound(run: Run): Promise<void>
 }
 
-/** Creates the binding of a store, which is unbound at first. */
+/** Creates the binding of a store. Until `bind` is called, the store is not assigned to any partition. */
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
   /**
-   * Set if the store is used alone, but has other partitions that have no tenants. Its writes then record
-   * their tenants too, because those tenants have to stay in this partition.
+   * Set if this process uses the store without `partitionedStorage`, although the service has other
+   * partitions, all of them still without tenants. Writes then record their tenants in this partition too,
+   * because those tenants have to stay here.
    */
   let implied: typeof bound
   return {

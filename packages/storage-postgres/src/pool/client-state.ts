@@ -53,8 +53,8 @@ export function isBusy(client: PostgresTransaction): boolean | undefined {
 }
 
 /**
- * The notable errors that the server has sent on one connection, whether the statement came from the store,
- * the application, an ORM or a cursor.
+ * The errors on one connection that the store has to react to: refused writes, lock conflicts and idle
+ * timeouts. They are recorded whether the statement came from the store, the application, an ORM or a cursor.
  */
 interface ServerErrors {
   /** Whether the server has refused a write, as the former primary does after a failover. */

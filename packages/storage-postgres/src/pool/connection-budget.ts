@@ -5,17 +5,20 @@ import type { PostgresPool } from '../sql/postgres-client.ts'
 import { startTimeout, type WaitLimit } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'
 
-/** The right to keep one connection of the pool for a time that depends on the application. */
+/**
+ * The right to occupy one connection of the pool for work whose duration the application controls, such as a
+ * handler's transaction.
+ */
 interface Permit {
   /**
-   * Runs `work` under this permit. Transactions that `work` starts while the permit is held count as inner
-   * transactions.
+   * Runs `work` under this permit. A transaction that `work` starts while the permit is held counts as an
+   * inner transaction: it needs a second connection, while the outer one waits for it.
    */
   run<T>(work: () => T): T
   release(): void
   /**
-   * Set if the permit borrows the connection that is normally left to the store. Aborts if the store needs
-   * that connection back.
+   * Set if the permit borrows the one connection that is normally kept free for the store's own statements,
+   * such as lease renewals. Aborts if the store needs that connection back.
    */
   readonly recalled?: AbortSignal
 }
@@ -37,8 +40,9 @@ interface Share {
 }
 
 /**
- * The share of requests, which are the calls of `bus.transaction` outside handlers. No handler group can have
- * this name, so requests never queue behind handlers.
+ * The group name under which requests compete for connections. In this file, a request is a call of
+ * `bus.transaction` outside any handler. No handler group can have this name, so requests never queue behind
+ * handlers.
  */
 export const requestsGroup = '(application)'
 
@@ -49,15 +53,20 @@ export const requestsGroup = '(application)'
 const leftFree = 1
 
 /**
- * The largest fraction of the permits that is reserved for idle groups, and also the largest fraction that
- * may wait for locks.
+ * Two limits, each a fraction of the connections that the application's work may occupy: at most this
+ * fraction is reserved for groups that currently have no transaction, and at most this fraction is used by
+ * calls that wait for locks.
  */
 const part = 0.25
 
 /** How long a transaction may borrow the store's last connection while other statements wait for the pool. */
 const loanMs = 2000
 
-/** Inner transactions that are nested more deeply use the share of this depth. */
+/**
+ * A transaction can wait for an inner one on another connection, and each depth of such nesting has its own
+ * reserve of connections. Transactions that are nested more deeply than this are counted as if they had this
+ * depth.
+ */
 const maxDepth = 3
 
 interface Holding {
@@ -73,8 +82,8 @@ const budgets = processWide('connectionBudgets', () => new WeakMap<PostgresPool,
 /**
  * Divides the connections of a pool among all work whose duration depends on the application: its
  * transactions, and calls that wait for its locks. Such work needs a permit, and there is one permit less
- * than there are connections. A released permit goes to the share that holds the fewest, and within that
- * share to the longest waiter.
+ * than there are connections. The callers are divided into shares, such as one for each handler group. A
+ * released permit goes to the share that holds the fewest, and within that share to the longest waiter.
  *
  * Other versions of this package in the same process call the public members of this class and of
  * {@link PoolGate}, so those members must stay compatible.
@@ -90,8 +99,8 @@ export class ConnectionBudget {
   readonly #shares = new Map<string, Share>()
   #held = 0
   /**
-   * Set when a request has almost timed out because handlers held all permits. Cleared as soon as a permit is
-   * spare.
+   * Set when a request (a `bus.transaction` outside handlers) has waited for 90% of its time limit because
+   * handlers held all permits. Cleared as soon as a permit is spare.
    */
   #starvesRequests = false
 
@@ -117,7 +126,10 @@ export class ConnectionBudget {
     return budget
   }
 
-  /** Reserves a permit for a group whenever it holds none, so that slow groups cannot take all permits. */
+  /**
+   * Registers a group, so that a connection is kept in reserve for it whenever it has no transaction. Slow
+   * groups can then not occupy all connections.
+   */
   expectGroup(group: string): void {
     this.#share(group, 'group')
   }
@@ -130,9 +142,12 @@ export class ConnectionBudget {
   }
 
   /**
-   * Acquires a permit for a transaction of the application, or resolves with undefined if none is free in
-   * time. Once an inner transaction has occurred, a permit is reserved for its depth, because outer
-   * transactions wait for inner ones and could otherwise deadlock.
+   * Acquires a permit, the right to occupy a connection, for a transaction of the application. Resolves with
+   * undefined if none is free in time.
+   *
+   * A transaction may start an inner transaction on a second connection, and wait for it. If outer
+   * transactions held all permits, they would deadlock. So once an inner transaction has occurred, a permit
+   * stays reserved for its depth of nesting.
    */
   forTransaction(group: string, waitLimit: WaitLimit): Promise<Permit | undefined> {
     const outer = surrounding.getStore()?.findLast(({ budget }) => budget === this)
@@ -169,8 +184,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Waits for a permit. A request may borrow the store's connection only after 90% of its time limit, because
-   * a borrowed connection can be recalled, which aborts the transaction.
+   * Waits for a permit. A request (a `bus.transaction` outside handlers) that has waited for 90% of its time
+   * limit may borrow the connection that is kept free for the store. It does not do so sooner, because the
+   * store can take that connection back, which aborts the transaction.
    */
   async #wait(share: Share, waitLimit: WaitLimit): Promise<boolean> {
     if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, waitLimit)
@@ -184,9 +200,11 @@ export class ConnectionBudget {
   }
 
   /**
-   * Returns the function that decides whether a request waits for another period after its time limit. A full
-   * server may grant a single connection, which slows the queue by a factor of the pool's size. So a request
-   * waits up to that many periods, as long as other requests get permits in each.
+   * Returns the function that decides whether a `bus.transaction` that has reached its time limit waits for
+   * the same time again. A server at its connection limit may grant a pool of 10 only a single connection, so
+   * that the waiting callers advance 10 times more slowly. While the server limits the pool in this way, a
+   * caller therefore waits for up to 10 such periods (the size of the pool), provided that another caller got
+   * a permit in each.
    */
   #whileSlowed(share: Share): () => boolean {
     let { turns } = share
@@ -205,7 +223,11 @@ export class ConnectionBudget {
     return this.#held + this.#keptFrom(share) < this.#permits
   }
 
-  /** How many permits a share has to leave free for idle groups, requests and inner transactions. */
+  /**
+   * How many permits the given share has to leave free for others: for groups that hold no permit, for
+   * requests (calls of `bus.transaction` outside handlers), and for inner transactions, which an outer
+   * transaction waits for.
+   */
   #keptFrom({ name, kind, depth, held }: Share): number {
     let idleGroups = 0
     let idleDepths = 0
@@ -221,13 +243,14 @@ export class ConnectionBudget {
     // groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
-    // A group without any permit may use the reserve, so that it does not wait for the long handlers of other
-    // groups. It may even take one permit that is reserved for inner transactions, since one of those can
-    // borrow the store's connection.
+    // A group without any permit may use those that are reserved for idle groups, so that it does not wait
+    // for the long handlers of other groups. It may even take one permit that is reserved for inner
+    // transactions, since one inner transaction can borrow the connection that is kept free for the store.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
-    // Requests always leave one permit free. Otherwise a burst of requests could take every permit before the
-    // first of them opens an inner transaction.
+    // If there are at least four permits, calls of `bus.transaction` leave one of them free. Otherwise a
+    // burst of such calls could take every permit before the first of them opens an inner transaction, which
+    // needs a second connection.
     return name === requestsGroup && this.#permits * part >= 1 ? Math.max(1, kept) : kept
   }
 
@@ -237,8 +260,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Whether the transactions outside this depth hold every permit. That can happen before the first inner
-   * transaction has caused a reserve, or if many groups are busy.
+   * Whether every permit is held by transactions that are nested less deeply than `depth`, so that an inner
+   * transaction of this depth would get none. That can happen if many groups are busy, or for the first inner
+   * transaction, for which no permit is reserved yet.
    */
   #isTakenByOuter(depth: number): boolean {
     if (this.takesAll || this.#held !== this.#permits) return false
@@ -246,8 +270,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Whether a request may borrow the store's connection: all permits are taken, and either handlers have
-   * starved the requests, or an inner transaction holds a permit.
+   * Whether a `bus.transaction` outside handlers may borrow the connection that is kept free for the store.
+   * All permits have to be taken. In addition, either such a call has almost timed out while waiting, or an
+   * inner transaction (one that another transaction waits for) holds a permit.
    */
   get #lendsToRequests(): boolean {
     return (
@@ -257,8 +282,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Lends the connection that is left to the store to one transaction. The loan is recalled after `loanMs` if
-   * other callers are waiting for the pool.
+   * Lets one transaction use the connection that is normally kept free for the store's own statements. If
+   * other callers are waiting for the pool after `loanMs`, the transaction is aborted to get that connection
+   * back.
    */
   #borrowed(permit: Permit, { clock }: WaitLimit): Permit {
     const recall = new AbortController()

@@ -34,7 +34,9 @@ export interface ConnectionSource {
   readonly statementTimeoutMs: number
   /** Logs slow connections, and connections that the application released in an unusable state. */
   readonly logger: Logger
-  /** Whether the caller itself tries again if the server is full. */
+  /**
+   * Whether the caller itself tries again if the server refuses a connection because of its connection limit.
+   */
   readonly handlesRefusal?: boolean
   /** Finds the locks that statements wait for, to name them in timeout errors. */
   readonly locks?: LockMonitor
@@ -119,7 +121,7 @@ export async function withConnection<T>(
   }
   const onLate = (): Error => {
     // A pooler assigns a server connection at the first statement of a transaction, so a timeout of that
-    // statement may mean that the pooler is full.
+    // statement may mean that the pooler has no free server connection.
     const pooler = statements === 1 ? `; if a pooler has no free connection, ${fullPoolerRemedy}` : ''
     const error = new StoreUnavailableError(
       `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || pooler}`,
@@ -221,8 +223,9 @@ async function checkOutIdle(
     }
     let fault: unknown
     try {
-      // The client learns its transaction status only from a response. So an empty statement is sent if
-      // tracking has just begun, or if a statement that nobody awaited is still running.
+      // The client learns its transaction status only from a response. So an empty statement is sent if the
+      // store has only just begun to record the status of this client, or if a statement that nobody awaited
+      // is still running.
       if (startTrackingStatus(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(

@@ -17,19 +17,21 @@ type Callback = Parameters<PostgresPool['connect']>[0]
 const busyRate = 100
 const turnMs = 100
 /**
- * A pool also counts as busy if statements have been queueing without a break for this long. A single
- * connection to a distant server would never reach `busyRate`.
+ * A pool also counts as busy if statements have been queueing without a break for this long. Statements that
+ * take turns on a single connection to a distant server would be too slow ever to reach `busyRate`.
  */
 const busyLineMs = 250
 /**
- * `probeMs` is how often a full server is asked for one more connection. `limitMs` is how long the server's
- * last refusal limits the pool.
+ * These apply after the server has refused a connection because of its connection limit. The pool then keeps
+ * to the connections that it has, and tries to open one more every `probeMs`. The restriction ends `limitMs`
+ * after the last refusal.
  */
 const probeMs = 250
 const limitMs = 10_000
 /**
- * If another pool gets no connection from a full server, this pool closes one of its own, provided that it
- * has at least `kept`. It then leaves the other pool `withinMs` to connect.
+ * If another pool of this process has no connection at all, because the server is at its connection limit,
+ * this pool closes one of its own, provided that it has at least `kept`. It then opens no new connection for
+ * `withinMs`, so that the other pool can connect.
  */
 const handOver = { kept: 2, withinMs: 4 * probeMs }
 
@@ -44,13 +46,16 @@ const outside = AsyncLocalStorage.snapshot()
  */
 export class PoolGate {
   /**
-   * After a full server has refused a connection, the number of connections that it has granted to this pool.
-   * Otherwise infinite.
+   * How many connections this pool may use. It is normally infinite. After the server has refused a
+   * connection because of its connection limit, it is the number of connections that the pool has.
    */
   limit: number = Infinity
   /** The server's last refusal of a connection. `at` is a value of `performance.now()`. */
   refusal: { readonly error: Error; readonly at: number } | undefined
-  /** Set by the connection budget, whose callers also wait for `limit` to rise. */
+  /**
+   * Set by `ConnectionBudget`, which has its own queue of transactions that wait for `limit` to rise.
+   * `isWaiting` tells whether that queue has any, and `admit` is called when `limit` has risen.
+   */
   demand: { readonly isWaiting: () => boolean; readonly admit: () => void } | undefined
   readonly #pool: PostgresPool & Partial<Pick<pg.Pool, 'idleCount' | 'waitingCount'>>
   readonly #server: string
@@ -145,15 +150,16 @@ export class PoolGate {
   }
 
   /**
-   * If another pool gets no connection from the same full server, returns an error, with which the caller
-   * closes its client to make room. A busy pool would otherwise never close a connection, and a transport or
-   * another partition would have to wait for its whole backlog.
+   * If another pool has no connection because the same server is at its connection limit, returns an error,
+   * with which the caller closes its client to make room. A busy pool would otherwise never close a
+   * connection, and a transport or another partition would have to wait for its whole backlog.
    */
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
-    // This pool first gets time to take back the connection that it gave up last. If the other pool's role or
-    // database is at its own limit, giving up more connections would not help it.
+    // After this pool has given up a connection, it gets time to reopen that one before it gives up another.
+    // The other pool may be refused because of a limit on its own role or database, and giving up more
+    // connections would then not help it.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined
@@ -177,8 +183,8 @@ export class PoolGate {
   }
 
   /**
-   * The number of connections that the pool has. A probe, which asks a full server for one more, counts only
-   * after it has succeeded.
+   * The number of connections that the pool has. A probe, that is, an attempt to open one more connection
+   * after the server has refused one, counts only after it has succeeded.
    */
   get #granted(): number {
     return this.#taken - this.#probes + (this.#pool.idleCount ?? 0)
@@ -226,8 +232,8 @@ export class PoolGate {
       }
       if (isServerFull(error)) this.refusal = { error, at: performance.now() }
       callback(error, client)
-      // After a failure other than a full server, the limit is lifted, so that each waiting caller tries to
-      // connect and gets its own error.
+      // If connecting has failed for any other reason than the server's connection limit, `limit` is lifted,
+      // so that each waiting caller tries to connect and gets its own error.
       if (client === undefined && !isServerFull(error)) this.#raise(Infinity)
     }
     if (!this.#hasSpare) this.#watchLogins()
@@ -239,8 +245,9 @@ export class PoolGate {
   }
 
   /**
-   * Asks a full server for one more connection. A pool opens a connection only if it has no idle one, so the
-   * probe briefly checks out all idle connections too.
+   * Tries to open one more connection to a server that has refused one because of its connection limit. A
+   * pool opens a connection only if it has no idle one, so the probe briefly checks out all idle connections
+   * too.
    */
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return

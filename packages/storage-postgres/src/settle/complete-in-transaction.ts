@@ -39,9 +39,10 @@ export function completeInTransaction(
 /**
  * Sends the results of jobs to the server, and returns the statement that stores them.
  *
- * The results go ahead as a parameter, and not in the text of the commit, because the server logs the text of
- * a failed query. They are not sent after the completion either, because its rows would then stay locked
- * while the server waits for this process.
+ * The results are sent first, as the parameter of a separate statement. They are not part of the query that
+ * commits, because the server logs the text of a failed query. They are not sent between the completion and
+ * the commit either, because the completed rows would then stay locked while the server waits for this
+ * process.
  */
 async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<string> {
   await run("select set_config('litebus.endings', $1, true) is null", [endingsOf(leases)])

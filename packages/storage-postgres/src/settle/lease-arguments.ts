@@ -34,8 +34,8 @@ export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): re
 }
 
 /**
- * Whether a completion has an ending to record: the result of a job, or the id of the row to which the
- * message has moved.
+ * Whether a completion has an ending to record: the result of a job, or the id of another message as which
+ * the job continues (`movedTo`).
  */
 export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined
@@ -52,7 +52,10 @@ export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]>
   ).values()
 }
 
-/** Encodes the endings of these leases as the JSON text that {@link recordEndings} reads. */
+/**
+ * Encodes the job results and `movedTo` ids of these leases as the JSON text that {@link recordEndings}
+ * reads.
+ */
 export function endingsOf(leases: readonly Lease[]): string {
   const endings = leases
     .filter(hasEnding)
@@ -61,8 +64,9 @@ export function endingsOf(leases: readonly Lease[]): string {
 }
 
 /**
- * Returns the statement that stores results and moves in the completed rows. It has to follow the completion
- * in the same transaction. `endings` is an SQL expression for the text from {@link endingsOf}.
+ * Returns the statement that stores job results and `movedTo` ids in the rows of the completed messages. It
+ * has to follow the completion in the same transaction. `endings` is an SQL expression for the text from
+ * {@link endingsOf}.
  */
 export function recordEndings({ done }: AxisNames, endings: string): string {
   return `with e as materialized (select ${endings}::jsonb as by_seq)
@@ -72,7 +76,7 @@ export function recordEndings({ done }: AxisNames, endings: string): string {
     where d.seq = any (array(select jsonb_object_keys(by_seq)::bigint from e))`
 }
 
-/** The run times as an array literal, which needs no escaping. */
+/** Formats how long the handler of each lease has run as an array literal, which needs no escaping. */
 export function runTimesOf(leases: readonly Lease[]): string {
   return `{${leases.map((lease) => runTimeOf(lease) ?? 'null').join(',')}}`
 }

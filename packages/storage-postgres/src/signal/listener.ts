@@ -50,11 +50,15 @@ export interface ListenerOptions {
   readonly clock: Clock
   readonly logger: Logger
   /**
-   * Notifies the channel through another connection. Only that proves that notifications arrive: a pooler in
-   * transaction mode accepts LISTEN, and delivers notifications sent in the same transaction.
+   * Notifies the channel through another connection, to test whether notifications arrive. A test on the
+   * listening connection itself would pass even behind a pooler in transaction mode, which accepts LISTEN,
+   * and delivers the notifications that are sent in the same transaction.
    */
   readonly notify: (payload: string) => Promise<unknown>
-  /** Called once for each connection that is known to be direct. If it rejects, the connection is replaced. */
+  /**
+   * Called once for each connection that is known to be direct, that is, not to pass through a pooler in
+   * transaction mode. If it rejects, the connection is replaced.
+   */
   readonly onDirect?: (connection: DirectConnection) => Promise<void>
   /**
    * Called with the payload of each notification, and with undefined when notifications may have been missed.
@@ -75,7 +79,8 @@ interface Connection {
 const echoPrefix = 'echo:'
 
 /**
- * Payload prefix of the announcements of leaders. It begins with `echoPrefix`, so that released packages
+ * Payload prefix of announcements, by which a process tells the others whether they can leave a group's new
+ * rows to it (`wake-state.ts`). The prefix begins with `echoPrefix`, so that older versions of this package
  * ignore an announcement as another listener's test notification. The package for schema version 2 would poll
  * on any other payload.
  */
@@ -84,15 +89,17 @@ export const announcementPrefix: string = `${echoPrefix}lead:`
 const heartbeatMs = 15_000
 const answerMs = 5_000
 /**
- * The most test notifications that one check sends. A test is repeated if its arrival does not prove that the
- * connection is direct.
+ * The most test notifications that one check sends. A test is repeated if its notification has arrived
+ * through a pooler while the connection was running a statement. At such a time, even a pooler in transaction
+ * mode passes notifications on, although it loses them otherwise.
  */
 const maxEchoes = 5
 const firstRetryMs = 250
 const longestRetryMs = 30_000
 /**
- * The longest delay before a lost direct connection is replaced. It is short, because that connection shows
- * other processes that this process is alive.
+ * The longest delay before a lost connection is replaced, if it was direct (without a pooler in transaction
+ * mode). The delay is short, because such a connection holds the advisory lock that shows other processes
+ * that this process is alive.
  */
 const longestDirectRetryMs = 1000
 
@@ -108,8 +115,9 @@ export class Listener {
   #timer: Timer | undefined
   #failures = 0
   /**
-   * Whether the last test notification has shown the connection to be direct. Without a pooler, the next
-   * connection is assumed to be direct too, so that it need not wait for a test through the pool.
+   * Whether the last test notification has shown the connection to be direct, that is, not to pass through a
+   * pooler in transaction mode. If the next connection has no pooler at all, it is assumed to be direct too,
+   * and need not wait for a test notification, which has to be sent through the pool.
    */
   #isDirect = false
 
@@ -137,7 +145,8 @@ export class Listener {
 
   /**
    * Runs a short statement on the listening connection, or returns undefined if there is none. The statement
-   * has a lock timeout of 10 ms, so that it cannot hold up the signs of life on that connection.
+   * has a lock timeout of 10 ms, so that it cannot hold up the periodic queries on that connection by which
+   * this process confirms that its leases are still safe.
    */
   run(text: string, values: readonly unknown[]): Promise<readonly Row[]> | undefined {
     const connection = this.#connection
@@ -222,8 +231,8 @@ export class Listener {
    */
   async #check(connection: Connection, echoes = 1): Promise<void> {
     const payload = echoPrefix + randomUUID()
-    // While this connection runs a statement, even a pooler in transaction mode passes notifications on. An
-    // arrival at such a time does not prove that the connection is direct.
+    // While this connection runs a statement, even a pooler in transaction mode passes notifications on. So
+    // an arrival at such a time does not prove that notifications also arrive while the connection is idle.
     const heard = new Promise<{ readonly isProof: boolean }>((resolve) => {
       connection.hear = (found) => {
         if (found === payload)

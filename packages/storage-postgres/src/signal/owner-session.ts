@@ -16,26 +16,33 @@ interface OwnerSessionOptions {
   /** Must advance at the rate of the database's clock. */
   readonly clock: Clock
   readonly logger: Logger
-  /** How long the lock may be missing before other processes end the leases, in milliseconds. */
+  /**
+   * How long, in milliseconds, other processes must have seen this process's advisory lock missing before
+   * they take it for dead and end its leases.
+   */
   readonly timeoutMs: number
 }
 
-/** A connection that holds the advisory lock of a session. */
+/**
+ * A connection that holds the advisory lock which shows that this process is alive. `session` is the key of
+ * that lock.
+ */
 interface LockedConnection extends DirectConnection {
   readonly session: string
   readonly backend: string
   /**
-   * Whether the owners are registered under this session. From then on, no other process ends their leases
-   * early while the connection lasts.
+   * Whether the owner table names this connection's lock for the lease owners of this process. From then on,
+   * no other process ends their leases early while the connection lasts.
    */
   isRegistered: boolean
   /**
    * Whether the owners have to be registered again, because there is a new owner, or the table may name a
-   * session that holds no lock.
+   * lock that no connection holds.
    */
   isOutdated: boolean
   /**
-   * The sign of life that has been sent and not answered yet, with the number of ticks that it has waited.
+   * The statement that has been sent as a sign of life and is not answered yet, with the number of timer
+   * ticks (tenths of `timeoutMs`) for which it has waited.
    */
   pending: { readonly done: Promise<void>; ticks: number } | undefined
 }
@@ -44,8 +51,9 @@ type RegisterStatement = (holdsLock: boolean) => OwnerStatement
 
 const ticksPerTimeout = 10
 /**
- * A sign of life is trusted for this many of the ten ticks in `timeoutMs`. That leaves one tick to notice its
- * expiry, and one for handlers to end.
+ * A timer ticks ten times per `timeoutMs`, and each tick sends a statement as a sign of life. If that
+ * statement succeeds, this process trusts its leases for this many ticks from the time of sending. Of the two
+ * remaining ticks, one is for noticing that the trust has expired, and one for the aborted handlers to end.
  */
 const trustedTicks = 8
 /**
@@ -53,13 +61,17 @@ const trustedTicks = 8
  * that a blocked event loop does not cause a timeout.
  */
 const silentTicks = 3
-/** Limit on the signs of life that one lease call waits for. */
+/**
+ * Before a lease call, this process has to have shown recently that it is alive. This limits how many
+ * statements the call sends and awaits for that purpose.
+ */
 const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 /**
- * The SQLSTATEs after which a registration is repeated through the pool. The option `listen` may name a role
- * without privileges on the tables, or with a default isolation level that causes a serialization failure.
+ * The SQLSTATEs after which a write to the owner table that has failed on the listening connection is
+ * repeated through the pool. The option `listen` may name a role without privileges on the tables, or with a
+ * default isolation level that causes a serialization failure.
  */
 const statesForPool = new Set<string | undefined>(['42501', '40001'])
 
@@ -76,8 +88,8 @@ const statesForPool = new Set<string | undefined>(['42501', '40001'])
  * trusts its leases for most of `timeoutMs` from then.
  *
  * When that trust expires, no more work starts. Running work is aborted too, unless the connection is still
- * open, as after a blocked event loop. In that case, its next response proves that the lock was never
- * missing.
+ * open, as after a blocked event loop. In that case, the next response on the connection proves that the lock
+ * was never missing.
  */
 export class OwnerSession {
   readonly #options: OwnerSessionOptions
@@ -86,14 +98,15 @@ export class OwnerSession {
   readonly #owners = new Set<string>()
   #connection: LockedConnection | undefined
   /**
-   * The session of the listening connection. It is set before the lock is taken, because a registration that
-   * is sent in the meantime may arrive after that.
+   * The key of the advisory lock of the listening connection. It is set before the lock is taken, because a
+   * write to the owner table that is sent in the meantime may reach the server after the lock was taken.
    */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
   /**
-   * The monotonic time until which leases are trusted. It is infinite until the first registration is sent,
-   * because no other process ends the leases of an unregistered owner before they expire.
+   * The monotonic time until which no other process can take this process for dead and end its leases. It is
+   * infinite until the first write to the owner table is sent, because the leases of an owner that is not in
+   * that table are never ended before they expire.
    */
   #trustedUntil = Infinity
   #term = this.#newTerm()
@@ -108,8 +121,9 @@ export class OwnerSession {
   }
 
   /**
-   * Returns the guard for the leases of a call that starts now. Sends a sign of life first if the last one is
-   * too old.
+   * Returns the guard for the leases of a call that starts now. The guard tells the processor when other
+   * processes may have taken this one for dead, and ended those leases. If this process has not shown for 80%
+   * of `timeoutMs` that it is alive, it first sends a statement to do so (a sign of life).
    *
    * @throws StoreUnavailableError if the sign of life cannot be sent.
    */
@@ -183,8 +197,8 @@ export class OwnerSession {
   }
 
   /**
-   * All sessions of this process tick at the same moments, so that those on one connection can share a sign
-   * of life.
+   * Schedules the next sign of life. All `OwnerSession` objects of this process tick at the same moments, so
+   * that those on one connection can share a single query.
    */
   #scheduleTick(): void {
     this.#timer = pollingClock(this.#options.clock).schedule(this.#tickMs, () => {
@@ -237,7 +251,11 @@ export class OwnerSession {
     if (!connection.ended.aborted) this.#extendTrust(sentAt)
   }
 
-  /** The fallback while there is no listening connection: registers under a session that has no lock. */
+  /**
+   * Shows that this process is alive while there is no listening connection. It registers the owners through
+   * the pool under a new lock key, which no connection holds. Other processes then have to begin counting
+   * `timeoutMs` anew.
+   */
   #beatThroughPool(): Promise<void> {
     return (this.#throughPool ??= this.#register(this.#table.nextSession(), (statement) =>
       this.#writeThroughPool(statement),
@@ -253,14 +271,14 @@ export class OwnerSession {
 
   async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
-    // Trust becomes limited before the statement is sent, because the registration may take effect even if
-    // its response is lost.
+    // `#trustedUntil` gets a finite value before the statement is sent, because the registration may take
+    // effect even if its response is lost.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // A new row proves nothing about the time before it was written, so it cannot save leases whose trust has
-    // already expired.
+    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process. A new
+    // row in the owner table does not rule that out, so it cannot make those leases trusted again.
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()

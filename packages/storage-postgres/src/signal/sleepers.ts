@@ -26,7 +26,8 @@ interface SleeperParts {
 export class Sleeper {
   readonly #parts: SleeperParts
   /**
-   * The contracts and tenants that any processor of the group in this process leases. Null stands for all.
+   * The contracts and tenants that any processor of the group in this process leases. A set that contains
+   * null stands for all contracts, or all tenants.
    */
   readonly #contracts = new Set<string | null>()
   readonly #tenants = new Set<string | null>()
@@ -43,7 +44,10 @@ export class Sleeper {
     return this.#parts.monotonic() < this.#asleepUntilMs
   }
 
-  /** Subscribes, or renews the subscription. Resolves with true if there was no subscription before. */
+  /**
+   * Asks senders for notifications, or renews that request if half of its time has passed. Resolves with true
+   * if no request was in effect before.
+   */
   async sleep(): Promise<boolean> {
     const nowMs = this.#parts.monotonic()
     const leftMs = this.#asleepUntilMs - nowMs
@@ -61,7 +65,10 @@ export class Sleeper {
     if (this.#contracts.size + this.#tenants.size > before) this.#asleepUntilMs = -Infinity
   }
 
-  /** Unsubscribes. The row is updated and not deleted, so that frequent changes do not bloat the table. */
+  /**
+   * Withdraws the request for notifications. The row is updated and not deleted, so that frequent changes do
+   * not bloat the table.
+   */
   wake(): void {
     if (this.#asleepUntilMs === -Infinity) return
     this.#asleepUntilMs = -Infinity
@@ -74,7 +81,8 @@ export class Sleeper {
   }
 
   /**
-   * Writes the row, after all earlier writes. If the write fails, the next call of `sleep` subscribes again.
+   * Writes the row, after all earlier writes. If the write fails, the next call of `sleep` requests
+   * notifications again.
    */
   #write(ms: number | null): Promise<unknown> {
     const { database, names, axis, id, monotonic } = this.#parts

@@ -12,7 +12,7 @@ import { GroupSignal } from './work-signal.ts'
 
 /**
  * The work signals of the inbox or the outbox. Each group has its own signal, so that a busy group neither
- * wakes an idle group nor ends that group's subscription.
+ * wakes an idle group nor withdraws that group's request for notifications.
  */
 export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
   readonly budget: NotificationBudget
@@ -45,7 +45,8 @@ interface SignalParts {
 
 /**
  * Creates the signals of a storage, and routes notifications to them. A sender's payload is `axis`,
- * `axis:group` or `axis:group:sequence`. An announcement is `announcementPrefix` followed by `axis:group:…`.
+ * `axis:group` or `axis:group:sequence`. A process also announces whether the others can leave a group's new
+ * rows to it (`wake-state.ts`). That payload is `announcementPrefix` followed by `axis:group:…`.
  */
 export function createStorageSignals(parts: SignalParts): StorageSignals {
   const budget = new NotificationBudget(systemClock)

@@ -11,7 +11,7 @@ import type { Announcement, WakeAction, WakeEvent, WakeState } from './wake-stat
 
 /** Dependencies of a {@link GroupSignal}. */
 interface GroupSignalParts {
-  /** Identifies this process in announcements. */
+  /** Identifies this process when it announces to the others whether they can leave new rows to it. */
   readonly id: string
   /** Times the waits of processors. */
   readonly clock: Clock
@@ -50,8 +50,9 @@ export class GroupSignal {
   readonly #leaseEpochs = new WeakMap<Lease, number>()
   #state: WakeState
   /**
-   * A hash of the filter with which this process leases. Only processes with the same hash can lead for each
-   * other. Set only while the listener works, and the group has a single processor here.
+   * A hash of the filter with which this process leases. A process leaves new rows to another one only if
+   * both have the same hash, and so lease the same rows. Set only while the listener works, and the group has
+   * a single processor here.
    */
   #filter: string | undefined
   #owner: string | undefined
@@ -72,8 +73,9 @@ export class GroupSignal {
   }
 
   /**
-   * Whether the last poll has left no ready row behind, and this process or its leader is notified of every
-   * new row.
+   * Whether the last poll has leased all ready rows, and every new row will cause a notification that some
+   * process acts on. That is either this process, if it has asked for notifications, or its leader: another
+   * process with the same filter, to which this one currently leaves the group's new rows.
    */
   isWatched(): boolean {
     const { listener, sleeper } = this.#parts
@@ -89,15 +91,19 @@ export class GroupSignal {
     for (const action of actions) this.#perform(action)
   }
 
-  /** Reports new messages. While another process leads the group, this process leaves them to that leader. */
+  /**
+   * Reports new messages. If another process has announced that it keeps up with the group (`state.leader`),
+   * this process leaves the messages to it, and does not poll.
+   */
   notified(sequence?: string): void {
     if (this.#parts.budget.isSpent) this.dispatch({ type: 'overBudget' })
     this.dispatch({ type: 'notified', sequence })
   }
 
   /**
-   * Reports an announcement. Announcements arrive in the same order everywhere, so if this process hears its
-   * own lead, an earlier lead of a peer is over.
+   * Handles an announcement, by which a process says that it now takes the group's new rows (it leads), or no
+   * longer does. All processes receive announcements in the same order, and the latest one wins. So if this
+   * process hears its own announcement that it leads, it stops leaving rows to the previous leader.
    */
   announced([announcement, peer = '', filter = '']: readonly string[]): void {
     if (filter !== this.#filter) return
@@ -107,23 +113,27 @@ export class GroupSignal {
   }
 
   /**
-   * Call this before a poll or claim, and pass the leased rows to the returned function. It records their
-   * epoch, so that their success causes a poll only if another row has been signalled in the meantime.
+   * Call this before a poll or claim, and pass the leased rows to the returned function. That function
+   * records for each lease the current `epoch`, a counter that increases whenever this process learns of rows
+   * that it has not leased. If the counter is unchanged when the message succeeds, no row can be waiting for
+   * that success, and no poll is needed.
    */
   trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
     const { epoch } = this.#state
     return (envelopes) => {
       if (envelopes.length === 0 || !this.isWatched()) return
       for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
-      // Renews the subscription. That normally happens when a wait for work starts, but claims do not
-      // interrupt that wait.
+      // Renews the request for notifications. That normally happens when a wait for work starts, but claims
+      // do not interrupt that wait.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
   }
 
   /**
-   * Returns the signal for `LeaseBatch.settleBy`, which aborts after `settleWindowMs`, or at any sign of a
-   * row that this process has not leased. Call this before the claim starts, so that no such sign is missed.
+   * Returns the abort signal that tells a relay to store the successes that it has collected
+   * (`LeaseBatch.settleBy`). It aborts after `settleWindowMs`, or as soon as this process learns of a row
+   * that it has not leased, which may be waiting for one of those successes. Call this before the claim
+   * starts, so that no such row is missed.
    */
   settleBy(): AbortSignal {
     this.#settleWindow ??= {
@@ -135,7 +145,10 @@ export class GroupSignal {
     return this.#settleWindow.end.signal
   }
 
-  /** Reports successes for which other rows may have waited. */
+  /**
+   * Reports that messages have succeeded. This causes a poll if other rows may have become ready as a result,
+   * such as the next row of an ordering key.
+   */
   succeeded(leases: readonly Lease[]): void {
     const oldest = leases.reduce((min, lease) => Math.min(min, this.#leaseEpochs.get(lease) ?? -1), Infinity)
     this.dispatch({ type: 'succeeded', leasedInEpoch: this.isWatched() ? oldest : -1 })
@@ -149,8 +162,8 @@ export class GroupSignal {
     this.#owner = request.owner
     const isAlone = now >= this.#sharedUntil && listener?.isListening === true
     this.dispatch({ type: 'pollStarted', isAlone })
-    // A request with `except` comes from the pass over rows without a handler. That pass is periodic, and
-    // needs no notifications.
+    // A request with `except` comes from the search for rows that no instance has a handler for. That search
+    // is periodic, and needs no notifications.
     if (request.except !== undefined) return
     sleeper.addFilter(request)
     const mayLead = isAlone && request.freeSlots !== undefined
@@ -200,7 +213,10 @@ export class GroupSignal {
     })
   }
 
-  /** Gives up the lead and the subscription. */
+  /**
+   * Tells other processes to stop leaving the group's new rows to this one, and withdraws the request for
+   * notifications.
+   */
   async close(): Promise<void> {
     this.#setFilter(undefined)
     this.#leaderTimer?.cancel()

@@ -21,7 +21,10 @@ export interface AxisNames {
   readonly failure: string
   /** The steps and signals of workflows. Undefined for the outbox. */
   readonly step: string | undefined
-  /** Scan positions and current runs of busy ordering keys. */
+  /**
+   * One row for each busy ordering key: the range of its messages that was last leased together, and the
+   * sequence number from which the search for its next messages starts.
+   */
   readonly lane: string
   /** Token buckets and concurrency slots of tenants. */
   readonly tenant: string
@@ -30,9 +33,14 @@ export interface AxisNames {
    * gets a higher number, even in another session.
    */
   readonly sequence: string
-  /** The sequence for the generations of leases. */
+  /**
+   * The sequence for generations: the fencing number that each lease call stores in the rows that it leases.
+   */
   readonly generation: string
-  /** Records which contracts idle processors are waiting for. */
+  /**
+   * A sequence whose value is used as a bit mask of the contracts for which idle processes have requested
+   * notifications. Senders can read it without a query.
+   */
   readonly sought: string
   /** Class of the advisory locks that serialise the leasing of one ordering key. */
   readonly laneLockClass: number
@@ -62,7 +70,10 @@ export interface Names {
   readonly sleeper: string
   /** Periodic work that one instance does for all. */
   readonly chore: string
-  /** The session of each lease owner, by which other processes detect its crash. */
+  /**
+   * For each lease owner, the key of the advisory lock that its process holds. Other processes detect a crash
+   * by the absence of that lock.
+   */
   readonly owner: string
   /** Pending and recently fired timers. */
   readonly timer: string
@@ -93,24 +104,29 @@ export interface Names {
   readonly partition: string
   /** The tenants of the partition. */
   readonly partitionTenant: string
-  /** Contracts by handler group. */
+  /** The subscriptions: which contracts each handler group gets. */
   readonly subscription: string
   /**
    * The lineage of each current or former subscription: the name from which the ids of its inbox rows are
-   * derived.
+   * derived. It is the name of the group by default, and stays the same when the handler moves to another
+   * group.
    */
   readonly lineage: string
-  /** What the service has seen of its streams. */
+  /**
+   * Named integers that the service records about its streams and queues, such as a stream's number of
+   * subscribers, or that a queue has existed. They outlive the instances, which can thus notice that the
+   * broker has lost something.
+   */
   readonly streamNote: string
   /** Running buses. */
   readonly instance: string
-  /** Pauses and resumes. */
+  /** The log of when handler groups were paused and resumed. */
   readonly control: string
   /** Limits that operators have set at run time. */
   readonly limitChange: string
   /** The audit of changes to messages, timers, schedules and subscriptions. */
   readonly action: string
-  /** Counts by minute and group. */
+  /** Statistics for each minute and group, such as the numbers of succeeded and dead-lettered messages. */
   readonly history: string
   /** The time up to which the counts in `history` are complete. */
   readonly historyMark: string
@@ -122,9 +138,9 @@ export interface Names {
   readonly replay: string
   /** An empty table whose writes make Citus use two-phase commit. */
   readonly citusMarker: string
-  /** Keys of consumers without an inbox. */
+  /** The keys by which consumers without an inbox recognize duplicate deliveries. */
   readonly dedup: string
-  /** The sequence for the generations of the claims in `dedup`. */
+  /** The sequence for the fencing number that a consumer gets when it reserves a key in `dedup`. */
   readonly dedupGeneration: string
   /** Quotes the unqualified name of an index that belongs to no axis. */
   index(name: string): string
@@ -169,7 +185,10 @@ export function dollarQuoted(tag: string, code: string): string {
   return code.includes(`$${tag}$`) ? dollarQuoted(`${tag}_`, code) : `$${tag}$\n${code}\n$${tag}$`
 }
 
-/** The quoted, qualified names of the tables, sequences and deferred triggers of a movable store, by their usual names. */
+/**
+ * The quoted, qualified names of the tables, sequences and deferred triggers of a store that can move between
+ * servers, keyed by the names that they have in an ordinary store.
+ */
 export type Relocations = ReadonlyMap<string, string>
 
 /** Builds all names of an installation. */

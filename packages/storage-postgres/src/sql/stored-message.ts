@@ -17,8 +17,9 @@ export function storedGroup(group: string = defaultGroup): string {
 
 /**
  * Builds the lane id, which identifies an ordering key within its group and tenant. The length of the tenant
- * is included, so that different pairs of tenant and key cannot give the same text. Its digits sort before
- * `:`, which queries use as the upper bound of a group's lanes.
+ * is included, so that different pairs of tenant and key cannot give the same text. Because that length
+ * follows the group's prefix, and digits sort before `:`, queries can use the prefix plus `:` as the upper
+ * bound of a group's lane ids.
  */
 export function laneIdOf(tenantId: string | undefined, orderingKey: string, group?: string): string {
   const tenant = tenantId ?? ''
@@ -128,7 +129,10 @@ export function decodeMetadata(text: string): Metadata {
   throw new SyntaxError('expected the metadata of a message to be an object')
 }
 
-/** Lenient variant for inspection: unreadable metadata becomes empty, so the rest of the message stays visible. */
+/**
+ * Like {@link decodeMetadata}, but returns empty metadata if the text is unreadable, so that operators can
+ * still inspect the rest of the message.
+ */
 export function decodeMetadataIfAny(text: string): Metadata {
   try {
     return decodeMetadata(text)
@@ -213,9 +217,9 @@ export function decodeMessage(
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 
 /**
- * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created lazily,
- * since creating them costs more than all other fields. A relay reads every body, so it gets bytes eagerly and avoids
- * the getter's cost.
+ * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created
+ * lazily, since creating them costs more than all other fields. A relay needs the bytes of every body, so it
+ * passes `madeAtOnce`, which creates them immediately and avoids the cost of a getter.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,

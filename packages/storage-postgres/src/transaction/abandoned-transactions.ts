@@ -16,8 +16,9 @@ import type { AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 
 /**
- * TCP keepalive settings, used because the application's work may be idle for too long to set an idle
- * timeout. With the usual nine probes, the server notices a vanished host within a minute.
+ * TCP keepalive settings. An idle timeout cannot be used instead, because a healthy handler may leave its
+ * transaction idle for any length of time. With the usual nine probes, the server notices a vanished host
+ * within a minute.
  */
 const keepAliveSettings = Object.entries({ tcp_keepalives_idle: '20', tcp_keepalives_interval: '4' })
 const forTransaction = keepAliveSettings.map(([name, value]) => `set local ${name} = ${value}; `).join('')
@@ -148,8 +149,8 @@ export interface StaleTransactions {
   markOf(owner: string): string
   /**
    * Starts a search for stale transactions in the background. The search can read the whole queue, so pass
-   * `all` only after lost leases were ended. With `blocking`, only transactions that block another session
-   * are considered.
+   * `all` only after a lease call or sweep has ended leases that had expired, or whose owner was dead. With
+   * `blocking`, only transactions that block another session are considered.
    */
   end(which: 'all' | 'blocking'): void
 }
@@ -168,9 +169,9 @@ const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 type Activity = typeof activityAsRole
 
 /**
- * SQL that finds the marked transactions whose owner has no live lease. Transactions younger than a second
- * are left out, because they may have begun before their lease was taken. For a session that this role may
- * not see, the start time is null.
+ * SQL that finds the handler transactions whose lease owner, which their `application_name` identifies, has
+ * no live lease. Transactions younger than a second are left out, because they may have begun before their
+ * lease was taken. For a session that this role may not see, the start time is null.
  */
 function findSql({ queue }: AxisNames, activity: Activity): string {
   return `with a as materialized (
@@ -257,9 +258,10 @@ export function createStaleTransactions(
 const maxNameBytes = 63
 
 /**
- * SQL that appends a mark to the `application_name` of a client until its transaction ends. Other sessions
- * can read that name, even behind a pooler. An advisory lock cannot serve as the mark: taking it needs a
- * query, after which the application could no longer set its isolation level.
+ * SQL that appends `mark`, a tag that identifies the lease owner, to the `application_name` of a client until
+ * its transaction ends. Other sessions can read that name, even behind a pooler. An advisory lock cannot
+ * serve as the mark: taking it needs a query, after which the application could no longer set its isolation
+ * level.
  */
 export function setMark(client: object, mark: string): string {
   const { connectionParameters } = client as {

@@ -11,8 +11,9 @@
  * A call follows the rule in three steps:
  *
  * 1. If the handle is known to have ended, the call sends nothing. Its library or its scope (`scope.ts`) says so.
- * 2. Otherwise the call marks the transaction, before it awaits anything (`marks.ts`). Its write carries a condition that is
- *    true only in the marked transaction, so the write does nothing anywhere else.
+ * 2. Otherwise the call marks the transaction, before it awaits anything: it reads the transaction id, and
+ *    adds a unique value to a session setting (`marks.ts`). Its write carries a condition that is true only
+ *    in the marked transaction, so the write does nothing anywhere else.
  * 3. If that condition is false, the server is asked whether the marked transaction committed. The answer is proof only if
  *    the marked transaction was the caller's, and the call was not in a savepoint that may have been rolled back.
  *
@@ -59,7 +60,7 @@ export interface HeldTransaction {
    * of this call, busy or not in an open transaction; nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
-  /** The transaction id, if the call has marked the transaction. */
+  /** The transaction id, or undefined if the call has not had to read it. */
   id(): Promise<string | undefined>
   /** Has to be called at the end of the call. */
   release(): void
@@ -82,13 +83,19 @@ export function evaluate(expression: string): GuardedText {
 /** Options of a write. */
 export interface WriteHow {
   /**
-   * Marks the transaction so that a later write can recognize it, whatever else the client is doing by then. Adds about
-   * 10% to a write. @defaultValue false
+   * Makes the write also return the transaction id and set a mark in the session, so that a later write of
+   * the same call can verify that it runs in the same transaction, whatever else the client is doing by then.
+   * Adds about 10% to a write.
+   *
+   * @defaultValue false
    */
   readonly marks?: boolean
 }
 
-/** A transaction whose commit would prove that a late write belongs to committed work. */
+/**
+ * The caller's transaction, which had ended when a write reached the server. If it has committed, the write
+ * is repeated in a transaction of the store. Otherwise the write is rejected.
+ */
 export interface DecidingTransaction {
   readonly transactionId: string
   /** Its commit or rollback may be in progress, so the server may not know the outcome yet. */
@@ -97,7 +104,10 @@ export interface DecidingTransaction {
 
 /** The held transaction has ended. Internal only. */
 export class HeldTransactionEnded extends Error {
-  /** Undefined if nothing can prove that the call belongs to committed work. */
+  /**
+   * The transaction whose outcome decides whether the write is still stored. Undefined if no outcome could
+   * show that the caller's work has committed, so that the write is always rejected.
+   */
   readonly deciding: DecidingTransaction | undefined
   /** The error for the caller, if the write is not stored. */
   readonly refusal: Error
@@ -121,16 +131,24 @@ export interface HoldOptions {
   readonly atOnce: boolean
 }
 
-/** The result of a mark. */
+/** The result of the statement that identifies (marks) the caller's transaction. */
 interface Marked extends Guard {
-  /** False if the mark may have run behind the end of the caller's transaction, in a transaction of its own. */
+  /**
+   * False if that statement may have run after the end of the caller's transaction, in a transaction of its
+   * own.
+   */
   readonly wasInTransaction: boolean
 }
 
 /**
- * Pins the caller's transaction. This is free if the client is idle in a transaction and the first statement is sent at
- * once: that statement precedes whatever the caller does next, and can return the id by which later ones recognize the
- * transaction. Otherwise a statement sent before any await marks the transaction, at the cost of a round trip.
+ * Returns a handle whose writes take effect only in the transaction that is open on `client` now, and never
+ * in a later transaction on the same client.
+ *
+ * That needs no extra statement if the client is idle inside a transaction, and the call sends its first
+ * write before it awaits anything (`atOnce`). That write reaches the server ahead of whatever the caller does
+ * next, and can return the transaction id, which later writes check. In every other case, this function
+ * immediately sends a statement that reads the transaction id and sets a mark in the session, which costs one
+ * more round trip.
  *
  * @throws InvalidOperationError when the handle is no client of `pg`.
  */
@@ -156,7 +174,11 @@ export function holdTransaction(
   const isWhole = library?.isCommittedWhole() ?? true
   const watch = library?.watchSavepoints()
   const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
-  /** Step 3 of the rule. `refusal` is the error with which the library has refused a statement, if it has. */
+  /**
+   * Builds the error for a write that came after the end of its transaction. The error names that transaction
+   * only if its commit would prove that the caller's work has committed (step 3 at the top of this file).
+   * `refusal` is the error with which the database library has refused a statement, if it has.
+   */
   const ended = ({ transactionId, wasInTransaction }: Marked, refusal?: LibraryTransactionOver): Error => {
     const isOwn = wasInTransaction || watch?.isCommitted?.(refusal?.cause) === true
     if (!isOwn || !isWhole || isRolledBack()) return new HeldTransactionEnded()
@@ -196,12 +218,15 @@ export function holdTransaction(
         return (await first)[0]?.[0] ?? ''
       }
       const known = await marked
-      // The rollback may have overtaken the mark, which then is outside of the savepoint.
+      // If the caller's savepoint was rolled back before the statement that identifies the transaction ran,
+      // the server cannot notice that rollback in `condition`. So it is checked here.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // If the session can no longer be queried, the transaction's outcome decides, as it does behind a pooler.
+          // The handler has ended, so the same session is asked afterwards how its transaction has ended. If
+          // the session can no longer be queried, then, as behind a pooler, the write counts as late, and is
+          // stored only if the server reports that the transaction has committed.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -233,7 +258,11 @@ function withoutTransaction(options?: { readonly cause: unknown }): HeldTransact
   return new HeldTransactionEnded({ refusal: new InvalidOperationError(text, options) })
 }
 
-/** A statement ran in another transaction. If the handle still works, its own has not ended, and may yet roll back. */
+/**
+ * Called after a statement ran outside the caller's transaction. Usually that transaction has ended, and the
+ * library's handle refuses further statements. If the handle still accepts one, its transaction is still open
+ * and may yet roll back, but the library runs statements outside it. In that case, this function throws.
+ */
 async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
   const isOpen = await statement(client, "select ''").then(
@@ -246,14 +275,21 @@ async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   )
 }
 
-/** Marks the transaction, by a statement that is sent before this returns. */
+/**
+ * Reads the id of the client's transaction, and sets `mark` in its session, so that later statements can
+ * verify that they run in the same transaction. The statement is sent before this function returns its
+ * promise.
+ */
 async function markTransaction(
   client: PostgresTransaction,
   mark: Mark,
   { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
 ): Promise<Marked> {
-  // The server refuses a savepoint outside of a transaction, which proves that the mark is inside one. Through a library,
-  // that test would take two more round trips, so a column answers instead, provided that a commit can be proof at all.
+  // The statement has to find out whether it runs inside the caller's transaction. On a plain client, it sets
+  // a savepoint, which the server refuses outside a transaction. Through a database library, that test would
+  // take two more round trips, so a column of the result answers instead. The column is left out if the
+  // answer cannot matter: without `isWhole`, not even a commit would prove that the caller's writes were
+  // kept.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

@@ -1,13 +1,19 @@
 /*
- * Sends claims together with the commit of their rows, so that a failed claim does not fail the commit.
- * `lease/claim.ts` explains claims.
+ * Sends claims in the same round trip as the commit of their rows. A claim leases newly written rows for a
+ * processor of this process, without a poll (`lease/claim.ts`).
+ *
+ * A failed claim must not fail the commit. So if a claim fails, the functions in this file commit the rows
+ * without it.
  */
 import type { NewMessage } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { endsConnection, sqlStateOf } from '../errors/translate-error.ts'
 import { inlineText, type Row, type Run } from '../sql/statement.ts'
 
-/** One call of the SQL function `claim`. A processor reserves slots for its rows until it has ended. */
+/**
+ * One call of the SQL function `claim`. Until the call has ended, a processor keeps one slot free for each
+ * row that it may lease.
+ */
 export interface Claim {
   /** Returns the SQL expression of the call. `bind` turns a value into an SQL expression of type `text`. */
   sql(bind: (value: string | null) => string): string
@@ -28,8 +34,8 @@ interface Claimer {
 /** The messages that one transaction of the store writes without a notification, because its commit is to claim them. */
 export class WrittenMessages {
   /**
-   * The messages to claim for each group. An entry becomes undefined once a message of its group was
-   * declined, since one poll then takes all of them.
+   * The messages to claim for each group. An entry becomes undefined once a statement has written messages of
+   * that group that cannot be claimed. Those need a poll, which then leases the group's other messages too.
    */
   readonly #groups = new Map<Claimer, readonly NewMessage[] | undefined>()
 
@@ -53,7 +59,10 @@ export class WrittenMessages {
     return messages.length > 0
   }
 
-  /** Starts the claims that are still possible. The commit has to follow at once. */
+  /**
+   * Starts a claim for each group that can still accept its messages, for example because it still has enough
+   * free slots. The commit has to follow at once.
+   */
   claim(): readonly Claim[] {
     return [...this.#groups].flatMap(([claimer, messages]) => {
       const claim = messages && claimer.ofWritten(messages)
@@ -63,8 +72,8 @@ export class WrittenMessages {
   }
 
   /**
-   * Notifies the groups for which no claim has started. Call this however the transaction has ended, since
-   * the application may have committed it on its own.
+   * Notifies the groups for which no claim has started. Call this however the transaction has ended, even
+   * after an error, since the application may have sent its own `COMMIT` before that.
    */
   end(): void {
     for (const claimer of this.#groups.keys()) claimer.notify()

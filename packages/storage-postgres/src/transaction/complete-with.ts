@@ -30,8 +30,9 @@ export interface CompletedWork extends WorkOptions {
   readonly work: (transaction: PostgresTransaction, beforeNext?: () => Promise<void>) => Promise<void>
   /**
    * Completes the message if its lease is still held, and commits. It has to send `resetSql` first. It also
-   * has to check `isMarked`: if the handler has ended the original transaction, the completion would
-   * otherwise commit independently of the handler's work.
+   * has to check the SQL condition `isMarked`, which is true only in the transaction that the handler was
+   * given: if the handler has ended the original transaction, the completion would otherwise commit
+   * independently of the handler's work.
    */
   readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
   /**
@@ -59,9 +60,9 @@ export async function completeWith(
       async (run, lent, commitSql) => {
         firstErrorOf = (error) =>
           isInFailedTransaction(error) ? (lent.failure() ?? causeOf(error) ?? error) : error
-        // Only the work for a message has a mark. If the server ends its transaction as idle, the error has
-        // to name that cause, since it may end up in a dead letter. A `bus.transaction` keeps the error of
-        // its own statement.
+        // `options.mark` is set only for the transaction of a message's handler. If the server ends such a
+        // transaction because it was idle for too long, the error has to name that cause, since it may end up
+        // in a dead letter. A `bus.transaction` keeps the error of its own statement.
         if (options.mark !== undefined) wasLeftIdle = () => serverErrorsOf(lent.client).wasIdleTooLong
         const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
@@ -71,8 +72,9 @@ export async function completeWith(
         } catch (error) {
           handler.failed = true
           await lent.takeBack('failed')
-          // For a shared transaction, a lock conflict is reported as the cause even if the handler has caught
-          // it, because the caller needs to know of it.
+          // If several messages share the transaction, a deadlock or lock timeout is reported as the cause
+          // even if the handler has caught it, because the sharing itself may have caused it, and the caller
+          // needs to know of the conflict.
           const cause = (shared && lent.lockConflict()) ?? firstErrorOf(error)
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
@@ -141,7 +143,8 @@ async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
 }
 
 /**
- * Whether the lent transaction is still open. An aborted transaction rejects the query, but counts as open.
+ * Whether the transaction that the handler was given is still open, that is, the handler has not committed it
+ * or rolled it back. An aborted transaction rejects the query, but counts as open.
  */
 async function isOpen(run: Run): Promise<boolean> {
   try {
@@ -165,9 +168,10 @@ function causeOf(error: unknown): unknown {
 }
 
 /**
- * Returns the error to report for a failed commit. Three kinds are the handler's failure, and are unwrapped:
- * a constraint violation, a conflict with another transaction, and a missing privilege of a role that the
- * handler has left set. After any other error, the outcome of the commit is unknown.
+ * Returns the error to report for a failed commit. Three kinds of errors count as a failure of the handler,
+ * and for these the server's original error is returned: a constraint violation, a conflict with another
+ * transaction, and a missing privilege of a role that the handler has left set. After any other error, the
+ * outcome of the commit is unknown.
  */
 function commitFailure(error: unknown): unknown {
   const cause = causeOf(error)
@@ -182,7 +186,11 @@ function commitFailure(error: unknown): unknown {
  */
 const lockTimeoutMs = 100
 
-/** Keeps the messages that are handled one after another in a transaction from harming each other, or other transactions. */
+/**
+ * Guards a transaction in which several messages are handled one after another. It keeps one handler from
+ * undoing the writes of an earlier one, and keeps the locks that accumulate from deadlocking other
+ * transactions.
+ */
 class SharedTransaction {
   readonly #lent: LentTransaction
   #hasLockTimeout = false

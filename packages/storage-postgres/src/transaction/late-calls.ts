@@ -1,4 +1,8 @@
-/* Stores or rejects a call that came too late for its transaction, by the rule in `callers-transaction.ts`. */
+/*
+ * Handles a call that the application has not awaited, and whose transaction has ended before the call could
+ * write. The write is still stored if that transaction is known to have committed, and is rejected otherwise.
+ * `callers-transaction.ts` explains the rule.
+ */
 import type { Clock, Logger } from '@litebus/core'
 import { sleep, type GivenUpLog, type GivenUpMessage } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
@@ -11,7 +15,7 @@ import {
 } from './callers-transaction.ts'
 import { scopeOf } from './scope.ts'
 
-/** A call that came too late for its transaction. */
+/** A call whose transaction has ended before the call could write. */
 interface LateCall<T> {
   /** Description of the operation, for error messages. */
   readonly doing: string
@@ -25,7 +29,10 @@ interface LateCall<T> {
 
 /** Handles the calls to which the application passes its transaction, and which it may fail to await. */
 export interface LateCalls {
-  /** Calls `holdTransaction`, after a warning if the end of this handle's transaction cannot be seen. */
+  /**
+   * Calls `holdTransaction`. It first logs a warning if the handle needs `trackTransactions` but is not
+   * tracked, so that the store cannot tell when its transaction has ended.
+   */
   hold(transaction: PostgresTransaction, options: HoldOptions): HeldTransaction
   /**
    * Repeats the call if there is proof that its transaction committed. Otherwise logs the call, and rejects it.
@@ -41,7 +48,7 @@ interface LateCallParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly givenUp: GivenUpLog
-  /** See `Placement.epoch`. */
+  /** For a store whose tables can move between servers: returns a value that changes whenever they move. */
   readonly epoch?: (() => unknown) | undefined
 }
 
@@ -52,7 +59,8 @@ export function createLateCalls({ database, clock, logger, givenUp, epoch }: Lat
     if (deciding === undefined) return false
     const before = epoch?.()
     const status = await outcomeOfTransaction({ database, clock }, { ...deciding, doing })
-    // On another server, the id is that of an unrelated transaction.
+    // If the tables have moved meanwhile, another server may have answered, on which the same id belongs to
+    // an unrelated transaction.
     return status === 'committed' && epoch?.() === before
   }
   return {

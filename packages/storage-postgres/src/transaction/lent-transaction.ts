@@ -8,7 +8,10 @@ import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Row } from '../sql/statement.ts'
 import { WrittenMessages } from './commit-claims.ts'
 
-/** Marks a transaction as lent. Application work may end it and begin another, which will not have the marker. */
+/**
+ * SQL that sets a marker in a transaction before it is lent to the application. If the application ends that
+ * transaction and begins another, the new one does not have the marker.
+ */
 export const setMarker = "set local litebus.work = 'open'"
 
 /** Whether the transaction in which a statement runs is the one that was lent. */
@@ -56,8 +59,8 @@ export interface LentTransaction {
   /** Runs a nested transaction. */
   savepoint<T>(work: () => Promise<T>): Promise<T>
   /**
-   * Revokes the client after waiting for its running statements. If the handler has succeeded, statements
-   * that are sent in reaction to those running statements are still allowed, and commit with the transaction.
+   * Revokes the client after waiting for its running statements. If the handler has succeeded, code that was
+   * awaiting one of those statements may still send further statements, which commit with the transaction.
    */
   takeBack(handler: 'succeeded' | 'failed'): Promise<void>
   /** Has to be called after the transaction has committed or rolled back. */

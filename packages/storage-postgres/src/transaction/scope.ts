@@ -27,7 +27,10 @@ export class TrackedScope implements Scope {
     this.#parent = parent
   }
 
-  /** Records the end of the work. A failure after a return, as of the release of a savepoint, replaces that return. */
+  /**
+   * Records the end of the work. `failed` overrides an earlier `returned`, as when the callback has returned
+   * but releasing its savepoint then fails.
+   */
   end(how: 'returned' | 'failed'): void {
     if (this.#end !== 'failed') this.#end = how
   }
@@ -41,7 +44,10 @@ export class TrackedScope implements Scope {
   }
 }
 
-/** The scope of a handle whose end something else guards: the library, or the store that has lent the transaction. */
+/**
+ * A scope that never ends. It is for handles that need no tracking, because their library, or the store that
+ * has lent the transaction, already refuses statements after the transaction has ended.
+ */
 export const openScope: Scope = { isRolledBack: () => false, hasEnded: () => false }
 
 /** The scope of a handle whose library reports that its transaction has ended. */

@@ -17,7 +17,8 @@ export interface Link {
 }
 
 /**
- * Runs a transaction on a connection. Only transactions with equal `doing`, `group` and `mark` are chained.
+ * Runs a transaction on a connection. Under load, its commit may also begin the next transaction on that
+ * connection, but only for work with the same `doing`, `group` and `mark`.
  */
 export type RunInChain = <T>(
   doing: string,
@@ -34,20 +35,22 @@ interface ChainState {
   /** How many commits in a row were followed by another transaction in the same turn of the event loop. */
   streak: number
   /**
-   * Set from a commit until the end of that turn of the event loop. Offers the next transaction to the chain,
-   * and returns whether the chain has accepted it.
+   * Set from a commit until the end of that turn of the event loop. Asks the connection that has just
+   * committed to run the given transaction next, and returns whether it will.
    */
   offer?: ((pending: PendingTransaction) => boolean) | undefined
 }
 
 /**
- * How long a chain may keep its connection. Other clients may be waiting in a pooler, which is not visible
- * here, and get the connection when the chain ends.
+ * How long a chain, that is, a series of transactions in which each commit also begins the next, may keep its
+ * connection. Other clients may be waiting in a pooler, which is not visible here, and get the connection
+ * only when the chain ends.
  */
 const longestChainMs = 100
 /**
- * The streak from which commits begin the next transaction, since it indicates a backlog. With a shorter
- * streak, rolling back unused transactions would cost more round trips than chaining saves.
+ * Once this many commits in a row were immediately followed by another transaction, there is probably a
+ * backlog, and each commit also begins the next transaction. With a lower number, rolling back the
+ * transactions that remain unused would cost more round trips than this saves.
  */
 const backlogStreak = 4
 
@@ -120,8 +123,8 @@ export function createTransactionChains(
 }
 
 /**
- * Waits until the end of this turn of the event loop for another transaction, and updates the streak.
- * Resolves with that transaction if `accepts` allows it.
+ * Waits until the end of this turn of the event loop for another transaction, and counts in `state.streak`
+ * how many commits in a row were followed by one. Resolves with that transaction if `accepts` allows it.
  */
 function nextTransaction(
   state: ChainState,
