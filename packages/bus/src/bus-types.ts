@@ -25,7 +25,7 @@ export interface BusStopReport extends ShutdownReport {
 
 /** Options of {@link MessageBus.runOnce}. */
 export interface RunOnceOptions {
-  /** Time for the whole call in milliseconds, at least 2000. The last quarter (1 to 30 seconds) is reserved for stopping. @defaultValue 30 000 */
+  /** Time for the whole call in milliseconds, at least 2000. The last quarter of that time, but at least 1 and at most 30 seconds, is reserved for stopping. @defaultValue 30 000 */
   readonly timeoutMs?: number
 }
 

@@ -52,8 +52,9 @@ export function createHandlerWrapper<TTransaction>(
   const shared = { reportProgress: refuseProgress, ...earlierStepEntries(steps) }
 
   /**
-   * Adds the methods of the bus to the context of a message, or to each context of a batch. Then makes the
-   * `call` within the scopes of its group, partition, rerun and transaction.
+   * Adds the methods of the bus to the context of a message, or to each context of a batch. Then runs `call`,
+   * in such a way that any use of the bus inside it knows the handler's group, partition, rerun and
+   * transaction.
    */
   function runHandler(
     group: string,
@@ -99,8 +100,8 @@ export function createHandlerWrapper<TTransaction>(
   }
 
   return (given) => {
-    // The result of a job is stored inside the application's middleware, so the middleware sees an ordinary
-    // success instead of the result.
+    // The wrapper that stores the result of a job runs inside the application's middleware. So the middleware
+    // sees an ordinary success instead of the result.
     const handler = withMiddleware(
       jobs.withResult(omittedVersions?.watch(given) ?? given),
       options.middleware,

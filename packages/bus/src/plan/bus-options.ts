@@ -191,14 +191,15 @@ export interface BusOptions<TTransaction> {
   /**
    * Contracts that arrive at `source` but that this service does not handle. Their messages are acked and
    * counted. A message of any other contract without a handler waits in the inbox, and so do the later
-   * messages of its ordering key. Listing a contract also ends its subscription. A function applies only to
-   * contracts without a subscription.
+   * messages of its ordering key. If this option is a list, it also ends the subscriptions of the listed
+   * contracts. If it is a function, it is asked only about contracts that have no subscription.
    *
    * @defaultValue none
    */
   readonly ignore?: IgnoredContracts
   /**
-   * Versions of handled contracts that are completed without handling, unless they have a handler or upcaster.
+   * Versions of handled contracts whose messages are completed without running a handler. An entry has no
+   * effect if its version has a handler or an upcaster.
    * @defaultValue none
    */
   readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
@@ -376,8 +377,8 @@ export function readBusOptions<TTransaction>(
 }
 
 /**
- * For these options, an explicit `undefined` has a meaning: it lifts a filter, or keeps all data. So it is
- * passed on to the processor, which warns of it.
+ * For these options, an explicit `undefined` has a meaning: for `tenants` and `contracts`, it removes the
+ * filter, and for `retention`, it keeps all data. So it is passed on to the processor, which warns of it.
  */
 const keptIfUndefined = ['tenants', 'contracts', 'retention']
 

@@ -20,8 +20,9 @@ export interface BusPlan<TTransaction> {
    */
   readonly isVacantAndDown?: () => Promise<boolean>
   /**
-   * Like `isVacantAndDown`, but true only if the server does not answer at all. A server that answers with an
-   * error, for example because the schema is missing, is not silent.
+   * Whether the storage is a partition that has no tenants, and whose server does not answer at all. Unlike
+   * `isVacantAndDown`, this is false if the server answers with an error, for example because the schema is
+   * missing.
    */
   readonly isVacantAndSilent?: () => Promise<boolean>
   readonly transactions: BusTransactions<TTransaction>
@@ -41,7 +42,10 @@ export interface BusPlan<TTransaction> {
   readonly routed: Contracts
   /** Present for a named service with a transport. */
   readonly topology: ServiceTopology | undefined
-  /** Whether the bus records its subscriptions, and follows those of other instances in the background. */
+  /**
+   * Whether the bus records its subscriptions, and periodically reads those that other instances have
+   * recorded.
+   */
   readonly sharesSubscriptions: boolean
 }
 

@@ -1,4 +1,7 @@
-/* An older or third-party storage lacks optional members. This file has the fallback or the refusal for each that the bus uses. */
+/*
+ * An older or third-party storage lacks optional members. For each such member that the bus uses, this file
+ * has either a fallback or the error that says that it is missing.
+ */
 import {
   InvalidOperationError,
   type HandlerContext,
@@ -31,7 +34,7 @@ export interface CompleteSteps<TTransaction> extends Required<
 > {
   /** Undefined in a store on which only resumable handlers run. */
   readonly workflows: StepStore<TTransaction>['workflows']
-  /** These two are undefined in a store of release 1.2. */
+  /** `lifetime` and `closeSignals` are undefined in a store of release 1.2. */
   readonly lifetime: WorkflowLifetime | undefined
   readonly closeSignals: WorkflowStore['closeSignals']
   readonly open: WorkflowLifetime['open']
@@ -51,14 +54,20 @@ export interface CompleteTimers<TTransaction> extends Required<
     timer: NewTimer | Promise<NewTimer>,
     transaction: TTransaction | undefined,
   ): ReturnType<TimerStore<TTransaction>['set']>
-  /** Without `timerTriggers`, each timer is set on its own, and locked. */
+  /**
+   * Stores requests for unique or debounced timers. If the store has no method `trigger`, each timer is
+   * stored with its own call of `set`, which locks the timer.
+   */
   trigger(
     timers: readonly (NewTimer | Promise<NewTimer>)[],
     transaction: TTransaction | undefined,
   ): ReturnType<Required<TimerStore>['trigger']>
 }
 
-/** What a storage can do, where a fallback cannot hide the difference. */
+/**
+ * The features that a storage may lack, and for which the bus has to check, because no fallback can replace
+ * them.
+ */
 type Capability =
   | keyof typeof refusals
   | 'migration'
@@ -76,7 +85,10 @@ export interface CompleteStorage<TTransaction> {
   /** The object of the storage package, which applications get as `bus.storage`. */
   readonly given: BusStorage<TTransaction>
   readonly supports: Readonly<Record<Capability, boolean>>
-  /** As given, like `outbox`. The engines complete them. */
+  /**
+   * `inbox` and `outbox` are the stores as the storage provides them. The writers and processors add their
+   * own fallbacks for missing members.
+   */
   readonly inbox: MessageStore<TTransaction>
   readonly outbox: MessageStore<TTransaction>
   readonly appender: CompleteAppender<TTransaction>
@@ -86,7 +98,10 @@ export interface CompleteStorage<TTransaction> {
   readonly timers: CompleteTimers<TTransaction> | undefined
   readonly streams: StreamNotes | undefined
   readonly runGroupRetention: MessageStore['runGroupRetention']
-  /** The object under which its users share their reports of an outage. */
+  /**
+   * Identifies the storage in reports of an outage, so that the components that use the same storage share
+   * those reports.
+   */
   readonly resource: object
   /** @throws InvalidOperationError for the storage of an ORM. */
   transactions(): Required<Pick<BusStorage<TTransaction>, 'transaction' | 'savepoint'>>
@@ -134,7 +149,10 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
   }
 }
 
-/** Completes a storage or, with a profile, that service's own part of it. */
+/**
+ * Adds fallbacks for the members that a storage lacks. With a `profile`, this is done for the part of the
+ * storage that belongs to that service.
+ */
 export function completeStorage<TTransaction>(
   base: BusStorage<TTransaction>,
   profile?: ServiceProfile,

@@ -39,7 +39,10 @@ export interface BusTransactions<TTransaction> {
   ) => Promise<T>
   /** Returns the open transaction of the surrounding `run` or transactional handler, if any. */
   readonly current: () => TTransaction | undefined
-  /** Like `current`, but also returns a transaction that has ended since it started the calling code. */
+  /**
+   * Returns the transaction in which the calling code was started. Unlike `current`, it does so even if that
+   * transaction has ended in the meantime.
+   */
   readonly origin: () => TTransaction | undefined
   /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
@@ -75,8 +78,8 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work` and then all nested transactions. The commit waits for them anyway, and the scope has to stay
- * open until then, because a nested transaction may be waiting for a write in the outer one.
+ * Awaits `work` and then all nested transactions. The commit waits for them anyway. Until then, writes must
+ * still be able to join the outer transaction, because a nested transaction may be waiting for such a write.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work

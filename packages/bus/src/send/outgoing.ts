@@ -101,7 +101,8 @@ export function uniqueKeyOf({
 
 /**
  * Throws if the caller has passed an option that contradicts `uniqueKey`. This runs before the middleware,
- * whose options are later treated as they are for a timer.
+ * and so checks only the caller's options. A unique job is stored as a timer, and the options that middleware
+ * adds are treated as they are for any timer.
  */
 export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   if (uniqueKeyOf(outgoing) === undefined) return outgoing

@@ -10,8 +10,8 @@ import type { Outgoing } from './outgoing.ts'
 const current = processWide('rerunSender', () => new AsyncLocalStorage<HandlerIdentity | undefined>())
 
 /**
- * Runs the code of a handler or step as the current sender, so that its rerun also limits the calls of
- * `bus.send`, which have no context.
+ * Runs the code of a handler or step, and remembers it as the current sender. A call of `bus.send` has no
+ * context, so this is how it finds the rerun whose `sends` list limits it.
  */
 export function asSender<T>(sender: HandlerIdentity | undefined, work: () => T): T {
   const scope = sender && executionOf(sender).rerun

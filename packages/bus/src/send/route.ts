@@ -33,7 +33,10 @@ import { joinBatchKey, type Outgoing, type RoundWriter, type Write, type Written
 /** Chooses the write of a message by its contract. */
 export type Route<TTransaction> = (outgoing: Outgoing<TTransaction>) => Write<TTransaction>
 
-/** The outbox group of events and commands. Relays of releases without streams do not lease this group. */
+/**
+ * The value of `group` with which events and commands are stored in the outbox. A relay from an older version
+ * of LiteBus, which does not support streams, does not lease the messages of this group.
+ */
 export const serviceGroup = 'service'
 
 /** Creates the routing table of a bus: each contract goes to the inbox or the outbox, as the plan says. */
@@ -124,7 +127,7 @@ function topicWrites<TTransaction>(plan: BusPlan<TTransaction>): (topic: string)
 
 /**
  * Returns the route of a stored event or command. The route is derived from the stored topic alone, so that
- * any release of the service can publish the message.
+ * any deployed version of the service can publish the message, even one that does not know its contract.
  */
 export function serviceRouteOf(
   message: Pick<StoredMessage, 'topic' | 'contractName' | 'replayTo'>,

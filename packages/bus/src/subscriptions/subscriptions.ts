@@ -21,14 +21,18 @@ const maxAgeMs = 2000
 /** Registers this instance, and returns the other live instances. */
 type FindPeers = () => Promise<readonly ServiceInstance[]>
 
-/** The subscriptions of this instance, together with those that other releases of the service have recorded. */
+/**
+ * The subscriptions of this instance, together with those that other deployed versions of the service have
+ * recorded.
+ */
 export interface Subscriptions {
   /** The subscriptions of each contract, by the contract's name. */
   readonly views: ReadonlyMap<string, ContractView>
   /** The groups that get a contract, the default one first. */
   readonly groupsOf: GroupsOf
   /**
-   * Returns the lineage of a group's subscription: the name from which the ids of its inbox rows are derived.
+   * Returns the lineage of a group's subscription, which is the name of the first group that had the handler.
+   * The ids of the group's inbox rows are derived from that name.
    */
   readonly lineageOf: (contractName: string, group: string) => string
   readonly isRemoved: IsRemoved
@@ -47,8 +51,8 @@ export interface Subscriptions {
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
   record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
   /**
-   * Records the missing subscriptions of this instance, and removes obsolete subscriptions once no live
-   * instance has their handler.
+   * Records the missing subscriptions of this instance, and removes the subscriptions that this release has
+   * replaced or ended, once no live instance has their handler.
    */
   reconcile(findPeers: FindPeers): Promise<void>
   /** The periodic task that reads the recorded subscriptions again. */
@@ -120,8 +124,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     )
     const obsolete = all('obsolete')
     if (missing.length + obsolete.length === 0) return
-    // An instance registers before it adds a subscription. So the peers include every live instance that has
-    // added one of the subscriptions that were just read.
+    // An instance registers before it adds a subscription. So the other instances that `findPeers` returns
+    // include every live instance that has added one of the subscriptions that were just read.
     const peers = (await findPeers?.()) ?? []
     const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
     if (missing.length > 0) await store.add(missing)
@@ -186,8 +190,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
         const own = store.read(transaction).then((found) => {
           if (readAt <= oldest) update(found)
         })
-        // Stops waiting as soon as the shared read has finished too. From then on, later sends do not wait at
-        // all, and would overtake this send.
+        // This send also stops waiting if the read outside the transaction (`shared`) finishes first. After
+        // that read, later sends do not wait at all, and would otherwise overtake this send.
         return Promise.race([own, shared.catch(() => own)])
       }
       // Sends with the same transaction object share a read. That object may be a proxy for several

@@ -31,8 +31,9 @@ export class SharedMembers {
   }
 
   /**
-   * Whether this record belongs to the given `sent`. It may not, because an earlier bus copies all properties of a
-   * handler's `sent`, including this record, to the `sent` of each step.
+   * Whether this record belongs to the given `sent` map of a context. It may not, because a bus of version
+   * 1.2 or earlier copies all properties of a handler's `sent`, including this record, to the `sent` of each
+   * step.
    */
   isOf(sent: object): boolean {
     return this.sent === sent

@@ -23,7 +23,10 @@ export interface Execution {
   readonly message?: StoredMessage | undefined
   /** What the inbox processor offers to a handler with steps. */
   readonly stepHost?: (() => StepHost) | undefined
-  /** The encryption key of the message. Unlike the current key, it is the same in all attempts. */
+  /**
+   * The key with which the message is encrypted. Unlike `currentKey`, which can be rotated, it is the same in
+   * all attempts.
+   */
   key?: DataKey | undefined
   /** The saga instance and the saga requests that the sends of this attempt inherit. */
   sagaCause?: SagaCause | undefined
@@ -79,8 +82,8 @@ export interface StartedStep {
 type Executing = Pick<HandlerIdentity, 'sent'>
 
 /**
- * The key under which a context's `sent` has the `Execution`. `sent` is a suitable place, because each attempt has a
- * new one, and all copies of a context share it.
+ * The key under which a context's `sent` has the `Execution`. The map `sent` counts the sends of an attempt.
+ * It is a suitable place, because each attempt has a new one, and all copies of a context share it.
  */
 const executionKey = Symbol.for('litebus.execution')
 

@@ -66,8 +66,8 @@ export async function runAttempts<TTransaction>(
       await parts.checkCancellation()
     }
     if (isAborted(call)) await rejectionOf(call)
-    // With `storeAttemptFirst`, a logged attempt without an end was cut short by a crash, a stop or a lost
-    // lease.
+    // With `storeAttemptFirst`, an attempt is logged before its work starts. So if the last logged attempt
+    // has no end time, it was cut short by a crash, a stop or a lost lease.
     const last = step.attemptLog?.at(-1)
     const lost = last?.endedAt === undefined ? last : undefined
     const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)

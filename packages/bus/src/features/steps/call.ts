@@ -2,8 +2,8 @@
 import type { StepRecord } from '@litebus/core/adapter'
 
 /**
- * The value or error of a call. `position` is its rank in the order in which the outcomes of the job are
- * delivered.
+ * The value or error of a call. The function of a workflow gets the outcomes of its calls one at a time, in
+ * the same order in every run. `position` is the rank of this outcome in that order.
  */
 export type StepOutcome<T> = { readonly position: number } & (
   { readonly value: T } | { readonly error: Error }
@@ -19,13 +19,14 @@ export interface Wait {
    */
   readonly happenedAt?: number
   /**
-   * Whether the call is resumed at intervals to look for its signal or children, while other steps keep the
-   * run alive.
+   * Whether the call is resumed at intervals to look for its signal or children, as long as the run continues
+   * because other steps are running.
    */
   readonly polls?: boolean
   /**
-   * Whether the run ends even if this wait is already due, unless something else keeps the run alive. The
-   * next attempt of the step then needs a new lease, so the limits of the group apply to each attempt.
+   * Whether the run ends even if this wait is already due, unless the run has to continue for another reason,
+   * such as a running step. The next attempt of the step then needs a new lease, so the limits of the group
+   * apply to each attempt.
    */
   readonly yields?: boolean
   /**
@@ -63,8 +64,8 @@ export interface CallTerms {
 /** A call, with the state that its run keeps for it. */
 export interface Call extends Omit<CallTerms, 'isReplay'> {
   /**
-   * Starts as in `CallTerms`, and becomes false if the call has to wait after all, for example for a child
-   * that was redriven.
+   * Whether the call only returns an outcome that an earlier run has stored. This becomes false if the call
+   * has to wait after all, for example for a child that was redriven.
    */
   isReplay: boolean
   /** Whether the call was made after the function had ended, and therefore must not start. */
@@ -90,8 +91,7 @@ export function isAborted({ abortedBy }: Call): boolean {
 }
 
 /**
- * Waits without a deadline, and rejects with `Aborted` in the turn in which the run handles the abort of this
- * call.
+ * Waits without a deadline until the run handles the abort of this call, and then rejects with `Aborted`.
  */
 export async function rejectionOf({ waitFor }: Call): Promise<never> {
   for (;;) await waitFor({ dueAt: Infinity })

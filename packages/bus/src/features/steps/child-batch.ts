@@ -2,9 +2,9 @@
  * Handles child jobs that exist before their step has sent them.
  *
  * The ids of children are derived from the id of their parent. If a parent is purged and then sent again, its
- * children get the same ids as before, and are reported as duplicates. The parent adopts such children,
- * unless they are cancelled, as the purge does with unfinished ones. For each cancelled child, it sends a new
- * child with another id.
+ * children get the same ids as before, and are reported as duplicates. The parent adopts such a child unless
+ * the child is cancelled, which is the case if it was unfinished at the purge. In place of each cancelled
+ * child, the parent sends a new child with another id.
  */
 import { InvalidOperationError, type SendReceipt } from '@litebus/core'
 import type { JobRecord } from '@litebus/core/adapter'
@@ -17,8 +17,8 @@ interface Entry {
 /** The messages that one step sends as children. */
 export class ChildBatch {
   /**
-   * The entries to send. The entry of a replaced child stays in the list, since the ids of later entries with
-   * an equal payload depend on it.
+   * The entries to send. The entry of a replaced child stays in the list, because equal payloads are numbered
+   * to derive their ids, and removing an entry would change the ids of the later ones.
    */
   readonly entries: Entry[]
   /** For each child, the index of its current entry in `entries`. */

@@ -16,8 +16,9 @@ export function hasResult(end: ChildEnd | null | undefined): end is Result {
 }
 
 /**
- * Adds `accepted` to the result of a child. Returns `end` unchanged if it has that field already, has no
- * schema, or cannot be decoded by this instance.
+ * Adds the field `accepted` to the result of a child, which records what the result's schema has returned for
+ * it. Returns `end` unchanged if it has that field already, if the contract has no schema for results, or if
+ * this instance cannot decode the result.
  */
 export async function withAccepted(
   contract: MessageContract<unknown>,
@@ -56,8 +57,9 @@ export async function resultOf(contract: MessageContract<unknown>, end: Result):
 }
 
 /**
- * Removes the `accepted` fields from the stored value of a step with children, to measure its size. If they
- * counted towards the limit, a schema would halve the room for results.
+ * Removes the `accepted` fields from the stored value of a step with children, to measure its size. Such a
+ * field records what the schema has returned for a result, and can be as large as the result itself. If these
+ * fields counted towards the size limit, a schema would halve the room for results.
  */
 export function withoutAccepted(value: string): string {
   if (!value.includes('"accepted":')) return value

@@ -66,8 +66,8 @@ export async function runChildren<TTransaction>(
       if (areCancelled) await awaitCleanup(parts, unfinished)
       else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
-      // If a redrive only reads the children again, the step already has its position among the outcomes, and
-      // need not wait for its turn.
+      // A step waits here for its place in the order in which the function gets the outcomes of its calls. If
+      // a redrive only reads the children again, the step keeps the place that it had, and need not wait.
       if (record.hasFailures !== true) {
         await checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
@@ -228,7 +228,7 @@ async function mayHaveEnded<TTransaction>(
 
 /**
  * Warns if cancelling the children skips the `catch` and `finally` of a child workflow. Only the first child
- * is read, since it is the most likely to have begun.
+ * is read, since children start in their order, and so its function is the most likely to have run already.
  */
 async function warnOfSkippedCleanup<TTransaction>(
   { jobs, reach, warnOnce }: Parts<TTransaction>,
@@ -288,8 +288,8 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. Its end then
-  // counts as the latest event.
+  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. Its end is then
+  // ordered after all other signals and ends of children.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

@@ -59,8 +59,8 @@ function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>
 }
 
 /**
- * Describes the wait that began last. An earlier wait may have lost a race, and stays open although the
- * function no longer needs it.
+ * Describes the wait that began last. The earlier waits are less informative: a wait that has lost a
+ * `Promise.race` stays open, although the function no longer needs it.
  */
 function lastWait(waits: readonly StepRecord[]): CurrentStep | undefined {
   const [step] = waits.toSorted((a, b) => b.startedAt - a.startedAt || b.position - a.position)

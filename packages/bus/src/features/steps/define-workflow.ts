@@ -40,8 +40,9 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly revision?: number
   /**
-   * What a cancellation of the job does. With `throw`, each call without `mustFinish: true` rejects, so that
-   * the function's `catch` and `finally` run. With `stop`, the job ends without running the function again.
+   * What a cancellation of the job does. With `throw`, each call of the workflow without `mustFinish: true`
+   * rejects, so that the function's `catch` and `finally` run. With `stop`, the job ends without running the
+   * function again.
    *
    * @defaultValue 'stop', with a warning at the first such cancellation
    */

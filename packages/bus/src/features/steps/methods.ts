@@ -26,7 +26,7 @@ export type Named = <T>(
 
 /**
  * Creates the function through which each method of one run makes its call. That function checks the name,
- * waits for the replay, and handles aborts.
+ * holds back new work until the outcomes from earlier runs have been delivered again, and handles aborts.
  */
 export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,

@@ -19,12 +19,15 @@ export interface Obstacles extends Pick<
   RunParts<unknown>,
   'reach' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
 > {
-  /** Logs an error that is not the fault of the message, and returns the end that postpones the message. */
+  /**
+   * Logs an error that is not the fault of the message, and returns a `RunEnd` that postpones the message.
+   */
   readonly unavailable: (error: unknown) => RunEnd
   /**
-   * Called if the function continues after its run was suspended, because it was awaiting something outside a
-   * step. Wakes the message, and remembers a grace for its next run in this process. `run.ts` explains
-   * graces.
+   * Called if the function continues although its run is over and its message has been postponed, because it
+   * was awaiting something outside a step. Wakes the message, and remembers a grace, that is, an extra time
+   * for which its next run in this process stays alive, so that the awaited work can finish. `run.ts` has an
+   * example.
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined

@@ -51,8 +51,9 @@ export async function openJob<TTransaction>({
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
-   * Loads the job. With `former`, also records what the schema returns for the payload, and keeps the
-   * defaults that `former` has recorded.
+   * Loads the job. `former` is what an earlier run has recorded of the schema's output, or `{}` in the first
+   * run. If it is given, this also records what the schema now returns for the payload, but keeps the
+   * generated defaults from `former`.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)
@@ -69,8 +70,9 @@ export async function openJob<TTransaction>({
     return store.open(lease, { terms: workflow.terms, accepted })
   }
   let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
-  // The payload is not recorded for this version of the contract if an earlier release has begun the job, an
-  // operator has corrected it, or the contract has a new version.
+  // The schema's output may not be recorded yet for this version of the contract. That happens if an earlier
+  // release has run the job first, if an operator has corrected the payload, or if the contract has a new
+  // version.
   if (typeof job === 'object' && payload !== undefined && job.accepted?.version !== payload.contract.version)
     job = await open(await acceptedOf(job))
   if (typeof job === 'string') return job

@@ -1,6 +1,7 @@
 /*
- * Delivers the outcomes of calls one at a time, in the order of their positions, so that a race has the same
- * winner in each run.
+ * Delivers the outcomes of calls one at a time, which means that it settles their promises. Each outcome is
+ * stored with a position, its rank among the outcomes of the job. Every run delivers in that order, so that a
+ * race has the same winner in each run.
  */
 import type { Call, CallPromise, StepOutcome } from './call.ts'
 import { causesOf, isAbortError } from './step-error.ts'
@@ -37,8 +38,8 @@ export class Outcomes {
   }
 
   /**
-   * Records that the outcome of a call is being stored. Outcomes with later positions are not delivered in
-   * the meantime.
+   * Records that the outcome of a call is being stored. `position` is its rank in the order of delivery. The
+   * outcomes that come later in that order are not delivered in the meantime.
    */
   expect(name: string, position: number): void {
     this.#storing.set(name, position)
@@ -78,8 +79,8 @@ export class Outcomes {
   }
 
   /**
-   * Delivers the outcome with the lowest position, unless an earlier outcome is still being stored. Returns
-   * whether it has delivered an outcome.
+   * Settles the promise of the call whose outcome comes first in the stored order, unless an outcome that
+   * comes even earlier is still being stored. Returns whether it has delivered an outcome.
    */
   deliverNext(): boolean {
     const next = this.#undelivered.sort((a, b) => b.position - a.position).at(-1)
@@ -94,7 +95,7 @@ export class Outcomes {
     return this.#delivered.has(name)
   }
 
-  /** Whether this error of a call was delivered, and the function has awaited that call. */
+  /** Whether a call has rejected with this error, and the function has awaited that call. */
   hasReceived(error: Error): boolean {
     return this.#rejected.get(error)?.promise.isAwaited === true
   }

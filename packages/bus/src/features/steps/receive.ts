@@ -11,8 +11,8 @@ import type { NewStep } from './step-log.ts'
 import type { Received, ReceiveOptions } from './workflow-types.ts'
 
 /**
- * A timeout is put off by this time while the sender of a signal has not committed, or may still be in the
- * backlog of an outage.
+ * The time by which a due timeout is put off while a signal may still be on its way: either its sender has
+ * not committed yet, or the message that would send it may be waiting in the backlog of an outage.
  */
 const senderWaitMs = 1000
 
@@ -178,8 +178,9 @@ interface ReceivedSignal extends StoredSignal {
 }
 
 /**
- * Adds `accepted` to a stored signal. A signal that cannot be decoded is returned unchanged and still counts
- * as received, so that an operator can replace it.
+ * Adds the field `accepted` to a stored signal, which records what the schema has returned for it. A signal
+ * that cannot be decoded is returned unchanged and still counts as received, so that an operator can replace
+ * it.
  */
 async function withAccepted(choices: Choices, text: string): Promise<string> {
   const signal = JSON.parse(text) as StoredSignal

@@ -17,7 +17,10 @@ export interface Change {
   readonly instead: string | undefined
 }
 
-/** The replay of one run. */
+/**
+ * The replay of one run: its first part, in which the function gets the outcomes that earlier runs have
+ * stored.
+ */
 export class Replay {
   readonly #outcomes: Outcomes
   /**
@@ -30,8 +33,8 @@ export class Replay {
   isActive: boolean
 
   /**
-   * Pairs of a stored step and an earlier failed step, where the former began after the failure, and a
-   * redrive now retries the latter.
+   * Each pair has a stored step, and a step that had failed before that step began. A redrive now retries the
+   * failed step.
    */
   readonly #afterFailure: readonly (readonly [step: StepRecord, failed: StepRecord])[]
 
@@ -64,9 +67,9 @@ export class Replay {
   }
 
   /**
-   * Returns the end for a redriven job whose function no longer calls a step that began after the failure.
-   * Such a step was a reaction to the failure, for example a refund. Retrying the failed step would continue
-   * the workflow although an earlier effect may have been undone.
+   * Returns a `RunEnd` that rejects a redriven job whose function no longer calls a step that began after the
+   * failure. Such a step was a reaction to the failure, for example a refund. Retrying the failed step would
+   * continue the workflow although an earlier effect may have been undone.
    */
   refusal(): RunEnd | undefined {
     const [step, failed] = this.#afterFailure.find(([{ name }]) => this.#lacks(name)) ?? []
@@ -102,7 +105,8 @@ export class Replay {
 
 /**
  * Finds the steps that began after the first failure that a redrive has cleared. Such a failed step can be
- * recognized because it keeps its position, but has no attempt, due time or end.
+ * recognized because it is still stored, with its rank among the outcomes (`position`), but has no attempt,
+ * due time or end.
  */
 function stepsAfterReopenedFailure(steps: readonly StepRecord[]): (readonly [StepRecord, StepRecord])[] {
   const reopened = steps.filter(

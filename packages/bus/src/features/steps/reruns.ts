@@ -9,9 +9,9 @@ import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
 /**
- * Returns the scope that applies to every step if the message is the copy of a rerun with a `sends` list.
- * Returns undefined if a later rerun from a step has replaced that list, since each repeated step then has
- * its own.
+ * If the message is the copy of a rerun with a `sends` list, returns the scope of that rerun, which limits
+ * the contracts that every step may send. Returns undefined if a later rerun from a step has replaced that
+ * list, since each repeated step then has its own list.
  */
 function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
@@ -31,14 +31,15 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // The copy's own scope is reused, because the counts of withheld sends are stored from that scope.
+  // The same rerun has also created this copy of the message. The step uses the copy's `RerunScope`, because
+  // the counts of withheld sends are stored from that object.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
 
 /**
- * Ends the scope that `limitSends` has created for a step, after the step's work, and logs the sends that
- * were withheld.
+ * After the work of a step, ends the limit on sends that `limitSends` has created for that step, and logs the
+ * sends that were withheld.
  */
 export function closeSends(
   { id, context, warn }: Pick<RunParts<unknown>, 'id' | 'warn'> & { readonly context: HandlerContext },

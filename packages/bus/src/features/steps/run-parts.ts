@@ -30,7 +30,7 @@ export interface Steps<TTransaction> {
   /**
    * Runs a handler's function once, on the stored steps of its message. `context` may be a copy that a
    * wrapper of the handler has made. A resumable handler passes `earlierRules`, which replace the rules of
-   * workflows unless a workflow has begun the job.
+   * workflows unless a workflow has already run this job.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -91,8 +91,8 @@ export interface RunParts<TTransaction> {
   /** Whether the storage fails to answer now. */
   readonly isStorageDown: () => Promise<boolean>
   /**
-   * Whether a timeout that is due must be put off, because the awaited signal or child may be in the backlog
-   * of an outage.
+   * Whether a timeout that is due must be put off after an outage. The awaited child, or the message that
+   * would send the awaited signal, may still be waiting in the backlog.
    */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** Records for operators whether a wait cannot end because the sender of a signal has not committed yet. */
@@ -106,7 +106,9 @@ export interface RunParts<TTransaction> {
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
   /** Reads and decrypts the steps of another inbox row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
-  /** Returns the end that postpones the message until an instance knows this later version of a contract. */
+  /**
+   * Returns a `RunEnd` that postpones the message until an instance knows this later version of a contract.
+   */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
   /** Like `warn`, but logs each text only once per contract. */
@@ -132,8 +134,8 @@ export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
   readonly attempts: StepAttempts
   readonly errors: readonly ErrorClass[] | undefined
   /**
-   * Makes the job refuse further signals with these names. Returns false, and has to be repeated, while the
-   * sender of a signal has not committed.
+   * Makes the job refuse further signals with these names. While the sender of a signal has not committed,
+   * this returns false, and the caller has to try again later.
    */
   readonly closeSignals: (step: string, names: readonly string[]) => Promise<boolean>
   /** With `onWait: 'releaseKey'`, lets the later messages of the job's ordering key run. */
@@ -175,8 +177,8 @@ export interface StepRules<TTransaction> {
   resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
   /**
    * Called before each call that has no stored outcome. The call may undo earlier work in reaction to a
-   * failure, so a workflow marks the failures that its function has seen, which keeps a redrive from retrying
-   * them.
+   * failure, so a workflow marks the failures that its function has received so far as permanent. A redrive
+   * does not retry a step that has this mark.
    */
   beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */

@@ -52,8 +52,9 @@ export function isOver({ name }: Phase): boolean {
 }
 
 /**
- * Returns the phase after an event. If a lingering branch is interrupted or has to wait, the function's
- * outcome is discarded, so that a later run can finish that branch before the message ends.
+ * Returns the phase after an event. A parallel branch can continue after the function has ended, in the phase
+ * `lingering`. If such a branch is interrupted or has to wait, the function's outcome is discarded, so that a
+ * later run can finish that branch before the message ends.
  */
 export function nextPhase(phase: Phase, event: RunEvent): Phase {
   const { name, outcome } = phase

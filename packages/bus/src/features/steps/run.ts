@@ -20,7 +20,7 @@
  * 1. Deliver the undelivered outcome with the lowest position.
  * 2. Start the calls that the replay has held back.
  * 3. End one wait whose call was aborted, or else the earliest wait that is due.
- * 4. Keep the run alive, if a step is running or a grace lasts.
+ * 4. Keep the run alive, if a step is running or a grace (see below) lasts.
  * 5. End the run. If a call still has to wait, the message is postponed until the earliest wait is due, and
  *    the promises of this run never settle.
  *
@@ -71,7 +71,7 @@ const changeGraceMs = 1000
  * outside a step.
  */
 export interface Grace {
-  /** The grace applies until the function has made more than this number of calls. */
+  /** The extra time applies until the function has made more than this number of calls. */
   readonly calls: number
   readonly forMs: number
 }
@@ -82,7 +82,9 @@ interface ChangeCheck {
   readonly steps: readonly StepRecord[]
   /** Logs a change. The run then continues. */
   readonly warn: (change: Change) => void
-  /** Set with `onChange: 'wait'`. Returns the end that postpones the job until matching code is deployed. */
+  /**
+   * Set with `onChange: 'wait'`. Returns a `RunEnd` that postpones the job until matching code is deployed.
+   */
   readonly hold: ((change: Change) => RunEnd) | undefined
 }
 
@@ -103,7 +105,7 @@ interface RunOptions {
   readonly hasSteps: boolean
   readonly changes: ChangeCheck
   readonly grace: Grace | undefined
-  /** Called once if the function continues although its run was suspended. */
+  /** Called once if the function continues although its run is over and its message has been postponed. */
   readonly onLate: (grace: Grace) => void
   /**
    * Called with true when a call starts while no other is running, and with false when no call is running any
@@ -187,7 +189,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Runs `action` once all known outcomes have been delivered. An action that has not run yet is replaced.
+   * Runs `action` once the function has received all outcomes that are known so far. If an earlier action has
+   * not run yet, `action` replaces it.
    */
   afterReplay(action: () => void): void {
     this.#afterReplay = action
@@ -243,8 +246,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Holds back a call without a stored outcome until the replay is over. Returns undefined if the replay is
-   * over already.
+   * Holds back a call without a stored outcome until the replay is over, that is, until the function has
+   * received the outcomes that earlier runs have stored. Returns undefined if the replay is over already.
    */
   holdForReplay(call: Call): Promise<void> | undefined {
     if (!this.#replay.isActive) return undefined
@@ -317,8 +320,9 @@ export class WorkflowRun {
   }
 
   /**
-   * Records that the function has made a call or has ended. If the run was already suspended, the function
-   * was awaiting something outside a step, and the next run needs a grace.
+   * Records that the function has made a call or has ended. If the run is already over and its message
+   * postponed (`suspended`), the function was awaiting something outside a step. The next run then has to
+   * stay alive for longer: for a second plus twice the time since the previous call.
    */
   #noteCall(event: RunEvent): void {
     const { calls, calledAt } = this.#activity
@@ -339,7 +343,10 @@ export class WorkflowRun {
     this.#scheduleTurn()
   }
 
-  /** Schedules the next turn. Until that turn, the function can react to outcomes and make its next calls. */
+  /**
+   * Schedules the next turn, in which the engine makes one decision, such as to deliver an outcome or to end
+   * a wait. Until that turn, the function can react to outcomes and make its next calls.
+   */
   readonly #scheduleTurn = (): void => {
     if (this.#isTurnScheduled) return
     this.#isTurnScheduled = true
@@ -350,7 +357,10 @@ export class WorkflowRun {
     })
   }
 
-  /** Takes one turn, as described at the top of this file. */
+  /**
+   * Takes one turn, that is, does the first of these things that applies: delivers an outcome, starts the
+   * calls that were held back, ends a wait, or ends the run. The top of this file has the details.
+   */
   #takeTurn(): void {
     const running = [...this.#running]
     if (running.some(({ isReplay }) => isReplay) || this.#awaitsStoredCall()) return
@@ -365,21 +375,22 @@ export class WorkflowRun {
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
     // Waits end only while all running calls are steps. Any other running call is just reading or writing the
-    // store, and may find an event there that has to come first.
+    // store, and may find a signal or a finished child there whose outcome has to come first.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
   /**
    * With `onChange: 'wait'`, returns true while the function has not called a stored step that it should have
-   * called by now. The turn then does nothing else. The function may only be awaiting something outside a
-   * step, so it gets some time before the job is postponed as changed.
+   * called by now. The engine then neither delivers an outcome nor ends a wait. The function may only be
+   * awaiting something outside a step, so it gets some time before the job is postponed as changed.
    */
   #awaitsStoredCall(): boolean {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // The function has failed in its own code, so the message is retried as usual. The error of a call is not
-    // let through in this way, because it would end the job for good without the steps of the other branches.
+    // The function has failed in its own code, so the other branches stop, and the message is retried as
+    // usual. If it had failed with the error of a call, the job would be postponed as changed instead,
+    // because that error would end the job for good without the steps of the other branches.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
@@ -393,7 +404,10 @@ export class WorkflowRun {
     return true
   }
 
-  /** Starts the calls that the replay has held back. Returns whether there were any. */
+  /**
+   * Starts the calls that were held back while the stored outcomes were being delivered. Returns whether
+   * there were any.
+   */
   #endReplay(): boolean {
     const { held } = this.#replay
     if (held.length > 0 && this.#options.context.stopping.aborted) this.#interrupt(RunEnd.postponed(0))
@@ -420,8 +434,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Ends the earliest wait that is due. If no wait is due, keeps the run alive while a step is running or a
-   * grace lasts, and otherwise ends the run.
+   * Ends the earliest wait that is due. If no wait is due, keeps the run alive while a step is running or
+   * while `grace` gives the function extra time for an `await` outside a step. Otherwise ends the run.
    */
   #serveWaits(): void {
     const { clock, isWorkflow, grace } = this.#options
@@ -466,8 +480,8 @@ export class WorkflowRun {
   }
 
   /**
-   * While the run stays alive, lets waiting calls look for signals and children, or sets a timer for the next
-   * turn.
+   * While the run stays alive, lets waiting calls look for signals and children, or sets a timer for the time
+   * at which the engine has to decide again.
    */
   #watchWaits(waits: readonly Waiting[], graceMs: number): void {
     const { clock } = this.#options

@@ -48,9 +48,9 @@ export interface StoredFailure {
 }
 
 /**
- * Returns the final failures of a step. They are stored as a JSON array in the `value` of a step without an
- * end. While the step waits for a retry, that value is an object `{ lastError }` instead, and the result is
- * empty.
+ * Returns the final failures of a step. Such a step has no `endedAt`, and its `value` is a JSON array of
+ * these failures. While the step waits for a retry, that value is an object `{ lastError }` instead, and the
+ * result is empty.
  */
 export function failuresOf(
   step: Pick<StepRecord, 'kind' | 'endedAt' | 'value'> | undefined,

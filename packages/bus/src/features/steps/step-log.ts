@@ -58,7 +58,9 @@ interface LogParts<TTransaction> {
   readonly onOutcome: (name: string, position: number) => void
   /** Called after the end of a step was written. */
   readonly onFinished: () => void
-  /** Logs an error that is not the fault of the message, and returns the end that postpones the message. */
+  /**
+   * Logs an error that is not the fault of the message, and returns a `RunEnd` that postpones the message.
+   */
   readonly unavailable: (error: unknown) => RunEnd
 }
 
@@ -138,8 +140,9 @@ export class StepLog<TTransaction> {
   }
 
   /**
-   * Assigns the position of an outcome that is about to be written, and tells the run to hold back later
-   * outcomes.
+   * Assigns a position to an outcome that is about to be written. The position is its rank in the order in
+   * which the function gets the outcomes of its calls. Also tells the run to hold back later outcomes until
+   * this one is written.
    */
   expectOutcome(name: string): number {
     // After a redrive, a step with failed children reads their results again. It keeps its position, so that

@@ -145,7 +145,8 @@ export function createSteps<TTransaction>(
       isWorkflow: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
-        // After an operator's repair, the function may rightly take another path, so no step is checked.
+        // After an operator has corrected the job or rerun it from a step, the function may rightly take
+        // another path. It is then not required to call its stored steps again.
         steps: job.steps.filter(
           (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
         ),
@@ -165,9 +166,9 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // The recorded writer reserves the message for handlers with `acceptsSteps`. If a wrapper of the
-        // handler has dropped that option, recording a writer would keep the handler from leasing its own
-        // messages.
+        // Once a step is stored with a `writer`, only handlers with `acceptsSteps` lease its message. A
+        // wrapper of the handler may have dropped that option. No writer is recorded then, because the
+        // handler could no longer lease its own messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),
@@ -294,8 +295,9 @@ function requireWorkflows<TTransaction>({ store, host }: Leased<TTransaction>, t
 }
 
 /**
- * Creates `reportProgress` for a run. Each run repeats the function's earlier reports, so only the last
- * report of a replay is written. Otherwise the progress would move backwards.
+ * Creates `reportProgress` for a run. Each run repeats the function's earlier reports, so a report is written
+ * only after the function has received all stored outcomes, and only if it is the latest. Otherwise the
+ * progress would move backwards.
  */
 function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
   const { writeProgress: write } = executionOf(context)

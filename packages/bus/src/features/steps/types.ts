@@ -50,7 +50,8 @@ export interface ResumableContext<TTransaction = unknown> extends Omit<
 > {
   /**
    * Runs `work` at least once, and stores its value as JSON of up to `maxMessageBytes`. If `work` throws, the
-   * handler gets a plain copy of the error. That failure is stored if the handler catches it and continues.
+   * handler gets a new `Error` that has the text, number and boolean fields of the original, but neither its
+   * class nor its nested objects. That failure is stored if the handler catches it and continues.
    */
   readonly step: <T>(
     name: string,

@@ -10,8 +10,8 @@ import { Aborted } from './run-end.ts'
 const pollMs = { min: 250, perWait: 25 }
 
 /**
- * The longest head start, as explained in `run.ts`: the most by which an overdue wait is put off behind an
- * earlier one.
+ * If several waits are overdue, the earliest ends first, and each later wait is put off by its original
+ * distance from that one. This is the longest such delay. `run.ts` calls it a head start, and has an example.
  */
 const maxHeadStartMs = 60_000
 
@@ -20,8 +20,8 @@ export interface Waiting extends Wait {
   readonly call: Call
   readonly since: number
   /**
-   * The due time after a head start was granted to an earlier wait. It replaces `dueAt` while a step is
-   * running.
+   * The new due time of an overdue wait that was put off to keep its distance from an earlier wait. It
+   * replaces `dueAt` while a step is running.
    */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -29,8 +29,9 @@ export interface Waiting extends Wait {
 }
 
 /**
- * Returns the waits that a time or an event can end, in the order in which they end. After the function has
- * ended (`isLingering`), only the waits of aborted calls and of calls that still have to finish are included.
+ * Returns the waits that a due time, a signal or the end of children can end, in the order in which they end.
+ * After the function has ended (`isLingering`), only the waits of aborted calls and of calls that still have
+ * to finish are included.
  */
 export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLingering: boolean): Waiting[] {
   return [...all]
@@ -75,8 +76,9 @@ export function nextPollAt(polling: readonly Waiting[]): number {
 
 /**
  * Gives the wait that ends now its head start: each other overdue wait is put off by its original distance
- * from that wait. Without this, an overdue deadline would win its race against any step that follows the
- * first wait.
+ * from that wait, but by at most a minute. For example, if sleeps were due at 10 s and 30 s, and the first
+ * ends at 100 s, the second is put off until 120 s. Without this, an overdue deadline would win its race
+ * against any step that follows the first wait.
  */
 export function keepHeadStart(
   { dueAt, happenedAt = dueAt }: Wait,
@@ -88,8 +90,9 @@ export function keepHeadStart(
 }
 
 /**
- * Whether a wait can only reject if the job is cancelled at `cancelledAt`. That is not so if its signal or
- * the end of its children came before the cancellation.
+ * Whether a cancellation of the job at `cancelledAt` makes this wait reject. It does not if the call has
+ * `mustFinish: true`, if `onAbort` is not `reject`, or if the awaited signal or the end of the children came
+ * before the cancellation.
  */
 function isStopped(wait: Waiting, cancelledAt: number): boolean {
   const { call, onAbort = 'reject' } = wait

@@ -66,7 +66,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // If a resumable handler has begun the job, it has stored all failed calls of a name in one step,
+      // If a resumable handler has run this job before, it has stored all failed calls of a name in one step,
       // without a suffix.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
@@ -100,7 +100,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
           'a cancelled workflow has made a call after it got JOB_CANCELLED, and that call is aborted too: if it cleans up, set mustFinish: true on it',
           { step: step.name },
         )
-      // An aborted step is stored with an end and without `hasFailures`, so that a redrive does not retry it.
+      // An aborted step is stored with `endedAt` and without `hasFailures`, so that a redrive does not retry
+      // it.
       const value = step.kind === 'children' ? step.value : undefined
       const end = {
         endedAt: parts.clock.now(),
@@ -160,7 +161,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
 /**
  * Warns of steps that succeeded too late for the cleanup of a cancelled job to see their effects. That
  * happens because `Promise.all` rejects at the cancellation, and does not wait for a parallel step with
- * `mustFinish`. Each run replays such a step, so only the run that ends the job warns.
+ * `mustFinish`. Each later run gets the stored value of such a step again. To warn only once, only the run
+ * that ends the job warns.
  */
 function warnOfLateSteps<TTransaction>(
   { run, log, warnOfLoss }: WorkflowParts<TTransaction>,

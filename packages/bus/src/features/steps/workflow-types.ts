@@ -5,9 +5,9 @@ import type { ChildOptions, ChildOutcome, ResumableContext, StepContext, StepVal
 /** The options of each call of a workflow. */
 export interface CallOptions {
   /**
-   * Aborts the call, which then rejects with `STEP_ABORTED`. The call first waits until a running attempt or
-   * its cancelled children have ended. If they still produce an outcome, the call returns that outcome
-   * instead.
+   * Aborts the call, which then rejects with `STEP_ABORTED`. The call first waits for its running attempt to
+   * end, or cancels its children and waits for them to end. If the attempt still returns a value, or if any
+   * child ends in a state other than `cancelled`, the call returns its outcome instead of rejecting.
    *
    * @defaultValue none
    */

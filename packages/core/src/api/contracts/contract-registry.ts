@@ -19,7 +19,10 @@ const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'CANCELLED',
 ])
 
-/** Whether contract code failed because a service that it calls is unavailable; the message itself may be valid. */
+/**
+ * Whether a schema, serializer or upcaster failed because a service that it calls is unavailable; the message
+ * itself may be valid.
+ */
 function isPassing(cause: unknown): boolean {
   return passingFaults.has(classifyFailure(cause).category)
 }
@@ -38,7 +41,10 @@ export interface ContractRegistry {
   resolve(name: string, version: number): MessageContract<unknown>
   /** Parses, upcasts and validates a body, given as bytes or as already decoded UTF-8 text. */
   decode(name: string, version: number, body: Uint8Array | string): Promise<DecodedMessage>
-  /** Like `decode`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
+  /**
+   * Like `decode`, but synchronous unless the serializer, an upcaster or the schema is asynchronous; it then
+   * throws instead of rejecting.
+   */
   decodeNow(
     name: string,
     version: number,

@@ -21,7 +21,10 @@ function createRoot(): AsyncResource {
 
 const root = createRoot()
 
-/** Whether this runtime lets {@link inFreshContext} leave the context of the import. */
+/**
+ * Whether this runtime lets {@link inFreshContext} clear the `AsyncLocalStorage` values that were set when
+ * this module was imported.
+ */
 export function canClearContext(): boolean {
   const storage = new AsyncLocalStorage<true>()
   const inherited = storage.run(true, createRoot).runInAsyncScope(() => storage.getStore())

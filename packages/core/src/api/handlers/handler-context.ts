@@ -9,7 +9,8 @@ export interface HandlerIdentity {
   /** Name of the handler, unique within its service. */
   readonly handler: string
   /**
-   * Counts what the handler has sent, by digest. Each attempt gets a new map. It belongs to LiteBus: do not change it.
+   * Counts the messages that the handler has sent, by a hash of their payload, so that equal messages get
+   * different ids. Each attempt gets a new map. It belongs to LiteBus: do not change it.
    */
   readonly sent: Map<string, number>
   /** The tenant of the handled message. The messages that the handler sends inherit it. */
@@ -29,7 +30,9 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly contract: { readonly name: string; readonly version: number }
   /** 1-based number of this attempt. */
   readonly attempt: number
-  /** Aborts when the lease is lost, the execution budget is used up, or the grace period of a stop ends. */
+  /**
+   * Aborts when the lease is lost, the timeout of the attempt has passed, or the grace period of a stop ends.
+   */
   readonly signal: AbortSignal
   /** Aborts as soon as a stop is requested: finish the current work, and start nothing long-running. */
   readonly stopping: AbortSignal
@@ -46,7 +49,10 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly replayId?: string
   /** Present if the message has succeeded before, and an operator runs it again. */
   readonly rerunId?: string
-  /** In a rerun: the position that the original message had in its inbox. A later message has a greater position. */
+  /**
+   * In a rerun: the sequence number that the original message had in its inbox. A message that was stored
+   * later has a greater number.
+   */
   readonly rerunPosition?: number
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>

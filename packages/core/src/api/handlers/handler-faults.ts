@@ -37,7 +37,10 @@ const methodNames: ReadonlySet<string> = new Set([
   'batch',
 ])
 
-/** The rules of one handler, without those whose name is a method of its class. */
+/**
+ * Returns the validation rules for one handler. If the handler's class has a method with the name of an
+ * option, such as `group`, the rule for that option is left out.
+ */
 function shapeOf(given: unknown): OptionShape<object> {
   const handler = Object(given) as Readonly<Record<string, unknown>>
   const isMethod = (name: string): boolean =>
@@ -52,7 +55,10 @@ export function copyHandler<T extends object>(handler: T): T {
   return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
 }
 
-/** Lists the faults of a handler, however it was created: with a misspelt property it would run, but not as intended. */
+/**
+ * Lists the faults of a handler, even of one that does not come from `defineHandler`. Without this check, a
+ * handler with a misspelt property would run, but not as intended.
+ */
 export function handlerFaults(given: unknown): readonly string[] {
   const shape = shapeOf(given)
   const faults = optionFaults('handler.', given as object, { shape })

@@ -26,7 +26,11 @@ export interface Hold {
   readonly text: string
   /** What to do if the wait lasts. */
   readonly remedy: string
-  /** The kind of wait. @defaultValue 'saga' */
+  /**
+   * The kind of wait: `saga` if a saga postpones the message, and `unclaimed` if no worker can take it for
+   * now.
+   * @defaultValue 'saga'
+   */
   readonly detail?: 'saga' | 'unclaimed'
   /**
    * For the detail `unclaimed`, says more exactly what the message waits for. Operators see it as the `hold` of the

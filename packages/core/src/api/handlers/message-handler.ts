@@ -27,7 +27,9 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions
   /**
-   * `false` makes `maxAttempts` a strict limit: failures cause no extra runs while a dependency is down. Inbox only.
+   * `false` makes `maxAttempts` a strict limit: the message becomes a dead letter after its last attempt,
+   * even if a dependency is down. Otherwise, `timeoutBudget` can give it further runs during an outage. Inbox
+   * only.
    * @defaultValue the processor's
    */
   readonly timeoutBudget?: false
@@ -48,7 +50,7 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean
-  /** Set by `defineBatchHandler`. `handle` then gets only the messages that run alone. */
+  /** Set by `defineBatchHandler`. `handle` is then called only for a message that runs outside a batch. */
   readonly batch?: HandlerBatching<TTransaction>
   /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
   readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn

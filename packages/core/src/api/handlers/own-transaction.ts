@@ -10,8 +10,8 @@ import { announceCommit } from './transaction-scope.ts'
 const noTransactionDelayMs = 1000
 
 /**
- * Runs a handler in a transaction of an ORM that also completes its message. Any result but success rolls back. If the
- * handler cannot be started, no attempt is used.
+ * Runs a handler in a transaction that an ORM opens, and completes the handler's message in the same
+ * transaction. Any result but success rolls back. If the handler cannot be started, no attempt is used.
  */
 export type HandleInTransaction = (
   context: HandlingContext,
@@ -19,7 +19,10 @@ export type HandleInTransaction = (
   hasResult: boolean,
 ) => Promise<HandlerResult>
 
-/** Creates the {@link HandleInTransaction} of one bus. `opener` names `open` in logs. */
+/**
+ * Creates the {@link HandleInTransaction} of one bus. `open` opens a transaction, and `opener` is the name by
+ * which log lines refer to that function.
+ */
 export function createHandleInTransaction(
   opener: string,
   open: (work: (transaction: unknown) => Promise<void>) => PromiseLike<unknown>,
@@ -34,7 +37,8 @@ export function createHandleInTransaction(
         attempt.isOpen = true
         announceCommit(transaction, committed.promise)
         Object.assign(context, { transaction })
-        // The wait for a connection can outlast the attempt, and the providers that the handler needs.
+        // While this code was waiting for a connection, the attempt may have been aborted, or a stop may have
+        // closed the dependencies that the handler needs.
         const isLate = context.signal.aborted || context.stopping.aborted
         const returned = isLate ? postpone({ afterMs: 0 }) : ((await handle()) as HandlerResult)
         if (!hasResult || isRetryOrReject(returned)) attempt.result = returned

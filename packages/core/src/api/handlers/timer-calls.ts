@@ -5,22 +5,32 @@ import type { HandlerIdentity } from './handler-context.ts'
 
 const prefix = 'timer call '
 
-/** What a call says about itself. */
+/** The properties of a call of `schedule` or `cancel` that decide whether and how it gets an id. */
 interface TimerCallMarks {
-  /** The calls of each key are numbered separately. */
+  /** The option `sendKey`. The calls with each send key are numbered separately. */
   readonly sendKey?: string | undefined
-  /** Set for a trigger: of the timer itself, or of the unique send with the same key. */
+  /**
+   * Set if the call is a trigger, that is, a request for a unique or debounced job. The value is `timer` for
+   * a call of `schedule`, and `send` for a `send` with a `uniqueKey`.
+   */
   readonly triggers?: 'timer' | 'send' | undefined
-  /** Whether it commits with the handled message, so that a `postpone` leaves nothing to forget. */
+  /**
+   * Whether the call is in the transaction that completes the handled message. A `postpone` rolls such a call
+   * back, so its record need not be deleted afterwards.
+   */
   readonly commitsOnce?: boolean
 }
 
 /**
- * Identifies a handler's call by its timer, its `sendKey` and the number of such calls earlier in the attempt, so
- * that a retry repeats the id whatever its payload or time. A trigger without a `sendKey` gets no id: it always takes effect.
+ * Returns the id of a handler's call of `schedule` or `cancel`, by which the store recognizes that a retry
+ * repeats the call. The id is derived from the timer, the `sendKey`, and the number of such calls earlier in
+ * the attempt. It does not depend on the payload or the due time. A request for a unique or debounced job
+ * gets no id unless it has a `sendKey`, so it takes effect in every attempt.
  *
- * A handler that cancels its own timer, as when it cleans up after a failure, has undone its calls, and they are forgotten.
- * After a call that each attempt makes anew, the later ones for that timer are not recorded either.
+ * A handler may cancel a timer that it has set, for example to clean up after a failure. That undoes its
+ * calls of `schedule`, so `undoes` lists their ids, and the store forgets them. After such a `cancel`, or
+ * after a unique or debounced `schedule` without a `sendKey`, the attempt's later calls for that timer get no
+ * id either, and take effect in every attempt.
  */
 export function nextTimerCall(
   from: HandlerIdentity,
@@ -36,7 +46,8 @@ export function nextTimerCall(
   if (kind === 'cancel') {
     for (const caller of withFailedSteps(from)) {
       const sets = caller.sent.get(nameOf('schedule')) ?? 0
-      // The first `schedule` may also be that of an earlier attempt.
+      // Even if this attempt has not called `schedule`, an earlier attempt may have, so the first id is
+      // always listed.
       for (let index = 0; index < Math.max(1, sets); index += 1) undoes.push(idOf('schedule', index, caller))
       if (caller.sent.has(nameOf('has keys')))
         for (const id of idsAfter(nameOf('keyed'), caller)) undoes.push(id)
@@ -44,7 +55,8 @@ export function nextTimerCall(
     if (sent.has(nameOf('schedule'))) sent.set(nameOf('anew'), 1)
   }
   if (sent.has(nameOf('anew'))) return { undoes }
-  // Every call takes a number, since the stored ids of the later ones depend on it.
+  // Even a call that does not use this id takes a number, because the ids that are already stored for later
+  // calls were derived with that numbering.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
     const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`
@@ -61,7 +73,10 @@ export function nextTimerCall(
   return { callId, undoes, onRepeat: recordRepeat.bind(undefined, from, callId) }
 }
 
-/** The ids of an attempt's calls that count as new after a `postpone`. */
+/**
+ * Returns the ids of an attempt's timer calls that the store has to forget after a `postpone`, so that the
+ * same calls take effect again in the next run.
+ */
 export function timerCallsOf(from: HandlerIdentity): string[] {
   return withFailedSteps(from).flatMap((caller) => idsAfter(prefix, caller))
 }

@@ -16,8 +16,10 @@ export interface CancelOptions<TTransaction> extends Pick<
 export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
   Visibility & {
     /**
-     * Debounces the timer. Each call with this option moves the timer, but never further than this many milliseconds
-     * after the first such call.
+     * Debounces the timer. Each call with this option moves the timer, but never further than this many
+     * milliseconds after the first such call. For example, with `afterMs: 5000` and `maxWaitMs: 60_000`, the
+     * timer fires 5 seconds after the last call, or 60 seconds after the first if the calls never pause that
+     * long.
      */
     readonly maxWaitMs?: number
     /**

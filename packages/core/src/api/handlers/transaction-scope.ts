@@ -58,9 +58,10 @@ interface Frame<TValue> {
 }
 
 /**
- * How long writes are refused after a rollback. Node runs the callbacks of an interval or a socket in the context in
- * which it was created. Such callbacks look like the remaining branches of the failed work, and would be refused
- * forever without this limit.
+ * How long writes are refused after a rollback. Node runs the callbacks of an interval or a socket in the
+ * context in which it was created. If it was created in a transaction that has rolled back, its callbacks
+ * cannot be told from the unfinished code of that transaction. Without this limit, their writes would be
+ * refused forever.
  */
 const refusalMs = 60_000
 
@@ -88,7 +89,10 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const onEnd = (frame: Frame<TValue>): void => {
     if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)
   }
-  /** The frames around the calling code that are not known to have committed, innermost first. */
+  /**
+   * The transactions and savepoints around the calling code that are not known to have committed, innermost
+   * first.
+   */
   const uncommitted = (innermost = frames.getStore()): Frame<TValue>[] => {
     const found = []
     for (let frame = innermost; frame !== undefined; frame = frame.parent)
@@ -128,8 +132,9 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     onRollback(undo, calling.includes(transaction) ? calling : uncommitted(transaction))
   }
   /**
-   * Runs the undo functions of an ended frame if it has rolled back. Otherwise passes them to the surrounding frame,
-   * because the writes of a released savepoint can still roll back with it.
+   * Called when a transaction or savepoint has ended. If it has rolled back, runs its undo functions.
+   * Otherwise passes them to the surrounding transaction or savepoint, because the writes of a released
+   * savepoint are still undone if that one rolls back.
    */
   const passOnUndos = (frame: Frame<TValue>): void => {
     const around = uncommitted(frame)

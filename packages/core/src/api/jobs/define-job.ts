@@ -31,8 +31,9 @@ export type Returning<TReturned> =
  * widen `{ state: 'paid' }` to `{ state: string }`, and `['a', 1]` to an array, and then refuse the handler. It does not widen a
  * value whose expected type has a literal or a tuple at the same place, and this type has them everywhere.
  *
- * It stands in a branch of {@link Returning} that no type takes. The compiler considers that branch only while `TReturned` is
- * still unresolved, so no further result is accepted.
+ * This type is used in a conditional branch of {@link Returning} that no actual `TReturned` selects. The
+ * compiler considers that branch only while `TReturned` is still unresolved, so no further result is
+ * accepted.
  */
 type LiteralHint<TReturned> =
   | ''

@@ -27,10 +27,13 @@ export interface FailedMessage<T> {
   readonly failure: FinalFailure
 }
 
-/** Precedes the name of the failed contract. */
+/** The contract name of a reaction is this prefix, followed by the contract name of the failed message. */
 export const failurePrefix = 'litebus.failed:'
 
-/** One line of JSON, followed by the failed message's bytes, so that a store can write it without parsing them. */
+/**
+ * Builds the body of a reaction: `facts` as one line of JSON, followed by the bytes of the failed message.
+ * With this format, a store can write a reaction without parsing those bytes.
+ */
 export function failureBody(facts: object, body: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify(facts)}\n`), body])
 }
@@ -39,7 +42,7 @@ export function failureBody(facts: object, body: Uint8Array): Uint8Array {
  * The contract of the reaction to a final failure. Its handler gets one message each time a message of `contract` becomes
  * a dead letter in the service's inbox.
  *
- * @throws ArgumentError if `contract` is invalid, or is itself that of a failure.
+ * @throws ArgumentError if `contract` is invalid, or itself comes from `failureOf`.
  */
 export function failureOf<T>(contract: MessageContract<T>): MessageContract<FailedMessage<T>> {
   const { name, version, upcast = {}, serializer = jsonSerializer } = defineContract(contract)

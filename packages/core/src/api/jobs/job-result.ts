@@ -7,7 +7,8 @@ import { isLiteBusError } from '../errors/litebus-error.ts'
 /**
  * Encodes a result, progress or the value of a step.
  *
- * @throws PayloadError if it is too large, or has losses.
+ * @throws PayloadError if the value is too large, or if `lossesOf` finds a part of it that JSON would change,
+ * such as a `Map`.
  */
 export function encodeJobValue(
   value: unknown,

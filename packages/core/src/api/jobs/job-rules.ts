@@ -20,7 +20,9 @@ export function isRetryOrReject(returned: unknown): returned is RetryResult | Re
  */
 export const abortCodes = { bySignal: 'STEP_ABORTED', byCancellation: 'JOB_CANCELLED' } as const
 
-/** Whether a stored step is an aborted call. It has an end, but no value. */
+/**
+ * Whether a stored step is an aborted call. Such a step has `endedAt`, although it has not returned a value.
+ */
 export function isAbortedStep({
   endedAt,
   failureCode,

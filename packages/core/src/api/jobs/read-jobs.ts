@@ -6,7 +6,10 @@ import { isUuid } from '../../util/ids/uuid.ts'
 const idsPerRead = 1000
 const maxMoves = 100
 
-/** The current row of each job that exists. A job that has followed its handler to another group has a new row. */
+/**
+ * Reads the current row of each job that exists. If a job has moved with its handler to another group, this
+ * returns the new row in that group, under the id that was asked for.
+ */
 export async function readJobs(
   store: JobStore,
   ids: readonly string[],
@@ -26,36 +29,49 @@ export async function readJobs(
   )
 }
 
-/** A result that a rerun has kept stands until the copy has its own. */
+/**
+ * Chooses between a job's row and the row that has replaced it. After a rerun, the original row is used if it
+ * still has its result and the copy has none yet. In all other cases, the newer row is used.
+ */
 function successorOf(row: JobRecord, next: JobRecord | undefined): JobRecord | undefined {
   if (row.wasRerun !== true) return next
   return row.result !== undefined && next?.result === undefined ? row : next && { ...next, wasRerun: true }
 }
 
-/** Whether a handler may still run for it. */
+/** Whether a job is waiting, running, or waiting for a retry. */
 export function isUnfinished({ state }: JobRecord): boolean {
   return state === 'awaiting' || state === 'retryScheduled' || state === 'leased'
 }
 
-/** Whether a workflow waits for this child. An operator's cancellation is no outcome, since a redrive undoes it. */
+/**
+ * Whether a workflow waits for this child. It does if the child is unfinished, and also if an operator has
+ * cancelled the child, since a redrive can undo that cancellation.
+ */
 export function keepsWorkflowWaiting(child: JobRecord): boolean {
   return isUnfinished(child) || child.failure?.code === cancelledByOperator.code
 }
 
-/** The end of a child, copied because its row can expire first. A result keeps its text and version, for `upcastResult`. */
+/**
+ * How a child job has ended. The parent stores this copy, because the child's row can expire before the
+ * parent ends. A result is kept as its original text with its contract version, so that `upcastResult` can
+ * convert it later.
+ */
 export type ChildEnd =
   | {
       readonly text: string
       readonly version: number | undefined
-      /** What the schema has made of it when the parent first got it, in that version of its contract. */
+      /**
+       * What the schema returned for the result when the parent first read it, and the version of the
+       * contract at that time.
+       */
       readonly accepted?: Accepted & { readonly version: number }
     }
   | { readonly state: string; readonly failure?: { readonly text?: string | undefined } }
 
-/** The value of a step with children. `null` stands for an unfinished one. */
+/** The stored value of a step that has sent child jobs. */
 export interface ChildEnds {
-  /** The name of their job. */
+  /** The contract name of the children. */
   readonly contract: string
-  /** In the order of the children. */
+  /** How each child has ended, in the order of the children. `null` stands for an unfinished child. */
   readonly ends: (ChildEnd | null)[]
 }

@@ -4,41 +4,58 @@ import type { EncodedPayload } from '../contracts/accepted-payload.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 
-/** The key under which the context of a dispatch has {@link StepAttempts}. */
+/**
+ * The key under which a processor puts {@link StepAttempts} on the context that it passes to its dispatcher.
+ */
 export const stepHostKey: unique symbol = Symbol.for('litebus.stepHost')
 
-/** An attempt of a step that has given no value. */
+/** An attempt of a step that has thrown, or has returned `retry`, `postpone` or `reject`. */
 export interface FailedAttempt {
   /** The name of the step. */
   readonly step: string
-  /** From 1. */
+  /** The number of the attempt, starting at 1. */
   readonly attempt: number
-  /** Replaces the handler's. It is exempt from `timeoutBudget`. */
+  /**
+   * The step's own limit on attempts, which replaces that of the handler. It is strict: `timeoutBudget` adds
+   * no further attempts during an outage.
+   */
   readonly maxAttempts?: number
-  /** Each member replaces the handler's. */
+  /** The step's own backoff. Each member that is set replaces the same member of the handler's backoff. */
   readonly backoff?: BackoffOptions
   /** What the step has returned, unless it has thrown. */
   readonly result?: RetryResult | RejectResult | undefined
-  /** What it has thrown. */
+  /** What the step has thrown. */
   readonly error?: unknown
 }
 
-/** Without a `failure`, no attempt is used. Without a `delayMs`, the failure is final. */
+/**
+ * What follows a failed attempt of a step. `delayMs` is the time until the next attempt; without it, the
+ * failure is final. Without `failure`, the step is only postponed, and no attempt is used.
+ */
 export type AttemptDecision =
   | { readonly failure?: undefined; readonly delayMs: number }
   | { readonly failure: Failure; readonly delayMs?: number }
 
-/** Applies the rules of a processor to the steps of the message that it is running. */
+/** Applies the retry and timeout rules of a processor to the steps of the message that it is running. */
 export interface StepAttempts {
   /** The timeout of the handler. */
   readonly timeoutMs: number
-  /** Decides as for a message, and reports the failure to the log, the metrics and `onError`. */
+  /**
+   * Decides whether and when the step is retried, by the same rules as for a message. Also reports the
+   * failure to the log, the metrics and `onError`.
+   */
   decide(attempt: FailedAttempt): AttemptDecision
-  /** Refills the `timeoutBudget` of a step. @defaultValue an older processor has one budget, which messages refill */
+  /**
+   * Records that a step has succeeded, which refills the `timeoutBudget` of that step.
+   * @defaultValue none: an older processor has a single budget, which only successful messages refill
+   */
   succeeded?(step: string): void
-  /** Restarts or suspends the timeout of the dispatch. */
+  /** With true, starts the handler's timeout again from zero. With false, suspends that timeout. */
   setTimed(isTimed: boolean): void
-  /** Notes that the store has reset the attempts of the message. */
+  /**
+   * Makes the running attempt count as the message's first. Called when a step has finished, because the
+   * store then resets the attempts of the message.
+   */
   restart(): void
 }
 
@@ -46,9 +63,12 @@ export interface StepAttempts {
 export interface StepHost {
   /** Absent with an older `@litebus/processing`. */
   readonly attempts: StepAttempts | undefined
-  /** The handler's option, which a wrapper may have dropped. */
+  /** The handler's option `acceptsSteps`. It is false if a wrapper of the handler has dropped the option. */
   readonly acceptsSteps: boolean
-  /** Whether an earlier run has begun the message. */
+  /**
+   * Whether an earlier run of a workflow or resumable handler has stored anything for this message, such as a
+   * step.
+   */
   readonly hasBegun: boolean
   /** The payload of the message, with its contract and the result of decoding it. */
   readonly payload: {
@@ -56,6 +76,10 @@ export interface StepHost {
     readonly encoded: EncodedPayload
     readonly message: unknown
   }
-  /** The postponement for an error of rolled-back work that is not the fault of the message. */
+  /**
+   * Examines an error after a step's transaction has rolled back. Returns a `postpone` result if an
+   * encryption key is missing, or if another transaction is writing one of the same follow-ups, since neither
+   * is the fault of the message. Returns undefined for any other error.
+   */
   waitAfter(error: unknown): Promise<RetryResult | undefined>
 }

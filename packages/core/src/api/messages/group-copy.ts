@@ -75,7 +75,8 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // The stored row keeps its id and idempotency key, so that it still absorbs duplicates. The new row needs another id.
+  // The stored row keeps its id and idempotency key, so that a repeated send is still recognized as a
+  // duplicate. The new row needs another id.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message. So that the store recognizes that duplicate, recover
@@ -91,8 +92,9 @@ export function forwardedCopy(
 }
 
 /**
- * Makes the row with which a rerun handles a succeeded message again. The copy has no idempotency key, because the
- * original row still absorbs duplicates. It has no timer id, because that timer has ended.
+ * Makes the row with which a rerun handles a succeeded message again. The copy has no idempotency key,
+ * because the original row keeps that key, by which a repeated send is still recognized. It has no timer id,
+ * because that timer has ended.
  */
 export function rerunCopy<T extends MessageMetadata & { readonly id: string }>(
   row: T,

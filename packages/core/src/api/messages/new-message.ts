@@ -49,23 +49,24 @@ export interface MessageMetadata {
   readonly replayId?: string
   /** In the inbox: the id of the rerun that has created this message as a copy of a succeeded one. */
   readonly rerunId?: string
-  /** With `rerunId`: the position of the original message in the inbox. */
+  /** With `rerunId`: the sequence number that the original message has in the inbox. */
   readonly rerunPosition?: number
   /**
-   * In the inbox: identifies the firing of a timer that can still be cancelled. The rows of all handler groups have the
-   * same value.
+   * In the inbox: set if a timer has created this message, and `cancel` can still stop it. The value
+   * identifies that one firing of the timer, and is the same in the rows of all handler groups.
    */
   readonly timerId?: string
   /**
-   * Allows the store to mark the timer as started when it leases the message as the first of its ordering key. The
-   * store then omits `timerId` from the leased message.
+   * Allows the store to mark the message's timer as started when it leases the message as the first of its
+   * ordering key. A started timer can no longer be cancelled, so the store then omits `timerId` from the
+   * leased message.
    */
   readonly startsWithLease?: true
   /** Set if the message's group is a saga, and its ordering key is the business key in that saga. */
   readonly hasSagaKey?: true
   /**
-   * In the outbox: set if a `sendKey` has determined the message's id. After a restore, the sender may repeat such a
-   * message with another body.
+   * In the outbox: set if a `sendKey` has determined the message's id. After a database restore, the sender
+   * may repeat such a message with another body.
    */
   readonly hasSendKey?: true
   /** For a message in the group of a saga: the ordering key that its sender gave it. */
@@ -78,7 +79,10 @@ export interface MessageMetadata {
     readonly id: string
     readonly saga: string
     readonly key: string
-    /** If a follow-up of this message leaves the service, its entry in `sagaRequests` begins with this value. */
+    /**
+     * Identifies the saga step that has caused this message. If a follow-up of this message is sent through a
+     * broker, the entry that it adds to `sagaRequests` begins with this value.
+     */
     readonly step?: string
     /** Set if a handler has sent this message: the id of the message with which the saga's step started the chain. */
     readonly via?: string
@@ -91,8 +95,8 @@ export interface MessageMetadata {
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /**
-   * In the inbox: the name from which the id of the row was derived, which is the `lineage` of its subscription. Absent
-   * if that is the name of the row's group.
+   * In the inbox: the name from which the id of the row was derived, which is the name of the first group
+   * that had the handler (the `lineage` of its subscription). Absent if the row is still in that group.
    */
   readonly lineage?: string
   /**

@@ -1,6 +1,8 @@
 /*
- * The value of `sagaRequests`: entries `scope.stepId.at.messageId`, newest first and separated by commas. If the business key
- * orders the newest request, its entry ends with `.instanceId.keyDigest`. The function `lease` reads that part too.
+ * The format of `sagaRequests`, which lists the requests that sagas have sent through a broker in the chain
+ * that led to a message. Its entries have the form `scope.stepId.at.messageId` (see `SagaRequest`), and are
+ * separated by commas, newest first. If the ordering key of the newest request is the business key of its
+ * saga instance, its entry ends with `.instanceId.keyDigest`. The SQL function `lease` reads that part too.
  */
 import { createHash } from 'node:crypto'
 import type { MessageMetadata } from './new-message.ts'
@@ -11,11 +13,11 @@ type Sender = NonNullable<MessageMetadata['sagaInstance']>
 export interface SagaRequest {
   /** 16 hexadecimal digits that identify service, saga, tenant and business key. */
   readonly scope: string
-  /** The message whose step has caused it. */
+  /** The id of the message for which the saga ran the step that has caused this request. */
   readonly stepId: string
   /** The time of that step, in milliseconds since the epoch. */
   readonly at: number
-  /** Its id in the outbox. */
+  /** The id of the request in the outbox. */
   readonly messageId: string
 }
 
@@ -38,12 +40,18 @@ export function validRequests(text: string | undefined): string | undefined {
   return entriesOf(text).join() || undefined
 }
 
-/** An entry without its message id. */
+/**
+ * Encodes the first three parts of an entry of `sagaRequests`, which identify the saga step:
+ * `scope.stepId.at`.
+ */
 export function encodeStep({ scope, stepId, at }: Omit<SagaRequest, 'messageId'>): string {
   return [scope, stepId, Math.floor(at)].join('.')
 }
 
-/** Adds an entry in place of an earlier one of its scope. */
+/**
+ * Adds an entry at the front of `sagaRequests`. It replaces any earlier entry with the same scope, that is,
+ * with the same service, saga, tenant and business key.
+ */
 export function withRequest(
   text: string | undefined,
   step: string,
@@ -55,7 +63,10 @@ export function withRequest(
   return entriesOf([entry, ...others].join()).join()
 }
 
-/** The entry of a scope. */
+/**
+ * Finds the entry of `sagaRequests` with this scope, which stands for one service, saga, tenant and business
+ * key.
+ */
 export function findRequest(text: string, scope: string): SagaRequest | undefined {
   const [, stepId = '', at, messageId] =
     entriesOf(text)
@@ -64,7 +75,10 @@ export function findRequest(text: string, scope: string): SagaRequest | undefine
   return messageId === undefined ? undefined : { scope, stepId, at: Number(at), messageId }
 }
 
-/** The saga instance of any service that has caused a message, if its business key is the ordering key. */
+/**
+ * Returns the saga instance that has caused a message, which may belong to another service. Returns undefined
+ * unless the message's ordering key is the business key of that instance.
+ */
 export function keyOwnerOf({
   sagaInstance,
   sagaRequests,

@@ -2,14 +2,19 @@
 export const sqlRequests: {
   /** Their handler group. */
   readonly group: string
-  /** Precedes the name of the requested contract. */
+  /** A request is stored under this prefix, followed by the name of the contract that it asks to send. */
   readonly prefix: string
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
-/** The facts that a service notes under the contract name of such requests. The value of both is the current version. */
+/**
+ * The names of two facts that a service records in its storage for each contract in `fromSql`, under the
+ * prefixed contract name. The value of both facts is the current version of the contract.
+ */
 export const sqlRequestFacts: {
-  /** Noted at each start. */
+  /** Recorded at each start of the service. */
   readonly version: string
-  /** Noted when a call has omitted the version of a contract above version 1. */
+  /**
+   * Recorded when a call of `enqueue` has omitted the version, and the contract's current version is above 1.
+   */
   readonly omittedVersion: string
 } = Object.freeze({ version: 'version', omittedVersion: 'omitted-version' })

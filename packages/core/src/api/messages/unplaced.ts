@@ -1,4 +1,8 @@
-/** The inbox rows in which home keeps the deliveries of unknown tenants and of unavailable partitions. They do not make home the partition of their tenant. */
+/**
+ * The inbox rows in which the home partition keeps a delivery if its tenant is unknown, or if its tenant's
+ * partition is unavailable. Such a row does not count as a sign that its tenant belongs to the home
+ * partition.
+ */
 export const unplacedMessages: {
   /** The name of their contract. */
   readonly contract: string

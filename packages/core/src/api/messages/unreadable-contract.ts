@@ -1,8 +1,11 @@
 import type { ContractName } from '../foreign/foreign-message.ts'
 
-/** The contract under which a delivery that cannot be mapped is stored. */
+/** The contract under which a delivery is stored if it cannot be converted to a message. */
 export const unreadableContract: ContractName = { name: 'litebus.unreadable', version: 1 }
-/** Its stored header that holds the broker's properties of the delivery as JSON. */
+/** The header in which such an unreadable delivery keeps its properties from the broker, as JSON. */
 export const propertiesHeader = 'received'
-/** Stored headers cannot have reserved names, so those get this prefix. */
+/**
+ * A stored message cannot have headers with reserved names. So if an unreadable delivery has such a header,
+ * it is stored with this prefix before its name.
+ */
 export const receivedPrefix = 'received.'

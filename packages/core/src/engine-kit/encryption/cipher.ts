@@ -107,14 +107,18 @@ export class Cipher implements EncryptionOptions {
     return this.#cache.get(id, wait)
   }
 
-  /** A digest under the identity key. Requires {@link Cipher.encrypts}. */
+  /**
+   * Computes a keyed hash of `content` with the key that the option `identityKey` names. Requires {@link
+   * Cipher.encrypts}.
+   */
   digest(scope: string, content: Content): string | Promise<string> {
     return andThen(this.#identityKey('full'), (key) => key.digest(scope, content))
   }
 
   /**
-   * Encrypts the body of a message, which must already have its id. Pass `brief` for a delivery: if its key is lost,
-   * the delivery is then encrypted with a substitute key, so that it can still be stored.
+   * Encrypts the body of a message, which must already have its id. For a delivery, pass `brief` as `wait`.
+   * If the key provider then lacks the key, or has failed to return it for ten seconds, the delivery is
+   * encrypted with a substitute that is derived from `identityKey`, so that it can still be stored.
    */
   encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
     let fetching = this.keyFor(message.tenantId, wait)
@@ -213,8 +217,9 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Returns a substitute for a lost key, and rethrows any other error. Without a substitute, the deliveries of one
-   * tenant would be held until they fill the prefetch window of their source, which would stop the other tenants.
+   * Returns a substitute for a key that the provider lacks, or has failed to return for ten seconds. Rethrows
+   * any other error. Without a substitute, the deliveries of one tenant would be held until they fill the
+   * prefetch window of their source, which would stop the other tenants.
    */
   async #substituteIfLost(error: unknown): Promise<DataKey> {
     const id = missingKeyOf(error)
@@ -246,8 +251,8 @@ export class Cipher implements EncryptionOptions {
 }
 
 /**
- * The associated data that binds an encrypted body to its contract. It omits the id and the tenant, because copies for
- * groups, timers and the ingress change them.
+ * The associated data that binds an encrypted body to its contract. It omits the id and the tenant, because
+ * those can change when the body is copied for a handler group, by a timer, or by the ingress.
  */
 function purposeOf({ contractName, contractVersion }: MessageContent): string {
   return `body ${contractName} ${String(contractVersion)}`

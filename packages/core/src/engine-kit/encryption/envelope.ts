@@ -1,6 +1,7 @@
 /*
- * The format of encrypted content: `litebus-enc1~digest~keyId~keyCheck~data`. It is ASCII, so that it fits text columns,
- * and so that PostgreSQL leases and SQS need no second encoding. docs/reference/rules/encryption.md specifies it.
+ * The format of encrypted content: `litebus-enc1~digest~keyId~keyCheck~data`. It is ASCII, so that it fits
+ * text columns, and so that it needs no further encoding when it is leased from PostgreSQL or sent through
+ * SQS. docs/reference/rules/encryption.md specifies it.
  */
 import { failurePrefix } from '../../api/jobs/failure-of.ts'
 import type { StoredMessage } from '../../api/messages/new-message.ts'
@@ -32,7 +33,7 @@ export function asciiOf(content: Content, length: number = content.length): stri
   return Buffer.from(content.buffer, content.byteOffset, content.byteLength).toString('latin1', 0, length)
 }
 
-/** Whether content claims to be an envelope. It may still be malformed. */
+/** Whether content starts with the prefix of encrypted content. The rest may still be malformed. */
 export function isEncrypted(content: Content): boolean {
   if (typeof content === 'string') return content.startsWith(envelopePrefix)
   return (
@@ -40,7 +41,7 @@ export function isEncrypted(content: Content): boolean {
   )
 }
 
-/** The key id of an envelope; undefined for other content. */
+/** The key id in the header of encrypted content; undefined for other content. */
 export function keyIdOf(content: Content): string | undefined {
   return header.exec(asciiOf(content, maxHeaderBytes))?.[1]
 }
@@ -52,7 +53,10 @@ export function keyIdOf(content: Content): string | undefined {
 export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
 const reportPrefix = new RegExp(reportPattern, 'u')
 
-/** If a message is a report (see `reportPattern`), returns the reported message that its body contains. */
+/**
+ * If a message is a `failureOf` reaction or the report of a job to a saga, returns the reported message that
+ * its body contains.
+ */
 export function reportedIn(message: MessageContent): MessageContent | undefined {
   if (!reportPrefix.test(message.contractName) || isEncrypted(message.body)) return undefined
   const { contractName, contractVersion, body } = message
@@ -68,8 +72,9 @@ export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}
 const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
 
 /**
- * The start of the body of a delivery that the home partition keeps (`unplacedMessages`). If the wrapped payload is
- * encrypted, an envelope header with its key id follows.
+ * The start of the body in which the home partition wraps a delivery that it cannot pass to its tenant's
+ * partition yet (`unplacedMessages`). If the wrapped payload is encrypted, the header of the encrypted
+ * content follows, with its key id.
  */
 export const wrapperStart = '{"key":"'
 

@@ -36,8 +36,8 @@ export interface TimeoutBudget {
 }
 
 /**
- * Creates a full budget. A few messages that always fail can thus become dead letters at once. In an outage, at most
- * `max` messages become dead letters before the refills limit the rate.
+ * Creates a budget that starts with `max` tokens, so a few messages that always fail can become dead letters
+ * at once. With the defaults, an outage causes 10 dead letters, and then one more every 5 minutes.
  */
 export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,
@@ -88,7 +88,7 @@ export interface TimeoutBudgets {
   allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void
-  /** Milliseconds until each budget has a token. Only released versions of `@litebus/consumer` call this. */
+  /** Milliseconds until each budget has a token. Only earlier versions of `@litebus/consumer` call this. */
   untilToken(): number
 }
 

@@ -102,8 +102,9 @@ export type RoundTripCheck = (
 ) => Promise<unknown> | undefined
 
 /*
- * The round-trip check repeats the validation, so it runs only for a sample of each contract: the first message, every
- * hundredth message, and the first hundred messages that JSON changes.
+ * The round-trip check repeats the validation, so it runs only for a sample of each contract: the first
+ * message, every hundredth message, and the first hundred messages with a value that JSON serialization
+ * changes, such as a `Date`.
  */
 const sampleEvery = 100
 const changedSamples = 100

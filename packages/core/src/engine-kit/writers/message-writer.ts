@@ -61,14 +61,19 @@ export interface WriterOptions<TTransaction> {
   readonly group?: string
   /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
   readonly groupsOf?: GroupsOf
-  /** The name from which the ids of a group's rows derive. @defaultValue the name of the group */
+  /**
+   * Returns the name from which the ids of a group's rows are derived: that of the first group that had the
+   * handler.
+   * @defaultValue the name of the group
+   */
   readonly lineageOf?: (contractName: string, group: string) => string
   /** Called before each write with its transaction, to refresh the data behind `groupsOf`. The write waits for a returned promise. */
   readonly refresh?: (transaction: unknown) => Promise<void> | undefined
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
   /**
-   * `commit`: producers of one ordering key are serialized, so that their messages keep commit order.
+   * With `commit`, transactions that write to the same ordering key wait for each other, so that their
+   * messages are handled in the order of their commits. With `happensBefore`, they do not wait.
    * @defaultValue 'happensBefore'
    */
   readonly ordering?: 'happensBefore' | 'commit'
@@ -251,8 +256,8 @@ function withGroups<TTransaction>(
 type Appender<TTransaction> = Required<Omit<MessageAppender<TTransaction>, 'ownsTransaction'>>
 
 /**
- * Wraps a store so that one append writes all rows of each message, and returns one result per message. `rowsOf` is
- * called after a promise that `refresh` returns.
+ * Wraps a store so that one append writes all rows of each message, and returns one result per message. If
+ * `refresh` returns a promise, `rowsOf` is called only after that promise has resolved.
  */
 function fanOut<TTransaction>(
   store: Appender<TTransaction>,

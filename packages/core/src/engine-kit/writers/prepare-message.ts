@@ -56,7 +56,10 @@ export async function prepareMessage(item: WriteItem, settings: WriterSettings):
   return prepareNow(item, settings)
 }
 
-/** Like `prepareMessage`, but synchronous if no step is asynchronous; it then throws instead of rejecting. */
+/**
+ * Like `prepareMessage`, but synchronous unless it has to wait, for example for a schema or an encryption
+ * key; it then throws instead of rejecting.
+ */
 export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   const prepared = prepareClear(item, settings)
   const cipher = settings.encryption && cipherOf(settings.encryption)

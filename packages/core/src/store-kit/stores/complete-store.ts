@@ -62,8 +62,9 @@ export function completeAppender<TTransaction>(
 }
 
 /**
- * Adds fallbacks to an inbox or outbox. Each call looks its method up on the given store, so a method that is replaced
- * later takes effect. Parts, flags and capabilities are read only once, by this function.
+ * Adds fallbacks to an inbox or outbox. Each call looks its method up on the given store, so a method that is
+ * replaced later takes effect. Nested stores such as `jobs`, flags such as `isVolatile`, and `supports` are
+ * read only once, by this function.
  */
 export function completeStore<TTransaction>(store: MessageStore<TTransaction>): CompleteStore<TTransaction> {
   const { chores, partition, jobs, steps, rerunCopies, sagas, deadLetters } = store
@@ -84,8 +85,8 @@ export function completeStore<TTransaction>(store: MessageStore<TTransaction>): 
 
     recordedBy: (telemetry) => store.recordedBy?.(telemetry),
     queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
-    // Without `checkLeases`, report every lease as doubtful. The caller then renews the leases, which shows whether
-    // they are held.
+    // Without `checkLeases`, report that no lease is known to be still held. The caller then renews the
+    // leases, which shows whether they are.
     checkLeases: (leases) => store.checkLeases?.(leases) ?? Promise.resolve(leases.map(() => false)),
     countRefundedRuns: (leases, kind) =>
       store.countRefundedRuns?.(leases, kind) ?? Promise.resolve(leases.map(() => 1)),

@@ -15,7 +15,10 @@ export interface SeparateLease {
 
 /** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
 export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
-  /** Leases due messages that are not suspects. With `passesSuspects`, no slot or token is kept for a waiting suspect. */
+  /**
+   * Leases due messages that are not suspects. With `passesSuspects`, they may use up the concurrency and
+   * rate limits. Otherwise the store leaves room in those limits for a suspect that is waiting.
+   */
   leaseOrdinary(request: LeaseRequest & { readonly passesSuspects?: boolean }): Promise<SeparateLease>
   /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */
   leaseSuspect(request: LeaseRequest): Promise<SeparateLease>
@@ -39,7 +42,10 @@ const nothing: LeaseBatch = Object.freeze({ envelopes: [], parked: 0, more: fals
  */
 const mostCalls = 3
 
-/** Combines `leaseOrdinary` and `leaseSuspect` into one `lease`; the gate chooses between them on each call. */
+/**
+ * Combines `leaseOrdinary` and `leaseSuspect` into one `lease`; on each call, the `SuspectGate` decides
+ * whether it is the turn of ordinary messages or of a suspect.
+ */
 export function gateSuspects<TTransaction>(
   store: SeparateLeaser<TTransaction>,
   { axis, gate, clock }: SuspectGating,
@@ -85,8 +91,8 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // The second call has failed, but the first has made dead letters, which the caller has to learn of. If the
-        // fault persists, the caller's next lease fails.
+        // This call has failed, but an earlier one has made dead letters, which the caller has to learn of.
+        // So the error is dropped. If the fault persists, the caller's next lease fails.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -25,8 +25,8 @@ export const leaseRequestDefaults: {
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
 /**
- * The most rows of one ordering key in one lease. Under tenant limits it is 1, because the later rows of a key would
- * hold slots and tokens without running.
+ * The most rows of one ordering key in one lease. Under tenant limits it is 1, because the later rows of a
+ * key would count against the tenant's concurrency and rate limit while they only wait for the first.
  */
 export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
@@ -104,7 +104,10 @@ const tenantLimitsShape: OptionShape<TenantLimits> = {
   }),
 }
 
-/** The rules of the lease features, which are also options of a processor. */
+/**
+ * The validation rules for the group, the limits and `fairTenants` of a lease request. These are also options
+ * of a processor.
+ */
 export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>> = {
   group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
   globalConcurrency: limitShape.concurrency,
@@ -124,7 +127,10 @@ export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 't
 
 type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
 
-/** The lease features that a processor's options use. */
+/**
+ * Returns the group, the limits and `fairTenants` for a processor's lease requests, without those that have
+ * their default.
+ */
 export function leaseFeaturesOf({
   group = defaultGroup,
   globalConcurrency,
@@ -185,13 +191,16 @@ export function claimantOf(axis: string, request: LeaseRequest): string {
 export interface Allowance {
   /** Free slots of `globalConcurrency`. */
   readonly slots: number
-  /** Tokens of `rateLimit`, with fractions. */
+  /**
+   * How many messages `rateLimit` allows now, as tokens of which each message takes one. May be a fraction.
+   */
   readonly tokens: number
 }
 
 /**
- * By default, the burst is the number of messages that the rate allows in this time. Without a burst, every message
- * would take a lease call, and high rates could not be reached.
+ * The burst of a rate limit is the number of messages that may be leased at once. By default, it is what the
+ * rate allows in this time: for example, 50 messages at 500 per second. Without a burst, every message would
+ * take a lease call, and high rates could not be reached.
  */
 const defaultBurstMs = 100
 
@@ -200,7 +209,7 @@ export function hasGroupLimit(options: Pick<ProcessorLimits, 'globalConcurrency'
   return options.globalConcurrency !== undefined || options.rateLimit !== undefined
 }
 
-/** The capacity of the token bucket. */
+/** The most messages that a rate limit allows at once, which is the capacity of its token bucket. */
 export function burstOf({ max, perMs, burst }: RateLimit): number {
   return burst ?? Math.min(max, Math.ceil((max * defaultBurstMs) / perMs))
 }
@@ -210,7 +219,7 @@ export function allowedCount({ limit }: LeaseRequest, { slots, tokens }: Allowan
   return Math.max(0, Math.min(limit, slots, Math.floor(tokens)))
 }
 
-/** The time until a bucket has a whole token. */
+/** The time until a rate limit allows the next message, given the fraction of a token that it has now. */
 export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number {
   return Math.ceil(((1 - tokens) * perMs) / max)
 }

@@ -9,9 +9,9 @@ export type GateDecision = 'shared' | 'suspect' | 'closed'
 /** Options of a {@link SuspectGate}. */
 export interface SuspectGateOptions {
   /**
-   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. Ordinary messages then
-   * get an equally long turn. A suspect waits up to half this time for held leases to end, and then runs alongside
-   * them.
+   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. Ordinary
+   * messages then get an equally long turn. A suspect waits up to half this time for the messages that are
+   * already leased to finish, and then runs alongside them.
    * @defaultValue 5000
    */
   readonly patienceMs?: number
@@ -29,7 +29,9 @@ const shape: OptionShape<SuspectGateOptions> = {
 
 /** The result of one lease call. */
 export interface GateGrant {
-  /** The decision that the call was made under. */
+  /**
+   * What the gate had allowed for this call: `shared` for ordinary messages, or `suspect` for one suspect.
+   */
   readonly decision: Exclude<GateDecision, 'closed'>
   /** The processor that made the call. */
   readonly claimant: string
@@ -81,7 +83,10 @@ export class SuspectGate {
   readonly #onChange: () => void
   /** Processors whose last poll saw suspects, and when each began to wait for held leases to end. */
   readonly #claims = new Map<string, number | undefined>()
-  /** Processors that were refused in this turn and have not had an empty poll since. */
+  /**
+   * Processors that were refused a lease call since the gate last closed to ordinary messages, and that have
+   * not made a call since then that found no ordinary message.
+   */
   readonly #refused = new Set<string>()
   readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }
   #callsInFlight = 0
@@ -216,8 +221,8 @@ export class SuspectGate {
   }
 
   /**
-   * Whether the processor that had the last suspect has to let the waiting processors go first. It does so only once,
-   * because they may have stopped.
+   * Whether the processor that had the last suspect has to let the other processors that have seen suspects
+   * go first. It yields only once, because those processors may have stopped.
    */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false

@@ -31,9 +31,10 @@ export interface SendIdentity {
  * The id of a message that a handler sends. The id is the same in every run of the handler on the same message, so that
  * a retry creates no new messages.
  *
- * The id is derived from the id of the handled message, the handler, the contract and the send key. Without a send key,
- * it is derived from the body, the address, and the number of earlier sends of that body to that address. The address
- * counts because a handler may send one body to several destinations in varying order.
+ * The id is derived from the id of the handled message, the handler, the contract and the send key. Without a
+ * send key, it is derived from the body, the address (topic, tenant and ordering key), and the number of
+ * earlier sends of that body to that address. The address counts because a handler may send one body to
+ * several destinations in varying order.
  *
  * The position among all sends is never used: if a retry took another branch, different messages would get the same id.
  */
@@ -47,7 +48,8 @@ export function idOfSend({
 }: SendIdentity): string {
   const parts = [from.messageId, from.handler, contractName]
   if (sendKey !== undefined) return derive([...parts, 'key', sendKey])
-  // Use a keyed digest if the message has a key. A plain hash would let a reader of the id confirm a guessed body.
+  // If the handled message has an encryption key, hash the body with that key. A plain hash would let a
+  // reader of the id confirm a guessed body.
   const digest =
     executionOf(from).key?.digest('send', body) ?? createHash('sha256').update(body).digest('hex')
   // Omit an empty address, so that ids still match those of stored messages.
@@ -129,19 +131,24 @@ type OnRollback = (undo: () => void) => void
 const rollbacks = processWide('rollbacks', () => new WeakMap<object, OnRollback>())
 
 /**
- * Registers how to learn that the writes in a transaction were rolled back, so that `nextNumberedId` can reuse their
- * numbers. Writes in transactions that are not registered keep their numbers after a rollback.
+ * Registers how to learn that the writes in a transaction were rolled back, so that `nextNumberedId` can
+ * reuse the numbers from which it has derived their ids. Writes in transactions that are not registered keep
+ * their numbers after a rollback.
  */
 export function announceRollbacks(transaction: object, onRollback: OnRollback): void {
   rollbacks.set(transaction, onRollback)
 }
 
-/** The numbers that rollbacks have freed, by attempt and by the name of the write. Each list is in descending order. */
+/**
+ * Equal writes of an attempt are numbered to derive their ids. This map has the numbers whose writes were
+ * rolled back, and which can be used again, by attempt and by the name of the write. Each list is in
+ * descending order.
+ */
 const freed = processWide('freedOccurrences', () => new WeakMap<object, Map<string, number[]>>())
 
 /**
- * Records that the store already had a message with this id. An earlier attempt has committed that message, so a
- * rollback in this attempt must not free its number.
+ * Records that the store already had a message with this id. An earlier attempt has committed that message,
+ * so a rollback in this attempt must not make the number in that id available for another write.
  */
 export function recordRepeat({ sent }: HandlerIdentity, id: string): void {
   sent.set(`repeat ${id}`, 1)

@@ -51,7 +51,7 @@ interface Range {
   readonly or?: unknown
 }
 
-/** Rules for the ports that most options have. */
+/** Rules for the dependencies that most components take as options, such as a logger or a clock. */
 export const portRules: {
   readonly logger: PortRule
   readonly telemetry: PortRule

@@ -20,20 +20,23 @@ export interface Wiring extends ProcessorWiring {
   readonly isRepeatedStart?: true
   /** On a `postpone` result: the error that names the encryption key for which the message waits. */
   readonly keyError?: unknown
-  /** For a workflow in NestJS, whose bus sends like the context of the running handler or step. */
+  /**
+   * On a workflow in NestJS: a call of `bus.send` during a step counts as a send of that step, like a call on
+   * the step's context.
+   */
   readonly busSendsAsStep?: true
 }
 
 /**
- * The wiring that any processor can have. The objects have no content: processors that are given the same object share
- * something.
+ * The internal settings that any processor can have. The objects in them are empty, and only their identity
+ * matters: processors that are given the same object share a resource, as described for each member.
  */
 export interface ProcessorWiring {
   /** Processors with the same object share `maxHeldBytes`. */
   readonly sharedBudget?: object
   /**
-   * Processors with the same object share `concurrency`, and take turns. If `concurrency` is 3 or more, each leaves one
-   * slot to the others.
+   * Processors with the same object share `concurrency`, and take turns. If `concurrency` is 3 or more, a
+   * single processor uses at most `concurrency - 1` slots, so that one remains for the others.
    */
   readonly sharedConcurrency?: object
   /** Processors with the same object lease less often while several of them get small batches. */
@@ -41,8 +44,9 @@ export interface ProcessorWiring {
   /** A processor continues the `timeoutBudget` of an earlier processor that had the same object. */
   readonly timeoutBudgetKey?: object
   /**
-   * Passed on in the processor's lease requests. The bus sets this flag, because it runs the workflows, and may be
-   * older than the other packages.
+   * Tells the store, in each lease request, that the handlers support the cancellations, aborts and revisions
+   * of workflows. The bus sets this flag rather than the processor, because the bus runs the workflows, and
+   * may be older than the other packages.
    */
   readonly keepsWorkflowLifetime?: true
 }
@@ -58,8 +62,9 @@ export interface ShortRun {
 }
 
 /**
- * The property that holds the wiring. It is not a symbol, because an application's own inbox would lose a symbol if it
- * clones or serializes the options of a write.
+ * The property that holds the {@link Wiring}, the internal settings that one LiteBus package passes to
+ * another. It is not a symbol, because an application's own inbox would lose a symbol if it clones or
+ * serializes the options of a write.
  */
 export const wiringKey = '~litebus'
 
