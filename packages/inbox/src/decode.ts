@@ -42,13 +42,15 @@ export function decodeStored(
   cipher: Cipher,
 ): DecodedRow | Promise<DecodedRow> {
   const { contractName: name, contractVersion: version } = message
-  // Throws if the contract has no handler here. That comes first, because such a message needs no encryption key.
+  // Throws if the contract has no handler here. This check precedes the decryption, so that such a message does
+  // not wait for an encryption key that it does not need.
   contracts.resolve(name, version)
   const decrypting =
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  // A delivery that the home partition keeps for another partition is only forwarded, so it needs no key either.
+  // A delivery that the home partition keeps for another partition is only forwarded, so it needs no encryption
+  // key.
   if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>
@@ -90,8 +92,9 @@ export async function decodeAccepted(
 /**
  * Decrypts the body of a `litebus.unreadable` message, and returns undefined if its authentication fails.
  *
- * That is expected for a delivery that arrived encrypted, because its body is bound to the sender's contract. Such a
- * body stays encrypted, and is authenticated when a redrive stores it under that contract.
+ * That is expected for a delivery that arrived encrypted, because the authentication covers the name of the
+ * sender's contract, and the row now has another contract name. Such a body stays encrypted, and is
+ * authenticated when a redrive stores it under the sender's contract again.
  */
 async function decryptUnreadable(
   message: StoredMessage,

@@ -10,7 +10,7 @@ import {
 import { announceCommit, isPostponed, reasonOfResult, wiringOf } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
-/** The outcome of a dispatch, which may need a promise. */
+/** The outcome of a dispatch, or a promise of that outcome. */
 export type Outcome = DispatchOutcome | Promise<DispatchOutcome>
 
 /** One dispatch whose handler completes its message in a transaction of the store. */
@@ -22,7 +22,9 @@ export interface TransactionalDispatch<TTransaction> {
   ) => Promise<SettleResult>
   /** The lease of the message. For a batch, the lease of its first message. */
   readonly lease: Lease
-  /** Signals of the dispatch. */
+  /**
+   * The abort signals of the dispatch, and the functions to call before the handler and before the commit.
+   */
   readonly context: DispatchContext
   /** Runs the handler. */
   readonly handle: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<DispatchOutcome>
@@ -31,12 +33,15 @@ export interface TransactionalDispatch<TTransaction> {
 }
 
 /**
- * Not started: the dispatch was aborted or its lease expired while waiting for a transaction. Another processor may
- * lease the message.
+ * The outcome for a handler that was not started, because the dispatch was aborted or the lease expired during
+ * the wait for a transaction. Another processor may lease the message at once.
  */
 const cancelled: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
-/** Not started: the store could not open a transaction, which is not the message's fault. */
+/**
+ * The outcome for a handler that was not started, because the store could not open a transaction. That is not
+ * the message's fault, so it uses no attempt.
+ */
 const noTransaction: DispatchOutcome = { kind: 'unavailable', delayMs: 1000 }
 
 /** Thrown through the store to roll back the transaction of a handler that returns a retry or a rejection. */

@@ -1,8 +1,10 @@
 /*
- * The path of a leased message to its handler: decode it, check that it was not cancelled, run the handler, and complete it.
+ * The path of a leased message to its handler: decode it, check that it was not cancelled, run the handler, and
+ * complete it.
  *
- * The lease has already counted the attempt. The outcome `unavailable` gives that attempt back. The processor stores every outcome
- * but `settled`, which means that the message was completed in the transaction of its handler.
+ * The lease has already counted the attempt. The outcome `unavailable` gives that attempt back. The outcome
+ * `settled` means that the message was already completed in the transaction of its handler. Any other outcome
+ * is left to the processor to store.
  */
 import {
   isLiteBusError,
@@ -47,7 +49,10 @@ export interface DispatcherOptions<TTransaction> {
   readonly registry: HandlerRegistry<TTransaction>
   readonly store: CompleteStore<TTransaction>
   readonly cipher: Cipher
-  /** The highest `maxMessages` or `maxPerCommit` of the handlers; 0 without any. */
+  /**
+   * The most messages that any handler takes in one transaction (`maxMessages` or `maxPerCommit`). It is 0 if
+   * no handler sets either option.
+   */
   readonly largestBatch?: number
   /** Decides what happens to a message whose contract has no handler. */
   readonly onUnknownContract: UnknownContractPolicy
@@ -59,14 +64,20 @@ export interface DispatcherOptions<TTransaction> {
   readonly random?: (() => number) | undefined
   /** Logs messages that are skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
-  /** Logs paused shared commits, and errors that occur after a handler has called `completeIn`. */
+  /**
+   * Logs errors that occur after a handler has called `completeIn`. Also logs when a handler with
+   * `maxPerCommit` temporarily stops sharing one commit among several messages.
+   */
   readonly logger: Logger
   readonly telemetry: Telemetry
   /** Classifies decoding failures. */
   readonly classifier?: FailureClassifier | undefined
 }
 
-/** Creates the dispatcher of an inbox. Its stages avoid async functions, so that only the handler and its schema are awaited. */
+/**
+ * Creates the dispatcher of an inbox. The numbered functions below are not `async`, so a message waits for a
+ * promise only if one of them has asynchronous work, such as an asynchronous schema or handler.
+ */
 export function createDispatcher<TTransaction>(options: DispatcherOptions<TTransaction>): Dispatcher {
   const {
     registry,
@@ -87,8 +98,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
 
   /**
-   * 1. Completes a message of an ignored version. Any other message gets a span, which is the parent of its handler's
-   * sends.
+   * 1. If the message's version is in `ignoreVersions`, completes the message without a handler. Any other
+   * message gets a tracing span, which is the parent span of its handler's sends.
    */
   function dispatch(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
@@ -106,8 +117,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     }
     if (!(decoded instanceof Promise)) return start(envelope, decoded, context)
     return decoded.then(
-      // The time spent fetching the encryption key must not count towards the handler's timeout, so `begin` restarts
-      // it.
+      // The time spent fetching the encryption key must not count towards the handler's timeout, so `begin`
+      // restarts that timeout.
       (row) =>
         row.key === undefined || context.begin()
           ? start(envelope, row, context)
@@ -116,7 +127,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     )
   }
 
-  /** 3. Asks the store whether a job or timer has been cancelled since its lease. */
+  /**
+   * 3. For a job or the message of a timer, asks the store whether it has been cancelled since it was leased. A
+   * cancelled message is completed without its handler.
+   */
   function start(envelope: LeasedEnvelope, row: DecodedRow, context: DispatchContext): Outcome {
     if (!isJob(row.contract) && envelope.message.timerId === undefined) return run(envelope, row, context)
     return admit(row.contract, [envelope], context, (isCancelled) =>
@@ -207,14 +221,15 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Makes the store forget the timer calls of a handler that has returned `postpone`. The next run continues the work
-   * instead of repeating it, so its timer calls must not count as repeats.
+   * Makes the store forget the calls of `schedule` and `cancel` by a handler that has returned `postpone`. The
+   * store remembers such calls in order to ignore them when a retry repeats them. The run after a `postpone` is
+   * not a retry, so its calls have to take effect.
    */
   function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
     const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
     if (calls.length === 0) return outcome
-    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. The timer calls of
-    // the next run then count as repeats, as they do after a crash.
+    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. The store
+    // then takes the timer calls of the next run for repeats, and ignores them, as it does after a crash.
     return store
       .forgetTimerCalls(calls)
       .catch(() => undefined)
@@ -236,9 +251,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Handles an error after the handler's transaction has rolled back. The message waits without using an attempt if a
-   * key is missing, or if another transaction is writing one of its follow-ups. For any other error, this function
-   * rejects.
+   * Handles an error after the handler's transaction has rolled back. The message waits without using an
+   * attempt if an encryption key is missing, or if another transaction is writing one of its follow-ups. For
+   * any other error, this function rejects.
    */
   function waitAfter(messageId: string, error: unknown): Outcome {
     return waitForKey(error) ?? waitIfDuplicate(messageId, error)
@@ -262,8 +277,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * The outcome for a message that cannot be decoded. The error is classified, because it may be transient if the
-   * schema calls a service.
+   * The outcome for a message that cannot be decoded. Such a message is not always rejected: the classifier
+   * decides, because a schema that calls a service can fail with a transient error.
    */
   function undecodable(envelope: LeasedEnvelope, error: unknown): Outcome {
     if (isContractUnknownHere(error)) return options.onUnknownContract(envelope, error)

@@ -58,10 +58,14 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly handlers: readonly AnyMessageHandler<TTransaction>[]
   /** Names the groups to which a stored message is moved if its contract has no handler here. @defaultValue none */
   readonly forwardTo?: GroupsOf
-  /** Contracts without a handler whose stored messages are completed and counted. @defaultValue none */
+  /**
+   * Contracts that have no handler, and whose stored messages are completed and counted as ignored.
+   * @defaultValue none
+   */
   readonly ignore?: IgnoredContracts
   /**
-   * Versions of handled contracts that are completed without handling, unless they have a handler or upcaster.
+   * Contract versions whose messages are completed without running a handler. An entry has no effect if its
+   * version has a handler or upcaster.
    * @defaultValue none
    */
   readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
@@ -198,8 +202,9 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
         return ignoredVersions === undefined ? handles : [...handles, ...ignoredVersions.leased()]
       },
       ...(readElsewhere && { handledElsewhere: readElsewhere }),
-      // Near the end of `runOnce`, messages whose handlers no longer fit are released. That needs a store that can
-      // filter by contract, since any other store would lease the released messages again at once.
+      // Near the end of `runOnce`, a message is released if the timeout of its handler is longer than the time
+      // that is left. That needs a store that can filter by contract, since any other store would lease the
+      // released messages again at once.
       ...(shortRun &&
         store.leaseFeatures.handles === true &&
         withWiring({}, { isTooLateFor: createLateCheck(shortRun, handlers, { ...options, clock }) })),

@@ -15,8 +15,9 @@ export interface ContextParts<TTransaction>
   readonly transaction: TTransaction | undefined
   readonly row: DecodedRow
   /**
-   * Handles an error after a transaction has rolled back. Lets the message wait, or rejects if the error uses an
-   * attempt.
+   * Handles an error after a transaction has rolled back. If an encryption key is missing, or another
+   * transaction is writing one of the follow-ups, returns an outcome that lets the message wait without using
+   * an attempt. Rejects for any other error.
    */
   readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }
@@ -49,7 +50,10 @@ export class MessageContext<TTransaction> implements HandlingContext<TTransactio
   readonly #dispatch: DispatchContext
   readonly #store: CompletionTerms<TTransaction>['store']
   readonly #lease: Lease
-  /** Only for jobs. Aborts when the job's parent has cancelled the job, and waits for the end of this attempt. */
+  /**
+   * Only for jobs. Aborts when the parent workflow has cancelled the job and is waiting for this attempt to
+   * end.
+   */
   readonly #cancellation: AbortController | undefined
   #jobSignal: AbortSignal | undefined
   /** Created when the handler first calls `completeIn`. */

@@ -2,7 +2,10 @@ import type { LeasedEnvelope } from '@litebus/core/adapter'
 import type { HeldWork } from './held-work.ts'
 import { laneOf } from './run/run-queue.ts'
 
-/** All rows whose leases one processor holds. Rows of one lease call may share a generation. */
+/**
+ * All rows whose leases one processor holds. A row cannot be identified by the generation number of its lease,
+ * because the rows of one lease call may have the same number.
+ */
 export interface HeldLeases {
   /** The number of held rows. */
   readonly size: number
@@ -15,8 +18,9 @@ export interface HeldLeases {
 }
 
 /**
- * Uses an array with swap-remove instead of a `Set`: the outgrown hash tables of a `Set` link to their successors,
- * which keeps every message alive until a full garbage collection.
+ * Keeps the rows in an array, and removes a row by moving the last row into its place. A `Set` would use more
+ * memory: each hash table that it has outgrown links to the next one, which keeps every message alive until a
+ * full garbage collection.
  */
 export function createHeldLeases(): HeldLeases {
   const held: HeldWork[] = []
@@ -45,8 +49,8 @@ export function createHeldLeases(): HeldLeases {
 }
 
 /**
- * Tracks the lease calls in flight. Such a call may return a row that this processor still holds, if its lease has
- * expired.
+ * Tracks the lease calls in flight. Such a call may return a row that this processor is still working on, if
+ * the row's earlier lease has expired in the store.
  */
 export interface LeaseCalls {
   /** The number of calls in flight. */
@@ -81,9 +85,12 @@ export function createLeaseCalls(): LeaseCalls {
 
 interface HeldAgainOptions {
   readonly held: HeldLeases
-  /** Local expiry of the new leases. */
+  /** The time at which the new leases expire, by this process's monotonic clock. */
   readonly deadline: number
-  /** Called for a held row whose run cannot continue, because its message starts a new run. */
+  /**
+   * Called for a held row that cannot adopt its new lease. Its current run has to be given up, because the
+   * message runs again from the start.
+   */
   readonly onLost: (work: HeldWork) => void
 }
 
@@ -101,12 +108,14 @@ export function withoutHeld(
   const sequences = new Set(envelopes.map(({ lease }) => lease.sequence))
   const again = held.all().filter((work) => !work.isReturning && sequences.has(work.envelope.lease.sequence))
   if (again.length === 0) return envelopes
-  // Match by message id, because after a failover a lagging standby may reuse sequence numbers for other messages.
+  // The sequence numbers only narrow the search, and the message id decides. After a failover to a standby that
+  // was lagging, the store may give the same sequence numbers to other messages.
   const own = new Map(again.map((work) => [work.envelope.lease.id, work]))
   const adopted = new Set<HeldWork>()
   const restartedKeys = new Set<string | undefined>()
   /**
-   * If an earlier message of an ordering key runs again, here or elsewhere, the later messages must run again after it.
+   * Whether a row can continue its run without breaking key order. It cannot if an earlier message of its
+   * ordering key has to run again, here or elsewhere, because this row must then run again after that message.
    */
   const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
     !restartedKeys.has(laneOf(envelope.message)) &&
@@ -128,8 +137,9 @@ export function withoutHeld(
 }
 
 /**
- * Whether a new lease continues the run of an old lease. It does not after a redrive, which resets the attempts, or
- * after a correction, which changes the body. A frozen lease object cannot be updated by `adoptLease`.
+ * Whether a new lease continues the run of an old lease. It does not after a redrive, which resets the
+ * attempts, or after a correction, which changes the body. Nor does it if the old lease object is frozen,
+ * because `adoptLease` could not update that object.
  */
 function isContinuedBy(old: LeasedEnvelope, next: LeasedEnvelope): boolean {
   return (

@@ -14,13 +14,13 @@ import type { DispatchContext, DispatchOutcome } from './dispatcher.ts'
 /** What all rows of one processor share. */
 export interface WorkTerms {
   readonly clock: Clock
-  /** Attempts, backoff and timeout by message. */
+  /** Looks up the `maxAttempts`, backoff and timeout that apply to a message. */
   readonly policies: DispatchPolicies
   /** Aborts as soon as a stop is requested. */
   readonly stopping: AbortSignal
   /** Runs the `afterDispatch` hook. */
   readonly completing: (work: HeldWork) => Promise<DispatchOutcome>
-  /** Decides on a failed attempt of a step. */
+  /** Decides whether and when a step of a workflow runs again after a failed attempt. */
   readonly decideStep: (work: HeldWork, attempt: FailedAttempt) => AttemptDecision
   readonly stepSucceeded: (work: HeldWork, step: string) => void
 }
@@ -31,40 +31,55 @@ export interface WorkTerms {
  */
 const predecessorWaitMs = 1000
 
-/** How a row has left its processor. */
+/** The final result of a row in this processor, such as `succeeded`, `released` or `leaseLost`. */
 export type WorkResult = keyof Omit<PassSummary, 'leased' | 'outcomeLost'>
 
 /** What the leases of one batch share. */
 interface BatchTerms {
-  /** Local expiry, by the monotonic clock. */
+  /** The time at which the leases expire, by this process's monotonic clock. */
   readonly deadline: number
-  /** Present if the store may end the leases before they expire. */
+  /**
+   * Tells whether the leases can still be trusted. Present only if the store may end them before they expire,
+   * as after a lost connection.
+   */
   readonly guard: LeaseGuard | undefined
-  /** If present, storing the successes of the batch may be deferred until this signal aborts. */
+  /**
+   * If present, the processor may collect the successes of the batch, and store them together when this signal
+   * aborts.
+   */
   readonly settleBy: AbortSignal | undefined
 }
 
 /**
- * The local state of one row, from lease to settlement. A class, since there is one per message and getters on an
- * object literal would dominate its cost.
+ * The local state of one row, from lease to settlement. This is a class because one is created for each
+ * message, and an object literal with getters is much more expensive to create.
  */
 export class HeldWork {
   envelope: LeasedEnvelope
-  /** The pass (one leased batch) that counts the result of this row. */
+  /** Counts the results of the rows that were leased in the same call as this row. */
   readonly pass: Pass
   /** Local expiry of the lease, by the monotonic clock. */
   deadline: number
-  /** Present if the store may end the lease before it expires. */
+  /**
+   * Tells whether the lease can still be trusted. Present only if the store may end it before it expires, as
+   * after a lost connection.
+   */
   readonly guard: LeaseGuard | undefined
-  /** If present, storing the success of this row may be deferred until this signal aborts. */
+  /**
+   * If present, the processor may wait until this signal aborts, and then store this row's success together
+   * with others.
+   */
   readonly settleBy: AbortSignal | undefined
-  /** Its attempts, backoff and timeout. */
+  /** The `maxAttempts`, backoff and timeout that apply to this row. */
   readonly policy: DispatchPolicy
   /** Size of the body. */
   readonly bytes: number
   /** Current processing stage. */
   stage: 'queued' | 'running' | 'settling' | 'done' = 'queued'
-  /** True while the lease counts as expired locally, whether or not another owner has the row. */
+  /**
+   * True while this processor treats the lease as ended, for example because it was not renewed in time. The
+   * store may not have given the row to another owner yet.
+   */
   expiredHere = false
   /** True once the store has said that the lease is lost. */
   lostInStore = false
@@ -76,15 +91,19 @@ export class HeldWork {
   /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
   /**
-   * True once the row is being released, is scheduled for a retry, or has a newer run. If this processor then leases
-   * the message again, that lease starts a new run instead of continuing this one.
+   * True once the row is being released, is scheduled for a retry, or is replaced by another `HeldWork` for the
+   * same message. If this processor then leases the message again, that lease starts a new run instead of
+   * continuing this one.
    */
   isReturning = false
   /** Monotonic start of the dispatch. */
   startedAt = 0
-  /** Monotonic time at which the dispatch is aborted or, if already aborted, abandoned. */
+  /**
+   * The monotonic time at which the dispatch will be aborted. Once it has been aborted, the time at which the
+   * processor stops waiting for it to end.
+   */
   endsAt = 0
-  /** True once the dispatch had used up its execution budget. */
+  /** True once the dispatch has exceeded its timeout (`executionBudgetMs`). */
   overdue = false
   /**
    * True if the row was leased because no instance has a handler for it. Its handler's `maxAttempts` is then unknown.
@@ -94,11 +113,14 @@ export class HeldWork {
   error: unknown
   /** The index of this row in the array of `HeldLeases`. */
   heldIndex = -1
-  /** Size limit of its next batch; lowered after a batch has failed. */
+  /**
+   * The most rows that may run in one batch with this row. It is lowered after a batch with this row has
+   * failed.
+   */
   batchLimit: number = Number.POSITIVE_INFINITY
   /**
-   * The previous row of the same ordering key. Set only if that row's success was not yet stored when this row became
-   * startable.
+   * The previous row of the same ordering key. Set only if that row's success was not yet stored when this row
+   * was allowed to start.
    */
   predecessor: HeldWork | undefined
   /** Set when the stage becomes `done`. */
@@ -155,9 +177,10 @@ export class HeldWork {
   /**
    * When the outcome of this row may be stored.
    *
-   * If the success of the predecessor is not stored, the predecessor runs again after a crash, and this row must then
-   * run again after it. So this row's outcome is stored only after the predecessor's, and never if storing that has
-   * failed. If the predecessor has lost its lease, the store decides whether to accept this row's outcome.
+   * The predecessor is the previous row of the same ordering key. If its success is not stored, the predecessor
+   * runs again after a crash, and this row must then run again after it. So this row's outcome is stored only
+   * after the predecessor's, and never if storing that has failed. If the predecessor has lost its lease, the
+   * store decides whether to accept this row's outcome.
    */
   get mayStore(): 'now' | 'later' | 'never' {
     if (this.predecessor === undefined) return 'now'
@@ -177,7 +200,7 @@ export class HeldWork {
     this.isReturning = true
   }
 
-  /** Counts the row as done. */
+  /** Records the final result of the row, counts it in the totals of its lease call, and resolves `ended`. */
   end(result: WorkResult): void {
     this.stage = 'done'
     this.result = result
@@ -186,7 +209,7 @@ export class HeldWork {
     this.#ended?.resolve()
   }
 
-  /** What the dispatcher sees. */
+  /** The abort signals and callbacks that are passed to the dispatcher with this row. */
   get context(): DispatchContext {
     return this.#context
   }
@@ -201,19 +224,28 @@ export class HeldWork {
     return this.#terms.stopping
   }
 
-  /** Whether the lease can be trusted and the dispatch was not aborted. */
+  /**
+   * Whether the handler may start: the dispatch was not aborted, the lease has not expired, and the store's
+   * guard does not doubt the lease.
+   */
   mayBegin(nowMs: number = this.#terms.clock.monotonic()): boolean {
     return !this.cancelled && this.deadline > nowMs && this.guard?.isValid() !== false
   }
 
-  /** Starts the execution budget. Returns false if the lease cannot be trusted or the dispatch was aborted. */
+  /**
+   * Starts the timeout of the dispatch. Returns false, and starts nothing, if the dispatch was aborted, or if
+   * the lease has expired or may have been lost.
+   */
   begin(nowMs: number = this.#terms.clock.monotonic()): boolean {
     if (!this.mayBegin(nowMs)) return false
     this.endsAt = nowMs + this.policy.executionBudgetMs
     return true
   }
 
-  /** Waits for the predecessor and runs the `afterDispatch` hook, before the dispatcher completes the message itself. */
+  /**
+   * Called before the dispatcher completes the message itself. Waits until the success of the previous row of
+   * the ordering key is stored, and then runs the `afterDispatch` hook.
+   */
   async completing(): Promise<DispatchOutcome> {
     this.isCompleting = true
     if (this.predecessor !== undefined && this.mayStore === 'later')
@@ -250,7 +282,7 @@ export class HeldWork {
     this.#context = first.#context
   }
 
-  /** Makes the row unstarted again, after its batch was rolled back. */
+  /** Returns the row to the state that it had before it started, after its batch was rolled back. */
   reset(): void {
     this.stage = 'queued'
     this.overdue = false
@@ -270,8 +302,8 @@ export class HeldWork {
 }
 
 /**
- * The context of one dispatch. It creates its abort signals on first use, because many handlers read neither signal,
- * and a transactional completion reads only one.
+ * The context of one dispatch. It creates its two abort signals, `signal` and `givenUp`, on first use, because
+ * many dispatches do not need both.
  */
 class WorkContext implements DispatchContext {
   readonly #work: HeldWork
@@ -327,13 +359,22 @@ export interface PassSummary {
   readonly succeeded: number
   /** Failed, another attempt is scheduled. */
   readonly failed: number
-  /** Dead-lettered, including by the lease call itself. */
+  /**
+   * Messages that became dead letters. This includes those that the store dead-lettered during the lease call,
+   * instead of leasing them.
+   */
   readonly deadLettered: number
-  /** Released without using an attempt: stopped, not started, or destination unavailable. */
+  /**
+   * Messages that were released without using an attempt, for example because of a stop, because they never
+   * started, or because their destination was unavailable.
+   */
   readonly released: number
   /** Lease lost; the message is left to its next owner. */
   readonly leaseLost: number
-  /** The part of `leaseLost` whose dispatch had already ended, so that an outcome was lost. */
+  /**
+   * The number of messages in `leaseLost` that had started to run, and whose outcome could therefore not be
+   * stored.
+   */
   readonly outcomeLost: number
   /** The outcome could not be persisted; the lease expires and the message is dispatched again. */
   readonly persistFailed: number
@@ -341,7 +382,7 @@ export interface PassSummary {
   readonly unfinished: number
 }
 
-/** The counts of two passes together. */
+/** Adds up the outcome counts of two lease calls. */
 export function sumOfPasses(first: PassSummary, second: PassSummary): PassSummary {
   const sum = { ...first }
   for (const name of Object.keys(sum) as (keyof PassSummary)[]) sum[name] += second[name]

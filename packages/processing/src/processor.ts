@@ -44,8 +44,8 @@ export interface Processor extends AsyncDisposable {
   /** Current state. */
   readonly state: ProcessorState
   /**
-   * The number of successes, failures and dead letters that the processor has stored. Each of them can have caused
-   * further work.
+   * The number of successes, failures and dead letters that the processor has stored. Each of them can have
+   * made another message available, such as a follow-up or the next message of its key.
    */
   readonly outcomes?: number
   /**
@@ -61,9 +61,10 @@ export interface Processor extends AsyncDisposable {
   /** Starts the loop; it runs until stopped. */
   readonly start: () => void
   /**
-   * Leases and handles one batch without the loop, for tests and manual hosts. Resolves when every row of the batch is
-   * done. The first call on a processor may also run one suspect after its batch. Messages without a handler are leased
-   * in a separate batch.
+   * Leases and handles one batch without the loop, for tests and manual hosts. Resolves when every row of the
+   * batch is done. If the first call on a processor finds a suspect, it also runs that suspect after its batch,
+   * because a process that makes only one call would otherwise never run it. Messages without a handler are
+   * leased in a separate batch.
    *
    * @throws InvalidOperationError while the loop runs, and after a stop.
    */
@@ -97,7 +98,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   let state: ProcessorState = 'idle'
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
-  /** True once the stop has finished; a hung lease call is no longer awaited. */
+  /**
+   * True once the stop has finished. The processor then counts as idle, even if a lease call is still hanging.
+   */
   let hasEnded = false
   let hasPassed = false
   let isDispatcherAvailable = true
@@ -107,7 +110,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const drains = createDrains()
   const operator = createOperatorControl(options, (what) => {
     if (what === 'limits') leaser.limitsChanged()
-    // Rows that were leased under other limits or pauses must not start.
+    // The queued rows were leased before the operator's change, so the new limits or pauses may forbid them.
+    // Release them.
     if (what !== 'pause' || operator.isPaused) runner.releaseQueued()
     wakeUp.wake()
   })
@@ -249,7 +253,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
-  /** Changes state, ending any pending pause or drain that the new state supersedes. */
+  /**
+   * Changes the state. A pending call of `pause` or `drain` resolves if the new state ends that pause or drain.
+   */
   const enter = (next: ProcessorState): void => {
     state = next
     if (next !== 'draining') drains.end(false)
@@ -336,7 +342,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         random: options.random,
         metrics,
         isDraining: () => state === 'draining',
-        // While leasing is suspended, a drain ends as soon as the running handlers have finished.
+        // While an operator's pause or an unavailable dispatcher prevents leasing, a drain ends as soon as the
+        // running handlers have finished.
         isPaused: () => state === 'paused' || (isSuspended() && (state === 'running' || !isIdle())),
         drains,
         onDrained: () => {

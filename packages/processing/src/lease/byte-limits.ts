@@ -10,15 +10,16 @@ export interface ByteShare {
   /** The byte limit of the loop's next lease call. */
   nextBatchBytes(): number
   /**
-   * Whether the rows that have not started take as many bytes as a whole batch. The processor then leases only one row
-   * per ordering key. Otherwise the rows behind a few slow handlers would use up the share, and stall all other keys.
+   * Whether the bodies of the queued rows take a quarter of this processor's byte limit, or more. The processor
+   * then leases only one row per ordering key. Otherwise the rows that wait behind a few slow handlers would
+   * use up the limit, and no other key could be leased.
    */
   hasLargeQueue(): boolean
   /** Reserves `bytes` while a lease call is in flight, so that other processors do not count on the same bytes. */
   reserve<T>(bytes: number, lease: () => Promise<T>): Promise<T>
-  /** Has to be called after a row was removed. */
+  /** Wakes the processors that wait for free bytes. Call it whenever this processor stops holding a row. */
   freed(): void
-  /** Leaves the budget, so that the other processors can use this share. */
+  /** Removes this processor from those that share `maxHeldBytes`, so that the others can use its bytes. */
   close(): void
 }
 
@@ -29,7 +30,7 @@ interface Member {
 
 interface Budget {
   readonly members: Set<Member>
-  /** One callback for each member that has found no room. */
+  /** One callback for each processor that has reached its byte limit, and waits until it may lease again. */
   readonly waiting: Set<() => void>
 }
 
@@ -41,13 +42,15 @@ const budgets = processWide('byteBudgets', () => new WeakMap<object, Budget>())
  */
 const batchShare = 1 / 4
 /**
- * The fraction of a budget that is divided evenly among its processors and never lent, since a hung handler does not
- * give bytes back.
+ * The fraction of `maxHeldBytes` that is reserved in equal parts for the processors that share it. With 64 MiB
+ * and four processors, each can always hold 8 MiB. No processor may borrow the reserved part of another,
+ * because a hung handler would never give those bytes back.
  */
 const guaranteedShare = 1 / 2
 
 /**
- * Adds a processor to a byte budget, and returns its share. The only processor of a budget has all of `maxHeldBytes`.
+ * Returns a processor's share of `maxHeldBytes`. Processors with the same `sharedBudget` object divide that
+ * limit among them. A processor that is alone has all of it.
  */
 export function createByteShare(
   { maxHeldBytes, sharedBudget = {} }: { readonly maxHeldBytes: number; readonly sharedBudget?: object },

@@ -24,12 +24,16 @@ export interface Demand {
    * row of their key.
    */
   mostPerKey(behind: number): number
-  /** Records the duration of one pass. */
+  /**
+   * Records how long it took to finish all `rows` of one leased batch, in order to estimate the speed of the
+   * handlers.
+   */
   observe(rows: number, durationMs: number): void
 }
 
 /**
- * The processor keeps rows for this many milliseconds of work in advance. That is about the round trip of a lease call.
+ * The processor prefetches enough rows to keep its handlers busy for this many milliseconds, which is about the
+ * round trip of a lease call.
  */
 const aheadMs = 20
 
@@ -37,23 +41,26 @@ const aheadMs = 20
 const longestBatchMs = 1000
 
 /**
- * Up to this many batches may be unfinished, and as many may wait to be settled, so that leasing, dispatching and
- * settling overlap.
+ * The rows of up to this many batches may be queued or running, and as many again may wait for their outcomes
+ * to be stored. This lets leasing, dispatching and settling overlap.
  */
 const batches = 3
 
 /**
- * Adapts prefetching to the speed of the handlers: fast handlers find rows waiting, and slow handlers leave rows to
- * other instances. The number of prefetched rows is at least `concurrency`, but at most `batchSize`. Finished rows do
- * not block leasing while settling keeps up; otherwise a relay would stall on every settle.
+ * Adapts prefetching to the speed of the handlers: fast handlers find rows waiting, and slow handlers leave
+ * rows to other instances. The number of prefetched rows is at least `concurrency`, but at most `batchSize`.
+ * Rows that only wait for their outcome to be stored block leasing only when they amount to three batches;
+ * otherwise a relay would stall on every settle.
  *
- * The row limit of a lease call starts at `concurrency`. It doubles after a full batch was consumed quickly, and
- * shrinks after a slow batch. A failed call halves it, down to one row, since many large messages may not arrive in
- * time.
+ * The row limit of a lease call starts at `concurrency`. It doubles if the next call follows a full batch
+ * within a second. Otherwise it shrinks to the number of rows that took a second: 100 rows in four seconds give
+ * a limit of 25. A failed call halves it, down to one row, because the call may have timed out on too many
+ * large messages.
  *
- * Rows that wait for an earlier row of their key do not block leasing, or one slow key would stall all others. There is
- * room for two batches of such rows, and each key gets a quarter of the room that is left. If one key took all of the
- * room, the other keys would need a lease call per message.
+ * Rows that wait for an earlier row of their key do not block leasing, or one slow key would stall all others.
+ * There is room for two batches of such rows, and each key gets a quarter of the room that is left. For
+ * example, with a `batchSize` of 100 and 120 such rows, the next call leases at most (200 - 120) / 4 = 20 rows
+ * per key. If one key took all of the room, the other keys would need a lease call per message.
  */
 export function createDemand({
   concurrency,
@@ -80,7 +87,8 @@ export function createDemand({
       )
     },
     limit(nowMs) {
-      // Elapsed time reflects handler speed only if there was a backlog throughout.
+      // The time since the last call measures the speed of the handlers only if that call returned a full
+      // batch. Otherwise the handlers may have been idle.
       if (wasFull) {
         const lastedMs = nowMs - lastMs
         const fitting = lastedMs > longestBatchMs ? (limit * longestBatchMs) / lastedMs : 2 * limit
@@ -91,7 +99,8 @@ export function createDemand({
       return Math.min(limit, ceiling)
     },
     leased(rows, more) {
-      // Half of the limit counts as a full batch, because a store may split the limit between due and new messages.
+      // Half of the limit counts as a full batch, because a store may reserve one part of the limit for delayed
+      // messages that have become due, and the rest for new messages.
       wasFull = more && rows >= limit / 2
       ceiling = Math.min(batchSize, 2 * ceiling)
     },
@@ -114,8 +123,8 @@ export interface Prefetch {
   /** Records a leased batch. */
   leased(envelopes: readonly LeasedEnvelope[]): void
   /**
-   * Releases the queued rows that must not wait, and starts the timer for the others. Call it after the free slots were
-   * filled.
+   * Releases the queued rows that a crash would make dead letters before they have ever run. Also starts the
+   * timer that releases the other rows if they wait too long. Call it after the free slots were filled.
    */
   watchQueue(): void
   /** Cancels its timer. */
@@ -131,10 +140,16 @@ interface PrefetchOptions {
   readonly runner: Runner
 }
 
-/** A row that waits for a slot at two consecutive checks is released. */
+/**
+ * The interval at which the queued rows are checked. A row that is waiting for a slot at two consecutive checks
+ * is released, so it waits for two to four seconds.
+ */
 const checkMs = 2000
 
-/** Prefetching resumes when the slots have been filled this many times within `checkMs`. */
+/**
+ * Suspended prefetching resumes when this many times `concurrency` dispatches have started within `checkMs`:
+ * with 10 slots, 80 dispatches in two seconds.
+ */
 const resumeTurns = 8
 
 /**
@@ -175,8 +190,8 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
     const behind = new WeakSet(queue.listBehind())
     timer = clock.schedule(checkMs, () => {
       timer = undefined
-      // A suspect is not released. It is the next row to start, and would otherwise have to wait for the suspects' turn
-      // again.
+      // A suspect is not released. It is the next row to start, and after a release it would have to wait until
+      // the instance next pauses its other work for a suspect.
       release((work) => waiting.has(work) && !work.envelope.suspect)
       if (runner.freeSlots === 0)
         runner.release(queue.takeBehind((work) => mayRelease(work) && behind.has(work)))

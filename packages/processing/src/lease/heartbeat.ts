@@ -10,8 +10,9 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Makes each local processor of this store renew its leases, if one of its running messages is past its local lease
-   * expiry. Otherwise the next lease call could return a message that is still running. Rejects if a renewal fails.
+   * Makes each processor of this store in this process renew its leases, if it is running a message whose lease
+   * has expired by this process's clock. Otherwise the next lease call could return a message that is still
+   * running. Rejects if a renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */
@@ -25,9 +26,9 @@ interface HeartbeatOptions {
   readonly store: Pick<CompleteStore, 'given' | 'renew' | 'checkLeases'>
   readonly held: HeldLeases
   readonly leaseCalls: LeaseCalls
-  /** Interval in milliseconds. */
+  /** The interval between renewals, in milliseconds. */
   readonly heartbeatMs: number
-  /** Interval of the checks between renewals, in milliseconds. */
+  /** How often to ask the store, between renewals, whether the leases are still held, in milliseconds. */
   readonly leaseCheckMs?: number | undefined
   /** Duration of a lease in milliseconds. */
   readonly leaseMs: number
@@ -40,7 +41,10 @@ interface HeartbeatOptions {
 /** Per store, each local processor's callback for renewing its expired leases. */
 const renewals = processWide('leaseRenewals', () => new WeakMap<object, Set<() => Promise<void>>>())
 
-/** Renews all held leases, queued rows included, in one statement. A hung renewal does not delay local expiry. */
+/**
+ * Renews all held leases, queued rows included, in one statement. If that statement hangs, the handlers are
+ * still aborted when their leases expire by this process's clock.
+ */
 export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const { store, held, leaseCalls, heartbeatMs, leaseMs, clock, errorLog, abortWaitMs } = options
   const { leaseCheckMs = Infinity } = options
@@ -55,7 +59,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
   const beat = (): void => {
     timer = undefined
-    // A late heartbeat means that this process stalled: try to renew before expiring leases locally.
+    // If this heartbeat is late by more than one interval, the process has been standing still. The store may
+    // still accept a renewal, so try that before aborting the handlers whose leases have expired.
     const stoodStill = clock.monotonic() - dueAt > heartbeatMs
     if (!stoodStill) expireLocally()
     renewNow()
@@ -68,8 +73,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
   const stillHeld = (): readonly HeldWork[] => held.all().filter((work) => !work.lostInStore)
   /**
-   * Reads which leases are still held, and tries to renew only the doubtful ones. Renewing all would update their rows,
-   * which fails the transaction of a handler under REPEATABLE READ.
+   * Reads which leases are still held, and tries to renew only those that the store does not report as held.
+   * Renewing all would update their rows, which fails the transaction of a handler under REPEATABLE READ.
    */
   const check = async (): Promise<void> => {
     const works = stillHeld()
@@ -126,7 +131,10 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       forgetPastFailure()
     }
   }
-  /** Clears the renewal failure when no leases are held, since no successful renewal will follow to clear it. */
+  /**
+   * Removes a failed renewal from the processor's health once no leases are held. Normally the next successful
+   * renewal does that, but without leases there is none.
+   */
   const forgetPastFailure = (): void => {
     if (held.size === 0) errorLog.forget('renewal')
   }
@@ -148,8 +156,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     ensureChecking()
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
-    // Beat sooner if a lease expires first. After that expiry, other processors can lease the message and the later
-    // messages of its key.
+    // If a lease expires before the next heartbeat, run the heartbeat at that expiry, so that the handler is
+    // aborted in time. From then on, other processors can lease the message and the later messages of its key.
     let delayMs = heartbeatMs
     for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
     dueAt = now + delayMs

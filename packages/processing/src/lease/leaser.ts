@@ -25,7 +25,7 @@ import { createDemand, type Demand, type Prefetch } from './demand.ts'
 import type { Heartbeat } from './heartbeat.ts'
 import type { OperatorControl } from './operator-control.ts'
 
-/** A started pass and its batch. */
+/** The rows that one lease call has returned, and the counter of their outcomes. */
 export interface LeasedPass {
   /** Counts the outcomes of the batch's rows. */
   readonly pass: Pass
@@ -40,15 +40,15 @@ export type LeaseExcept = (except: readonly ContractSelector[], limit: number) =
 export interface Leaser {
   /** Leases the next batch of the loop, whose size follows the speed of the handlers. */
   readonly leaseAhead: (lookAheadMs: number) => Promise<LeasedPass>
-  /** Leases up to `limit` rows, for a pass without the loop. */
+  /** Leases up to `limit` rows for `processPending`, which works without the loop. */
   readonly leaseUpTo: (limit: number) => Promise<LeasedPass>
   /** Leases rows that no instance handles. */
   readonly leaseUnhandled: LeaseExcept
-  /** Whether another batch may be held now. */
+  /** Whether the limits on held rows and bytes allow another lease call now. */
   readonly hasRoom: () => boolean
   /**
-   * Like `hasRoom`, but called by the loop just before it leases. Also reserves a slot of a shared `concurrency`, and
-   * sets `awaitsRoom`.
+   * Like `hasRoom`, but called by the loop just before it leases. If several processors share one
+   * `concurrency`, it also reserves one of their slots. Sets `awaitsRoom` if the answer is false.
    */
   reserveRoom(): boolean
   /**
@@ -57,19 +57,20 @@ export interface Leaser {
    */
   readonly awaitsRoom: boolean
   /**
-   * Whether the store has promised, with its last batch, to signal all further work. A success then need not be
-   * followed by a poll.
+   * Whether the store has promised, with its last batch, to send a work signal for each message that becomes
+   * available, including one that was waiting for an earlier message of its key. The loop then need not poll
+   * after a success.
    */
   readonly isWatched: boolean
   /** The number of dead letters that the store has made during this processor's lease calls. */
   readonly deadLettered: number
   /** Shrinks the next batch after a failed call. */
   failed(): void
-  /** Sizes the batches anew, after an operator has changed the limits. */
+  /** Restarts the calculation of the batch size, after an operator has changed the limits. */
   limitsChanged(): void
 }
 
-/** The parts of a processor that a lease involves. */
+/** The components and callbacks of a processor that the leaser uses. */
 interface LeaserParts {
   /** Owner written into the leases. */
   readonly owner: string
@@ -94,9 +95,15 @@ interface LeaserParts {
   readonly metrics: ProcessorMetrics
   readonly backlog: BacklogGauge
   readonly progress: Progress
-  /** False while the processor is paused, suspended or stopping. */
+  /**
+   * False while the processor is paused or stopping, or while its dispatcher is unavailable, as for a relay
+   * without its broker.
+   */
   readonly mayLease: () => boolean
-  /** Whether the processor is in the state `running`, and not suspended. */
+  /**
+   * Whether the processor is in the state `running`, no operator has paused it, and its dispatcher is
+   * available.
+   */
   readonly isRunning: () => boolean
   /** Whether the processor was started. */
   readonly hasLoop: () => boolean
@@ -132,7 +139,10 @@ interface LeaseSettings {
  */
 const shortRunsPerTurn = 8
 
-/** A processor that has held messages for this long without a break offers no free slots, so that slow work spreads over instances. */
+/**
+ * A processor that has held messages for this long without a break tells the store that it has no free slots.
+ * The store then leaves new messages to other instances, so that slow work spreads over them.
+ */
 const longestBusyMs = 500
 
 const leaseExpiredOrKeyParked = { category: 'UNKNOWN', code: 'LEASE_EXPIRED_OR_KEY_PARKED' } as const
@@ -166,8 +176,8 @@ export function createLeaser<TTransaction>(
         bytes.reserve(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
       )
       record(leased, size)
-      // A stop, a pause or a change of limits during the lease call has released only the rows that were queued at that
-      // time. Release this batch too.
+      // If a stop, a pause or a change of limits came during the lease call, it has released only the rows that
+      // were queued at that time. The rows of this batch have to be released too.
       if (parts.releasesQueued() || !isCurrent(settings)) runner.releaseQueued()
       // Let the loop start the next lease call first, so that it overlaps with handling this batch.
       else if (leased.batch.more) onNextTurn(runner.pump)
@@ -183,12 +193,14 @@ export function createLeaser<TTransaction>(
     const isClaim = size.claim !== undefined
     const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
-    // A claim must reach the store before this function first yields. It can skip the renewal, because it leases only
-    // new rows, none of which can be running here.
+    // A claim (a lease of new rows that the store has named) must reach the store before the first `await` of
+    // this function. It can skip the renewal, which only keeps a call from leasing a row that is still running
+    // here. A new row cannot be running.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs
-    // This call counts an attempt for each row that it returns, so that a crash uses one. Only a release refunds it.
+    // This call counts an attempt for each row that it returns, so the attempt is counted even if the process
+    // then crashes. Only a release refunds it.
     const batch = await store.lease(requestOf(size, settings, handles))
     // Wait for one turn of the event loop, so that the code which sent a claimed message gets its id before the handler
     // starts.
@@ -222,7 +234,8 @@ export function createLeaser<TTransaction>(
       ...(hasShortRuns && { runsPerTurn: Math.min(options.maxPerKey, shortRunsPerTurn) }),
       ...size,
       onKeyDeadLetter,
-      // No handler runs for unhandled rows, so the limits of the group do not apply to them.
+      // With `except`, the call leases rows for which no instance has a handler. The limits of the group do not
+      // apply to them, since no handler will run.
       ...(except === undefined
         ? { ...leaseFeaturesOf({ group, fairTenants, ...limits }), ...(handles && { handles }) }
         : { ...leaseFeaturesOf({ group }), except }),
@@ -254,7 +267,8 @@ export function createLeaser<TTransaction>(
   function logDeadLetters({ parked, parkedMessages = [] }: LeaseBatch): void {
     for (const { id, contractName, category, code } of parkedMessages)
       errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
-    // With `park`, the cause may also be an earlier dead letter of the same key.
+    // With `onKeyDeadLetter: 'park'`, the store also dead-letters the messages behind a dead letter of their
+    // key, so an expired lease is not the only possible cause.
     const cause = onKeyDeadLetter === 'park' ? leaseExpiredOrKeyParked : leaseExpired
     const count = parked - parkedMessages.length
     if (count > 0) errorLog.deadLettered({ ...cause, count })
@@ -302,9 +316,9 @@ export function createLeaser<TTransaction>(
     return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
   }
   /**
-   * Offers the free slots to the store, which may then claim new rows for this processor without a poll. The offer ends
-   * when the limits or pauses change. Claimed rows may have to wait for a slot, so slots are offered only while
-   * prefetching is allowed.
+   * Creates the object through which the store can ask this processor for its free slots, and make it lease new
+   * rows without a poll (a claim). The object reports no free slots once the limits or pauses have changed. It
+   * also reports none while prefetching is not allowed, because claimed rows may have to wait for a slot.
    */
   function offerSlots(): SlotOffer {
     const offered = { limits: operator.limits, paused: operator.pausedContracts }
@@ -359,9 +373,9 @@ export function createLeaser<TTransaction>(
 }
 
 /**
- * Aborts the running dispatches of a pass when the store revokes its guard, which means that the leases may end early.
- * The leases are still renewed, so a handler that ignores its signal completes its message unless another process has
- * taken it.
+ * Aborts the running dispatches of one leased batch when the store signals that their leases may end early, as
+ * after a lost connection. The leases are still renewed, so a handler that ignores its signal completes its
+ * message unless another process has taken it.
  */
 function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases): void {
   const abort = (): void => {
@@ -373,12 +387,15 @@ function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases
   })
 }
 
-/** The result of a lease call that was not made. */
+/** Returns an empty result, for use when the lease call is skipped. */
 export function emptyPass(): LeasedPass {
   return { pass: startPass(0, 0), batch: { envelopes: [], parked: 0, more: false } }
 }
 
-/** Whether nothing was due. A batch withheld by the suspect gate or a limit does not count: messages may still be due. */
+/**
+ * Whether a lease call has found that no message is due. An empty batch does not prove that if the store has
+ * held messages back, because of a suspect or a limit, or has ended its search early.
+ */
 export function isEmpty({ envelopes, more, withheld, limitedBy, hasLimitedTenants }: LeaseBatch): boolean {
   return (
     envelopes.length === 0 &&
@@ -389,7 +406,10 @@ export function isEmpty({ envelopes, more, withheld, limitedBy, hasLimitedTenant
   )
 }
 
-/** Starts a pass over `leased` rows. */
+/**
+ * Creates the counter for the outcomes of one lease call, which has leased `leased` rows and dead-lettered
+ * `parked` others.
+ */
 function startPass(leased: number, parked: number): Pass {
   const counts = {
     leased,

@@ -18,17 +18,20 @@ import type { PassSummary } from '../held-work.ts'
 
 /** The metrics of one processor. Their names depend on whether it works on an inbox or an outbox. */
 export interface ProcessorMetrics {
-  /** Counts a finished pass. */
+  /**
+   * Counts a finished pass, that is, one leased batch whose rows have all ended, and the outcomes of those
+   * rows.
+   */
   passed(summary: PassSummary): void
   /** Counts a failed attempt of a workflow's step. */
   stepFailed(): void
-  /** Counts a fault of the loop. */
+  /** Counts an error in the loop that leases messages. */
   readonly loopError: () => void
   /** Records the duration of one dispatch in milliseconds. */
   dispatched(durationMs: number, contract: string): void
 }
 
-/** 0 running, 1 paused, 2 draining. */
+/** The value of the gauge for a processor's state: 0 is running, 1 is paused, and 2 is draining. */
 export type ProcessorStateGauge = 0 | 1 | 2
 
 /**
@@ -37,7 +40,10 @@ export type ProcessorStateGauge = 0 | 1 | 2
  */
 const maxContracts = 100
 
-/** Binds the instruments of an axis; `readState` feeds the state gauge until `dispose`. */
+/**
+ * Creates the metrics of a processor of an inbox or outbox. The gauge for the processor's state calls
+ * `readState`, until `dispose` is called.
+ */
 export function createProcessorMetrics(
   axis: Axis,
   telemetry: Telemetry,
@@ -85,7 +91,7 @@ export function createProcessorMetrics(
 /** State of a processor. */
 export type ProcessorState = 'idle' | 'running' | 'paused' | 'draining' | 'stopped'
 
-/** What the state gauge shows. */
+/** The value that the gauge reports for each state of a processor. With `undefined`, it reports nothing. */
 export const gaugeOf: Readonly<Record<ProcessorState, ProcessorStateGauge | undefined>> = {
   idle: undefined,
   running: 0,
@@ -131,8 +137,8 @@ export function createBacklogGauge({
   )
   return {
     leased({ limitedBy, more, hasLimitedTenants }) {
-      // A full batch keeps the previous reason, because a group at its limit alternates between full and limited
-      // batches.
+      // If more rows are due but the store names no limit, keep the previous reason. A group at its limit
+      // alternates between such batches and batches that name the limit, so the gauge would otherwise flicker.
       last = limitedBy ?? (more ? (last ?? 'concurrency') : undefined)
       if (hasLimitedTenants === true) last ??= 'tenantLimits'
     },
@@ -154,14 +160,14 @@ interface QueueGaugesOptions {
 
 /** Gauges of a queue. */
 export interface QueueGauges {
-  /** Runs the first query, so that the first collection has values. */
+  /** Runs the first query, so that the gauges have values when they are first read. */
   readonly start: () => void
   readonly close: () => void
 }
 
 /** How long query results are cached. */
 const freshMs = 10_000
-/** Counts older than this are not reported. */
+/** While the queries fail, cached counts that are older than this are not reported. */
 const knownMs = 60_000
 /** Query timeout. */
 const queryTimeoutMs = 30_000
@@ -186,7 +192,10 @@ function queryCounts(
   return query
 }
 
-/** Registers the gauges. A collection reads cached counts and refreshes stale ones in the background. */
+/**
+ * Registers the gauges. Reading a gauge returns the cached counts. If the last query began at least ten seconds
+ * ago, it also starts a new one in the background.
+ */
 export function createQueueGauges({
   store,
   telemetry,
@@ -215,7 +224,8 @@ export function createQueueGauges({
   const read = (value: (counts: StatusCounts) => number) => (): number | undefined => {
     const nowMs = clock.monotonic()
     if (!closed && nowMs - refreshedAtMs >= freshMs) void refresh()
-    // Drop old counts only if queries fail: cached counts are normally as old as the collection interval.
+    // Old counts are dropped only if queries fail. Their age alone shows no fault: only a read of the gauges
+    // refreshes them, so they are normally as old as the interval between two reads.
     return known === undefined || (isFailing && nowMs - known.atMs > knownMs)
       ? undefined
       : value(known.counts)

@@ -95,7 +95,8 @@ async function ended(
   options: DispatchOptions,
 ): Promise<DispatchOutcome> {
   let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
-  // The runner has already given this dispatch up, and has called the `abandon` hook. The result is ignored.
+  // If the row is no longer running, the runner has stopped waiting for this dispatch, and has already called
+  // the `abandon` hook. The result is then ignored.
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }
@@ -109,12 +110,12 @@ async function ended(
 export const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 /**
- * The outcome of a dispatch that a stop has aborted. The concluder recognizes this object by its identity, and counts
- * the aborted run.
+ * The outcome of a dispatch that a stop has aborted. It has the same fields as `notRun`, but settle/conclude.ts
+ * recognizes this object by its identity, and counts how often stops have aborted the message.
  */
 export const abortedByStop: DispatchOutcome = { ...notRun }
 
-/** The outcome of a dispatch that was not done within its execution budget. */
+/** The outcome of a dispatch that has exceeded its timeout (`executionBudgetMs`). */
 export const overBudget: Extract<DispatchOutcome, { readonly kind: 'failed' }> = {
   kind: 'failed',
   failure: executionBudgetExceeded,
@@ -139,7 +140,10 @@ export async function afterSuccess(
   }
 }
 
-/** A dispatch that was cancelled by a stop is not a failure and uses no attempt. */
+/**
+ * Whether a dispatch has failed only because a stop cancelled it. That does not count as a failure, and uses no
+ * attempt.
+ */
 export function wasStopped(work: HeldWork, outcome: DispatchOutcome): boolean {
   if (outcome.kind !== 'failed' || !work.context.stopping.aborted) return false
   return work.cancelled || outcome.failure.category === 'CANCELLED'

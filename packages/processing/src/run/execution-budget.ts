@@ -4,7 +4,9 @@ import type { HeldWork } from '../held-work.ts'
 import type { HeldLeases } from '../held-leases.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
 
-/** Aborts dispatches that exceed their execution budget, and abandons those that ignore an abort. */
+/**
+ * Aborts dispatches that exceed their timeout, and stops waiting for those that do not end after the abort.
+ */
 export interface ExecutionWatch {
   /** Starts the timer if any rows are held. */
   ensureWatching(): void
@@ -22,7 +24,10 @@ interface ExecutionWatchOptions {
   readonly clock: Clock
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits
-  /** Logs, at most every ten minutes, that every slot has run the same dispatch for over five minutes. */
+  /**
+   * Logs a warning, at most every ten minutes, if each slot has been occupied by one dispatch for over five
+   * minutes.
+   */
   readonly errorLog: ErrorLog
   /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
   readonly onGivenUp: (work: HeldWork) => void
@@ -31,7 +36,8 @@ interface ExecutionWatchOptions {
 const standstillMs = 300_000
 
 /**
- * Creates the watch of one processor. It uses one timer, set to the earliest deadline, instead of a timer per message.
+ * Creates the component that enforces the timeouts of one processor. It uses one timer, set to the earliest
+ * deadline, instead of a timer per message.
  */
 export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionWatch {
   const { held, clock, executionBudgetMs, abortWaitMs, heartbeatMs, onGivenUp } = options
@@ -96,16 +102,16 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
 }
 
 /**
- * Limits the slots used by messages that previously exceeded their execution budget. A hung handler holds its slot for
- * the whole budget, which is longer than the backoff, so retries could otherwise fill every slot.
+ * Limits the slots used by messages that have timed out before. A hung handler holds its slot for its whole
+ * timeout, which is longer than the backoff, so the retries of such messages could otherwise fill every slot.
  */
 export interface OverdueShare {
   /**
-   * Whether a message may start. False if the message has timed out before, and such messages already use their share
-   * of the slots.
+   * Whether a message may start. False if the message has timed out before, and such messages already use a
+   * quarter of the slots.
    */
   enter(messageId: string): boolean
-  /** Records the end of a dispatch; `overdue`: it exceeded its budget. */
+  /** Records the end of a dispatch. `overdue` is true if the dispatch has exceeded its timeout. */
   leave(messageId: string, overdue: boolean): void
 }
 
@@ -115,7 +121,10 @@ const maxRemembered = 10_000
 export function createOverdueShare(concurrency: () => number): OverdueShare {
   const share = (): number => Math.max(1, Math.floor(concurrency() / 4))
   const timedOut = new Set<string>()
-  /** Kept separately, since `timedOut` may be cleared while these messages run. */
+  /**
+   * The running messages that have timed out before. They cannot be derived from `timedOut`, which is cleared
+   * when it grows too large.
+   */
   const running = new Set<string>()
   return {
     enter(messageId) {

@@ -14,8 +14,9 @@ export interface RunQueue {
   /** The number of rows that wait for an earlier row of their key. */
   readonly behind: number
   /**
-   * Queues a row behind the other rows of its key. Two kinds of rows go ahead of other keys: a suspect, because it
-   * blocks other leasing, and a row on its last retry, because a crash would use that attempt up.
+   * Queues a row behind the other rows of its key. Two kinds of rows go ahead of other keys. One is a suspect,
+   * because no other work is leased while it is held. The other is a row on its last retry, because a crash
+   * while it waits would make it a dead letter without that retry.
    */
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
@@ -25,13 +26,16 @@ export interface RunQueue {
    * the consecutive rows of each key. If a row does not fit, the later rows of its key are not taken either.
    */
   takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
-  /** Queues the later rows of a `KeyRun` again, directly behind its first row. */
+  /**
+   * Takes consecutive rows of one ordering key, and queues all but the first again, so that they directly
+   * follow the first.
+   */
   putBehind(run: KeyRun): void
   /** Puts rows back at the front of the queue. Each must have been taken as the first row of its key. */
   putFirst(works: readonly HeldWork[]): void
   /** The next queued row of this row's key. */
   successorOf(work: HeldWork): HeldWork | undefined
-  /** Makes the next row of this row's key startable. */
+  /** Lets the next row of this row's ordering key start as soon as a slot is free. */
   advanceKey(work: HeldWork): void
   /** Whether the row's key has no queued or running rows left, so that more of them can be leased. */
   hasFreed(work: HeldWork): boolean
@@ -39,7 +43,10 @@ export interface RunQueue {
   cutKey(work: HeldWork): HeldWork[]
   /** The rows that wait only for a slot. */
   listStartable(): HeldWork[]
-  /** Removes and returns the startable rows that match, each followed by the rows behind it. */
+  /**
+   * Removes and returns the matching rows among those that wait only for a slot. Each is followed by the later
+   * rows of its ordering key.
+   */
   takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
   /** The rows that wait for an earlier row of their key. */
   listBehind(): HeldWork[]
@@ -81,8 +88,8 @@ export function createRunQueue(): RunQueue {
   const takeStartable: RunQueue['takeStartable'] = (matches) =>
     [...urgent.take(matches), ...ready.take(matches)].flatMap((work) => [work, ...cutKey(work)])
   const takeBehind: RunQueue['takeBehind'] = (matches) => {
-    // The lanes are emptied but not deleted. Each still has a startable or running row, for which later rows have to
-    // wait.
+    // The list of each ordering key is emptied, but stays in `lanes`. The first row of that key is still
+    // running or waiting for a slot, and the entry makes new rows of the key wait for it.
     const taken = [...lanes.values()].flatMap((behind) => (behind.every(matches) ? behind.splice(0) : []))
     waitingInLanes -= taken.length
     return taken

@@ -60,12 +60,15 @@ interface RunnerOptions extends DispatchOptions {
 }
 
 /**
- * Limit on dispatches started per tick. Starting a whole batch at once would keep all its parsed bodies in memory
- * together, which costs more than parsing them.
+ * The most dispatches that are started without yielding in between. Starting a whole batch at once would keep
+ * all its parsed bodies in memory together, which costs more than parsing them.
  */
 const startsAtOnce = 16
 
-/** Release delay for a message that timed out before, when such messages already use their share of slots. */
+/**
+ * Messages that have timed out before may use only a quarter of the slots. If those are in use, a further such
+ * message is released with this delay.
+ */
 const overdueRestMs = 5000
 
 const exhausted: DispatchOutcome = {
@@ -88,7 +91,10 @@ export function createRunner(options: RunnerOptions): Runner {
   let starts = 0
   /** Slots in use. */
   let running = 0
-  /** The rows that run in a batch, apart from the first row of each batch, which has the slot. */
+  /**
+   * The number of running rows that use no slot of their own. A batch uses one slot, so a batch of five rows
+   * adds four.
+   */
   let joined = 0
   let pumping = false
 
@@ -171,8 +177,8 @@ export function createRunner(options: RunnerOptions): Runner {
       // Log the error here. If it occurs only when several messages run together, no smaller batch will report it.
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         errorLog.report('a batch, now retried in smaller ones,', outcome.error)
-      // Each new run needs a token of the rate limit, and only a lease takes a token. So under a rate limit, the rows
-      // are released and leased again.
+      // Each new run has to count towards the rate limit, which only a lease call does. So under a rate limit,
+      // the rows are released and leased again.
       if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
         queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)
@@ -233,7 +239,8 @@ export function createRunner(options: RunnerOptions): Runner {
       errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       const batch = [...runningBatches].find(({ works }) => works.includes(work))
       if (batch !== undefined) {
-        // Let the store roll the batch back first, because the next runs send follow-ups with the same ids.
+        // Let the store roll the batch back first, because its messages will run again and send follow-ups with
+        // the same ids, which would conflict with the uncommitted ones.
         onNextTurn(() => {
           finishBatch(batch, undefined)
         })

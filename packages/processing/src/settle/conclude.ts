@@ -35,8 +35,8 @@ import { settlementOf } from './retry-policy.ts'
 import type { ReleaseCallback, SettleCallback, Settler } from './settler.ts'
 
 /**
- * Finishes the rows of a processor: hands their outcomes to the settler, and forgets the rows when the store has
- * answered.
+ * Finishes the rows of a processor: has their outcomes written to the store, and stops holding each row when
+ * the store has answered.
  */
 export interface Concluder {
   /** Successes, failures and dead letters stored so far. */
@@ -62,7 +62,10 @@ interface ConcluderOptions {
   readonly failures: Failures
   readonly errorLog: ErrorLog
   readonly progress: Progress
-  /** The pass over the messages that no instance handles, if there is one. */
+  /**
+   * The periodic search for messages that no instance has a handler for, if this processor runs one. `waits`
+   * tells it that such a message has to wait, and returns the delay for its release.
+   */
   readonly unhandled: { waits(message: StoredMessage, delayMs: number): number } | undefined
   readonly clock: Clock
   /** Called when a stored success has let the next row of its key start. */
@@ -74,8 +77,9 @@ interface ConcluderOptions {
 }
 
 /**
- * The backoff of a message that stops keep aborting. An abort is not a failure, so the handler's backoff does not
- * apply. It has no jitter, so that a stop can release its rows with one statement.
+ * The backoff of a message whose handler is aborted again and again because its processor stops. An abort is
+ * not a failure, so the handler's backoff does not apply. This backoff has no jitter, so that a stop can
+ * release its rows with one statement.
  */
 const abortBackoff = { initialDelayMs: 1000, maxDelayMs: 60_000, jitter: 'none' } as const
 /** Jitter is rounded to this many values, because releasing rows takes one statement for each distinct delay. */
@@ -115,7 +119,8 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   }
   function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
     if (settled.kind === 'succeeded') failures.succeeded(work)
-    // Rejected messages bypass the timeout budget: a retry would not help.
+    // `timeoutBudget` can give another run to a message that has failed. It never does so for a rejected
+    // message, because a retry would not help.
     else if (
       settled.kind === 'deadLettered' &&
       outcome.kind === 'failed' &&
@@ -135,8 +140,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     else releaseRestOfKey(work)
   }
   /**
-   * Lets the next row of an ordering key start after a success that is not stored yet. The next row starts at once if
-   * the processor will store its outcome too. Otherwise it starts when this success is stored; see `PlainContracts`.
+   * Lets the next row of an ordering key start after a success that is not stored yet. The next row starts at
+   * once if the processor will store its outcome too. If its handler may complete it in a transaction instead,
+   * it starts only when this success is stored, because it would otherwise have to wait for that inside its
+   * transaction.
    */
   function continueKey(work: HeldWork): void {
     plainContracts.record(work, 'processor')
@@ -153,9 +160,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
   /**
-   * Handles a commit whose result is unknown. If the handler's writes and the completion were in one transaction, a
-   * retry is scheduled, which the store refuses if the commit did succeed. Otherwise, and on the last attempt, the
-   * lease is left to expire. After the last attempt, that makes the message a dead letter if the commit had failed.
+   * Handles a commit whose result is unknown. If the handler's writes and the completion were in one
+   * transaction, a retry is scheduled, which the store refuses if the commit did succeed. Otherwise, and on the
+   * last attempt, the lease is left to expire. If the commit of the last attempt did fail, the expiry makes the
+   * message a dead letter.
    */
   function retryUnconfirmed(work: HeldWork, outcome: DispatchOutcome): void {
     releaseRestOfKey(work)
@@ -204,16 +212,18 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     releaseRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
   }
   /**
-   * Releases a row with a backoff that grows as if each refunded run had used an attempt. `adjust` gets that backoff,
-   * and returns the delay to apply.
+   * Releases a row with a backoff that grows as if each refunded run had used an attempt. For example, the
+   * third refunded run of attempt 5 gets the backoff of attempt 7. `adjust` gets that backoff, and returns the
+   * delay to apply.
    */
   function refundAfterBackoff(work: HeldWork, adjust: (backoffMs: number) => number): void {
     countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
   }
   /**
-   * Releases a row whose last attempt has failed, because `timeoutBudget` allows no more dead letters. The number of
-   * such extra runs has no limit, so the delay that the handler asked for (`askedMs`) can lengthen the backoff, but not
-   * shorten it.
+   * Releases a row whose last attempt has failed, but for which `timeoutBudget` allows no dead letter. The
+   * delay that the handler asked for (`askedMs`) can lengthen the backoff, but not shorten it. The number of
+   * such extra runs has no limit, so a short delay could otherwise repeat the handler rapidly throughout an
+   * outage.
    */
   function refundLastAttempt(work: HeldWork, askedMs = 0): void {
     const { maxAttempts } = work.policy.override ?? {}
@@ -232,8 +242,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
   /**
-   * Counts a refunded run in the store, and then releases the row and the later rows of its key. Because the store
-   * keeps the count, the delay keeps growing across instances and restarts.
+   * Increments the store's count of the runs of this message that have used no attempt, and then releases the
+   * row and the later rows of its key. Because the store keeps the count, the delay keeps growing across
+   * instances and restarts.
    */
   function countAndRelease(work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void {
     const works = [work, ...queue.cutKey(work)]
@@ -329,7 +340,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   }
 }
 
-/** If the lease expired only by the local clock, a success is still sent: the store refuses it if another owner has the message. */
+/**
+ * Whether the outcome has to be dropped because the lease is lost. If the lease has expired only by the local
+ * clock, a success is still sent to the store, which refuses it if another owner has the message.
+ */
 function hasLostLease(work: HeldWork, { kind }: DispatchOutcome): boolean {
   return kind === 'leaseLost' || work.lostInStore || (work.expiredHere && kind !== 'succeeded')
 }
@@ -339,14 +353,18 @@ function backoffOf({ policy }: HeldWork, attempt: number): number {
 }
 
 /**
- * Learns which contracts are plain: the processor stores their successes, instead of the handler's transaction.
+ * Learns which contracts are plain. A contract is plain if the processor has stored a success of it, and no
+ * handler has completed one of its messages in a transaction.
  *
- * Only a message of a plain contract starts before the previous success of its key is stored. Any other message would
- * have to wait for that success inside its transaction, while it holds a connection and locks.
+ * Only a message of a plain contract starts before the previous success of its key is stored. Any other message
+ * would have to wait for that success inside its transaction, while it holds a connection and locks.
  */
 interface PlainContracts {
   has(work: HeldWork): boolean
-  /** Records who stores the success of a message. */
+  /**
+   * Records whether the success of a message is stored by the processor, or by the dispatcher in the handler's
+   * transaction.
+   */
   record(work: HeldWork, by: 'processor' | 'dispatcher'): void
 }
 

@@ -29,7 +29,10 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 
 /** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
 export interface Failures {
-  /** Refills the `timeoutBudget` of a message's handler, or of one of its steps. */
+  /**
+   * Records a success of a message's handler, or of one of its steps. Each success lets `timeoutBudget` allow
+   * more final failures of that handler or step.
+   */
   readonly succeeded: (work: HeldWork, step?: string) => void
   /**
    * Whether a message or step whose last attempt has failed runs again, because `timeoutBudget` allows no more final
@@ -48,7 +51,10 @@ interface FailureOptions {
   readonly store: { readonly axis: Axis }
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
-  /** Identifies a budget that outlives the processor. */
+  /**
+   * Processors that get the same object here continue with the same `timeoutBudget`, so that a new processor
+   * does not start with a full one.
+   */
   readonly timeoutBudgetKey?: object
   readonly classifier?: FailureClassifier
   /** Never throws. */
@@ -64,7 +70,8 @@ export function createFailures(options: FailureOptions): Failures {
   const budgets = timeoutBudgetsOf(options)
   const hintAtHttpOutage = options.store.axis === 'inbox' ? createHttpOutageHint(options.logger) : undefined
   /**
-   * Names the budget of a message. An outbox has a single budget, because all its messages depend on the same broker.
+   * Returns the name of the `timeoutBudget` to which a message belongs. An inbox has one budget per contract.
+   * An outbox has a single budget, because all its messages depend on the same broker.
    */
   const handlerOf = ({ envelope }: HeldWork): string =>
     options.store.axis === 'inbox' ? envelope.message.contractName : ''

@@ -12,7 +12,11 @@ import {
 import { cipherOf } from '@litebus/core/internal'
 import type { DispatchOutcome, Dispatcher, DispatchOverride } from '../dispatcher.ts'
 
-/** The store write for an envelope: a settle, a release, a release after the backoff of an extra run, or none. */
+/**
+ * What to write to the store after a dispatch. `settle` stores a success, a retry or a dead letter. `release`
+ * refunds the attempt, and delays the message by `delayMs`. `extraRun` refunds it too, but applies the backoff.
+ * `none` writes nothing.
+ */
 export type Settlement =
   | { readonly kind: 'settle'; readonly outcome: SettleOutcome }
   | { readonly kind: 'release'; readonly delayMs: number }
@@ -44,13 +48,15 @@ export interface DispatchPolicy extends SettlementPolicy {
 export interface DispatchPolicies {
   readonly of: (message: StoredMessage) => DispatchPolicy
   /**
-   * The highest `maxAttempts` of all handlers. When a lease is lost, the store compares the attempts with this value
-   * only.
+   * The highest `maxAttempts` of all handlers. The store does not know the limit of each handler, so it
+   * dead-letters a message with a lost lease only when the message has used this many attempts.
    */
   readonly mostAttempts: number
   /**
-   * True if some `maxAttempts` is so low that a prefetched message could be on its last attempt without ever having
-   * run. With more attempts, lost leases first make the message a suspect, and suspects are leased one at a time.
+   * True if some `maxAttempts` is so low that crashes could use up all attempts of a prefetched message before
+   * it has ever run. That is so for a `maxAttempts` of 1, and for 2 if another `maxAttempts` of this processor
+   * is higher. Otherwise, lost leases make the message a suspect before its last attempt, and suspects are not
+   * prefetched but leased one at a time.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */
@@ -140,7 +146,10 @@ function failureOf(
   return text === undefined ? failure : { ...failure, text }
 }
 
-/** The requested delay, clamped to the store's range; the backoff if it is missing or `NaN` (from a bad header). */
+/**
+ * Returns the delay that the handler asked for, limited to the range that the store accepts. Returns the
+ * backoff instead if that delay is missing or `NaN`, as after parsing an invalid `Retry-After` header.
+ */
 export function delayOf(askedMs: unknown, attempt: number, { backoff, random }: SettlementPolicy): number {
   if (isDelay(askedMs)) return boundedDelayMs(askedMs)
   return backoffDelayMs(attempt, backoff, random)

@@ -13,8 +13,8 @@ import type { HeldWork } from '../held-work.ts'
 import type { ErrorLog, StoreOperation } from '../observe/error-log.ts'
 
 /**
- * The result of a settle. `failed`: the outcome was not persisted, because the store refused it or was unreachable
- * until the lease expired or a stop gave up.
+ * The result of a settle. `failed`: the outcome was not persisted, for one of two reasons. Either the store
+ * refused it, or the store stayed unreachable until the lease expired or a stop ended the retries.
  */
 type SettleAnswer = SettleResult | 'failed'
 
@@ -31,7 +31,10 @@ export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') =>
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
-  /** The number of successes whose storing is deferred until the `settleBy` signal of their batch aborts. */
+  /**
+   * The number of successes that are being collected, in order to be stored together when the store asks for
+   * them through the signal `settleBy`.
+   */
   readonly deferred: number
   /** Stores the deferred successes now. */
   readonly flush: () => void
@@ -55,7 +58,10 @@ interface SettlerOptions {
   readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   readonly clock: Clock
   readonly errorLog: ErrorLog
-  /** Whether successes may be deferred. False while a caller waits for the processor to become idle. */
+  /**
+   * Whether successes may be collected and stored later. False while a caller waits for the processor to become
+   * idle.
+   */
   readonly mayDefer: () => boolean
   /** Cancels settles on a stop; set if `honorShutdownTokenOnPersist` is true. */
   readonly signal?: AbortSignal
@@ -178,7 +184,8 @@ function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void
   const admitted = new Set<HeldWork | undefined>()
   for (const entry of entries) {
     const { work, outcome, onAnswer } = entry
-    // A row can be done before the store has answered only if a stop has abandoned it, together with its predecessor.
+    // If the stage is already `done`, a stop has abandoned this row, together with the previous row of its key.
+    // Nothing else ends a row before the store has answered.
     if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
     else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
     else
@@ -241,7 +248,10 @@ interface GroupCommitOptions<T, A> {
    * @defaultValue all
    */
   readonly admit?: (entries: readonly T[]) => readonly T[]
-  /** Writes the entries and returns one result each, in order. Safe to retry, since leases are fenced. */
+  /**
+   * Writes the entries and returns one result each, in order. It is safe to call this again, because the store
+   * ignores a write for a lease that has ended.
+   */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
   /**
    * Called once per entry with its result; `failed`: the write was refused or given up. `isRepeated`: an earlier try
