@@ -16,7 +16,7 @@ export interface Entry {
 }
 
 /** A run of one key in one worker. */
-export interface KeyRun {
+export interface RunRecord {
   readonly worker: string
   readonly key: string
   /** Real time after which others may have the key. */
@@ -25,7 +25,7 @@ export interface KeyRun {
   readonly guard: LeaseGuard | undefined
 }
 
-function isTrusted({ expiresAtMs, guard }: KeyRun, nowMs: number): boolean {
+function isTrusted({ expiresAtMs, guard }: RunRecord, nowMs: number): boolean {
   return nowMs < expiresAtMs && guard?.isValid() !== false
 }
 
@@ -40,8 +40,8 @@ export class Ledger {
   /** Handler runs of messages that had been handled before. */
   duplicates = 0
   readonly #byKey = new Map<string, Set<Entry>>()
-  readonly #runs = new Map<string, Set<KeyRun>>()
-  readonly #lastRuns = new Map<string, KeyRun>()
+  readonly #runs = new Map<string, Set<RunRecord>>()
+  readonly #lastRuns = new Map<string, RunRecord>()
   #tick = 0
 
   /** A producer begins to write a message. */
@@ -66,10 +66,10 @@ export class Ledger {
   }
 
   /** A worker begins a run. */
-  runStarted(run: KeyRun, nowMs: number): void {
+  runStarted(run: RunRecord, nowMs: number): void {
     // The response arrived after the lease expired: the run is not handled, and another worker may have the key.
     if (!isTrusted(run, nowMs)) return
-    const runs = this.#runs.get(run.key) ?? new Set<KeyRun>()
+    const runs = this.#runs.get(run.key) ?? new Set<RunRecord>()
     this.#runs.set(run.key, runs)
     for (const other of runs) {
       if (!isTrusted(other, nowMs)) runs.delete(other)
@@ -84,12 +84,12 @@ export class Ledger {
   }
 
   /** A worker ends a run: nothing of it is in flight. */
-  runEnded(run: KeyRun): void {
+  runEnded(run: RunRecord): void {
     this.#runs.get(run.key)?.delete(run)
   }
 
   /** A worker handles a message; it may come again once its lease has expired. */
-  handling(id: string, run: KeyRun, nowMs: number): void {
+  handling(id: string, run: RunRecord, nowMs: number): void {
     this.handled += 1
     const lastRun = this.#lastRuns.get(id)
     this.#lastRuns.set(id, run)
@@ -125,7 +125,7 @@ export class Ledger {
   }
 
   /** Whether a message was handled in another run after this one. */
-  isTakenOver(id: string, run: KeyRun): boolean {
+  isTakenOver(id: string, run: RunRecord): boolean {
     return this.#lastRuns.get(id) !== run
   }
 

@@ -3,7 +3,7 @@ import type { MessageStore, StatusCounts } from '@litebus/core'
 import type { LeasedEnvelope, LeaseGuard, SettleOutcome, NewMessage } from '@litebus/core/adapter'
 import type { StoreFixture } from '../store-fixture.ts'
 import { aMessage, aRequest, eventually } from '../support.ts'
-import { Ledger, type Entry, type KeyRun } from './ledger.ts'
+import { Ledger, type Entry, type RunRecord } from './ledger.ts'
 import { seededRandom } from './random.ts'
 
 /** What one run of the checker does. */
@@ -208,7 +208,7 @@ function limitsOf(
 }
 
 /** Holds a run until another worker has repeated its first message, for at most ten seconds. */
-async function interrupt({ fixture, ledger, network }: Checker, run: KeyRun, firstId: string): Promise<void> {
+async function interrupt({ fixture, ledger, network }: Checker, run: RunRecord, firstId: string): Promise<void> {
   network?.disconnect()
   const untilMs = fixture.now() + 10_000
   while (!ledger.isTakenOver(firstId, run) && fixture.now() < untilMs) await fixture.pass(1)
