@@ -104,8 +104,13 @@ export const orderCases: readonly TransportCase[] = concern('ordering', [
       const batch = messages(target, 'held', 6)
       await publishAll(transport, inOrder(batch.slice(0, 2)))
       const first = await receive(transport, target.source)
-      // Where a key is a session, one delivery of it is handed out at a time.
-      await first.nth(transport.capabilitiesOf(target.source).sessions ? 1 : 2)
+      await first.nth(1)
+      // The case is harder if the consumer holds both messages. But a transport may hand out only one message of a key at a
+      // time, as one with sessions does, so the second is awaited only briefly.
+      const patientUntil = performance.now() + (transport.capabilitiesOf(target.source).sessions ? 0 : 3000)
+      await eventually('deliveries', () => first.deliveries.length, {
+        until: (count) => count === 2 || performance.now() >= patientUntil,
+      })
       const stopping = what === 'stops' ? first.subscription.stop({ budgetMs: 20_000 }) : undefined
       if (what === 'pauses') await first.subscription.pause()
       const accepted: string[] = []

@@ -26,7 +26,9 @@ export const stressCases: readonly TransportCase[] = concern('stress', [
               : delivery.accept()
         void settling.then((result) => {
           results.push(result)
-          if (turn > 1 && result === 'settled') accepted.add(delivery.message.messageId ?? '')
+          // An ack whose answer was lost may have reached the broker, which then does not deliver the message again.
+          if (turn > 1 && (result === 'settled' || result === 'unknown'))
+            accepted.add(delivery.message.messageId ?? '')
         })
       }
       const receivers = await Promise.all(
