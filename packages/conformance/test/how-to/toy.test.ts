@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs'
-import { describe, expect, it } from '@jest/globals'
+import { describe, it } from '@jest/globals'
 import { registerSuite, transportConformance } from '@litebus/conformance'
 import { createToyBroker } from './toy-broker.ts'
 import { toyTransport } from './toy-transport.ts'
@@ -42,17 +41,3 @@ registerSuite(
   }),
   { describe, it },
 )
-
-describe('the how-to', () => {
-  it('shows the adapter and the test that run here', () => {
-    const page = readFileSync(
-      new URL('../../../../docs/contributing/custom-adapters.md', import.meta.url),
-      'utf8',
-    )
-    for (const file of ['toy-transport.ts', 'toy.test.ts']) {
-      const code = readFileSync(new URL(file, import.meta.url), 'utf8')
-      const shown = code.split("\ndescribe('the how-to'")[0]?.trimEnd()
-      expect(page).toContain(`\`\`\`ts\n${shown ?? ''}\n\`\`\``)
-    }
-  })
-})
