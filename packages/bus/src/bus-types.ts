@@ -19,7 +19,7 @@ import type { Backlog } from './lifecycle/backlog.ts'
 
 /** The result of stopping a bus. */
 export interface BusStopReport extends ShutdownReport {
-  /** The messages left for the next instance. Counted only if this bus has sent a message, and the database responds in time. */
+  /** The messages left for the next instance. Counted only if this bus has sent a message and if the database responds in time. */
   readonly left?: Backlog
 }
 
@@ -47,7 +47,7 @@ export interface Bus<TTransaction> extends Host {
 
 /** The members of a {@link MessageBus} that a fake or a decorator implements. This type never gains a required member. */
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
-  /** The storage that the bus works on. With `service`, that is the service's own part of the given storage. */
+  /** The storage that the bus works on. With the option `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(

@@ -176,7 +176,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
 
   /**
    * 5b. A handler without a transaction has returned. Its outcome is normally stored by the processor. If the handler
-   * has called `completeIn`, the outcome instead depends on whether the transaction that it passed has committed.
+   * has called `completeIn`, the outcome instead depends on whether the transaction that was passed to
+   * `completeIn` has committed.
    */
   function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
     const { completion, messageId, handler } = context
@@ -198,7 +199,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
    * 5c. A handler without a transaction of the store has thrown. The error fails the attempt, with two exceptions:
    *
    * - The handler has already completed the message with `completeIn`.
-   * - The handler's ORM transaction has rolled back because an encryption key is missing. The message then waits.
+   * - The handler's ORM transaction has rolled back because an encryption key is missing. Such a message
+   *   waits for the key.
    */
   async function afterThrow(
     { completion, messageId, transaction }: MessageContext<TTransaction>,
@@ -228,8 +230,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
     const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
     if (calls.length === 0) return outcome
-    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. The store
-    // then takes the timer calls of the next run for repeats, and ignores them, as it does after a crash.
+    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. After such
+    // an error, the store takes the timer calls of the next run for repeats, and ignores them, as it does
+    // after a crash.
     return store
       .forgetTimerCalls(calls)
       .catch(() => undefined)
@@ -260,8 +263,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Handles a message that could not be decoded. If it is a workflow whose payload passed the schema in an earlier run,
-   * the workflow continues with the payload that was stored then.
+   * Handles a message that could not be decoded. If the message belongs to a workflow, and its payload passed
+   * the schema in an earlier run, the workflow continues with the payload that the earlier run has stored.
    */
   function refused(envelope: LeasedEnvelope, context: DispatchContext, error: unknown): Outcome {
     const lifetime = store.steps?.workflows?.lifetime

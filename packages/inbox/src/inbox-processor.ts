@@ -82,7 +82,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
   /**
    * How long a message whose contract or version has no handler waits for an instance that has one, in milliseconds
-   * since it was stored. It then becomes a dead letter.
+   * since it was stored. After that time, the message becomes a dead letter.
    * @defaultValue `Infinity`; 24 hours in a bus
    */
   readonly unknownContractWaitMs?: number
@@ -203,8 +203,8 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
       },
       ...(readElsewhere && { handledElsewhere: readElsewhere }),
       // Near the end of `runOnce`, a message is released if the timeout of its handler is longer than the time
-      // that is left. That needs a store that can filter by contract, since any other store would lease the
-      // released messages again at once.
+      // that is left. This is done only with a store that can filter by contract, since any other store would
+      // lease the released messages again at once.
       ...(shortRun &&
         store.leaseFeatures.handles === true &&
         withWiring({}, { isTooLateFor: createLateCheck(shortRun, handlers, { ...options, clock }) })),

@@ -114,8 +114,9 @@ export function withoutHeld(
   const adopted = new Set<HeldWork>()
   const restartedKeys = new Set<string | undefined>()
   /**
-   * Whether a row can continue its run without breaking key order. It cannot if an earlier message of its
-   * ordering key has to run again, here or elsewhere, because this row must then run again after that message.
+   * Whether a row can continue its run without breaking key order. The row cannot continue if an earlier
+   * message of its ordering key has to run again, here or elsewhere, because in that case this row must run
+   * again after that message.
    */
   const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
     !restartedKeys.has(laneOf(envelope.message)) &&

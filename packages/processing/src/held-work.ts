@@ -92,7 +92,7 @@ export class HeldWork {
   leasedAgain = false
   /**
    * True once the row is being released, is scheduled for a retry, or is replaced by another `HeldWork` for the
-   * same message. If this processor then leases the message again, that lease starts a new run instead of
+   * same message. If this processor later leases the message again, that lease starts a new run instead of
    * continuing this one.
    */
   isReturning = false
@@ -106,7 +106,8 @@ export class HeldWork {
   /** True once the dispatch has exceeded its timeout (`executionBudgetMs`). */
   overdue = false
   /**
-   * True if the row was leased because no instance has a handler for it. Its handler's `maxAttempts` is then unknown.
+   * True if the row was leased because no instance has a handler for it. For such a row, the `maxAttempts` of
+   * the handler is unknown.
    */
   isUnhandled = false
   /** What its dispatch threw. */
@@ -177,10 +178,11 @@ export class HeldWork {
   /**
    * When the outcome of this row may be stored.
    *
-   * The predecessor is the previous row of the same ordering key. If its success is not stored, the predecessor
-   * runs again after a crash, and this row must then run again after it. So this row's outcome is stored only
-   * after the predecessor's, and never if storing that has failed. If the predecessor has lost its lease, the
-   * store decides whether to accept this row's outcome.
+   * The predecessor is the previous row of the same ordering key. As long as the predecessor's success is not
+   * stored, a crash would make the predecessor run again, and this row would have to run again after the
+   * predecessor. So this row's outcome is stored only after the predecessor's, and never if the predecessor's
+   * outcome could not be stored. If the predecessor has lost its lease, the store decides whether to accept
+   * this row's outcome.
    */
   get mayStore(): 'now' | 'later' | 'never' {
     if (this.predecessor === undefined) return 'now'

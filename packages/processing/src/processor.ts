@@ -44,8 +44,8 @@ export interface Processor extends AsyncDisposable {
   /** Current state. */
   readonly state: ProcessorState
   /**
-   * The number of successes, failures and dead letters that the processor has stored. Each of them can have
-   * made another message available, such as a follow-up or the next message of its key.
+   * The number of successes, failures and dead letters that the processor has stored. Each of these outcomes
+   * can have made another message available, such as a follow-up or the next message of its key.
    */
   readonly outcomes?: number
   /**
@@ -99,7 +99,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
   /**
-   * True once the stop has finished. The processor then counts as idle, even if a lease call is still hanging.
+   * True once the stop has finished. From that point on, the processor counts as idle, even if a lease call
+   * is still hanging.
    */
   let hasEnded = false
   let hasPassed = false
@@ -110,8 +111,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const drains = createDrains()
   const operator = createOperatorControl(options, (what) => {
     if (what === 'limits') leaser.limitsChanged()
-    // The queued rows were leased before the operator's change, so the new limits or pauses may forbid them.
-    // Release them.
+    // The queued rows were leased before the operator's change, so the new limits or pauses may forbid
+    // running those rows. Release the rows.
     if (what !== 'pause' || operator.isPaused) runner.releaseQueued()
     wakeUp.wake()
   })

@@ -108,8 +108,8 @@ export interface PostgresStorage extends AsyncDisposable {
 }
 
 /**
- * Declares `BusStorage.savepoint` separately. As a member of {@link PostgresStorage}, it would become
- * required in the return type of `postgresStorage`, and break the fakes of applications.
+ * Declares `BusStorage.savepoint` separately. If the method were a member of {@link PostgresStorage}, it
+ * would become required in the return type of `postgresStorage`, and break the fakes of applications.
  */
 interface Savepoints {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
@@ -156,8 +156,8 @@ export function movableStorage(
 }
 
 /**
- * Builds a storage. `hasChosenNames` tells whether the application has chosen the schema or the table prefix, which
- * a named service then keeps.
+ * Builds a storage. `hasChosenNames` tells whether the application has chosen the schema or the table prefix,
+ * in which case a named service keeps those names.
  */
 function openStorage(
   resolved: ResolvedOptions & { readonly ownsPool?: boolean },

@@ -229,7 +229,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       return result
     },
     // Uses the short statement timeout. A processor calls `get` when the statement that stores an outcome got
-    // no response, and other connections of the pool may then be dead too.
+    // no response, and after such a failure other connections of the pool may be dead too.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery, queryOptions) =>
       query(maintenance, axis, {

@@ -52,9 +52,9 @@ export function createHandlerWrapper<TTransaction>(
   const shared = { reportProgress: refuseProgress, ...earlierStepEntries(steps) }
 
   /**
-   * Adds the methods of the bus to the context of a message, or to each context of a batch. Then runs `call`,
-   * in such a way that any use of the bus inside it knows the handler's group, partition, rerun and
-   * transaction.
+   * Adds the methods of the bus to the context of a message, or to each context of a batch. After that, runs
+   * the function `call`, in such a way that any use of the bus inside that function knows the handler's
+   * group, partition, rerun and transaction.
    */
   function runHandler(
     group: string,

@@ -75,15 +75,15 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /**
    * Runs `work` in a savepoint of a transaction that `transaction()` or a handler has opened. If `work`
-   * throws, only its own writes are undone. For a transaction that the storage does not know, returns
+   * throws, only the writes of `work` are undone. For a transaction that the storage does not know, returns
    * undefined and runs nothing.
    */
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
   /**
-   * Present if this storage consists of several partitions. A bus then works on the storages of the
-   * partitions, and only closes this storage at the end.
+   * Present if this storage consists of several partitions. If it is present, a bus works on the storages of
+   * the partitions, and only closes this storage at the end.
    */
   readonly partitions?: Partitions<BusStorage<TTransaction>>
 }
@@ -191,8 +191,8 @@ export interface BusOptions<TTransaction> {
   /**
    * Contracts that arrive at `source` but that this service does not handle. Their messages are acked and
    * counted. A message of any other contract without a handler waits in the inbox, and so do the later
-   * messages of its ordering key. If this option is a list, it also ends the subscriptions of the listed
-   * contracts. If it is a function, it is asked only about contracts that have no subscription.
+   * messages of its ordering key. A list in this option also ends the subscriptions of the listed contracts.
+   * A function in this option is asked only about contracts that have no subscription.
    *
    * @defaultValue none
    */
@@ -378,13 +378,14 @@ export function readBusOptions<TTransaction>(
 
 /**
  * For these options, an explicit `undefined` has a meaning: for `tenants` and `contracts`, it removes the
- * filter, and for `retention`, it keeps all data. So it is passed on to the processor, which warns of it.
+ * filter, and for `retention`, it keeps all data. So an explicit `undefined` is passed on to the processor,
+ * which logs a warning about that value.
  */
 const keptIfUndefined = ['tenants', 'contracts', 'retention']
 
 /**
- * Warns of group options that are `undefined` while `worker` sets them. The group now inherits such an
- * option, whereas in earlier releases `undefined` switched it off.
+ * Warns of options that are `undefined` for a group, but have a value in the option `worker`. The group now
+ * inherits such an option, whereas in earlier releases `undefined` switched it off.
  */
 function warnOfInheritedOptions<TTransaction>({
   worker = {},

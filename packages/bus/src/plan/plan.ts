@@ -20,7 +20,7 @@ export interface BusPlan<TTransaction> {
    */
   readonly isVacantAndDown?: () => Promise<boolean>
   /**
-   * Whether the storage is a partition that has no tenants, and whose server does not answer at all. Unlike
+   * Whether the storage is a partition that has no tenants and whose server does not answer at all. Unlike
    * `isVacantAndDown`, this is false if the server answers with an error, for example because the schema is
    * missing.
    */

@@ -1,6 +1,6 @@
 /*
  * An older or third-party storage lacks optional members. For each such member that the bus uses, this file
- * has either a fallback or the error that says that it is missing.
+ * has either a fallback or the error that says that the member is missing.
  */
 import {
   InvalidOperationError,
@@ -105,7 +105,10 @@ export interface CompleteStorage<TTransaction> {
   readonly resource: object
   /** @throws InvalidOperationError for the storage of an ORM. */
   transactions(): Required<Pick<BusStorage<TTransaction>, 'transaction' | 'savepoint'>>
-  /** The transaction that a write joins: its own, or else that of the sending handler if it belongs to this storage. */
+  /**
+   * The transaction that a write joins: its own, or else the transaction of the sending handler, provided
+   * that this transaction belongs to this storage.
+   */
   transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
   /** Finds the service's tables, migrates them if asked to, and records their owner. */
   open(migrate: boolean): Promise<void>

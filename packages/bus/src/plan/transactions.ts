@@ -9,8 +9,8 @@ import type { CompleteStorage } from './storage.ts'
 export interface TransactionOptions {
   /**
    * With `true`, the transaction commits on its own, even inside another transaction or a transactional
-   * handler, and then takes a second connection. With `false`, it becomes a savepoint of the surrounding
-   * transaction.
+   * handler, in which case it takes a second connection. With `false`, the transaction becomes a savepoint of
+   * the surrounding transaction.
    *
    * @defaultValue false, with a warning at the first savepoint
    */
@@ -78,8 +78,9 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work` and then all nested transactions. The commit waits for them anyway. Until then, writes must
- * still be able to join the outer transaction, because a nested transaction may be waiting for such a write.
+ * Awaits `work` and then all nested transactions. The commit waits for the nested transactions anyway. Until
+ * they have ended, writes must still be able to join the outer transaction, because a nested transaction may
+ * be waiting for such a write.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work
@@ -197,8 +198,8 @@ export function createTransactions<TTransaction>(
       if (origin === undefined || options.transaction !== undefined) return next()
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
-        // The store decides whether the handler's transaction is still open. It accepts a write that follows
-        // one of the handler's statements, even after the handler has returned.
+        // The store decides whether the handler's transaction is still open. The store accepts a write that
+        // follows one of the handler's statements, even after the handler has returned.
         const isOpen =
           !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())

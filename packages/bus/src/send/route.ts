@@ -50,8 +50,8 @@ export function createRoute<TTransaction>(
   const toInbox = inboxWrites(plan, subscriptions, inbox)
   const sends = new Map<string, Write<TTransaction>>()
   const events = new Map<string, Write<TTransaction>>()
-  // With a broker, `send` refuses an event. It would reach only this service's own handlers, and silently
-  // miss the other subscribers.
+  // With a broker, `send` refuses an event. An event that was sent instead of published would reach only this
+  // service's own handlers, and silently miss the other subscribers.
   for (const { name, stream } of local)
     if (transport === undefined || stream === undefined) sends.set(name, toInbox.send)
   if (transport === undefined)

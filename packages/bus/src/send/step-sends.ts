@@ -56,8 +56,8 @@ export function inStepTransaction<TTransaction>(
   if (step?.bus !== bus || step.context.transaction === undefined) return outgoing
   const { transaction = step.context.transaction as TTransaction } = outgoing.options
   const options = { ...outgoing.options, transaction }
-  // A child job must have no ordering key. A key that send middleware has added could be held by the parent,
-  // which is waiting for the child.
+  // A child job must have no ordering key. If a key that send middleware has added were kept, that key could
+  // be held by the parent, which is waiting for the child.
   if (step.sendsChildren) delete options.orderingKey
   return { ...outgoing, options }
 }

@@ -179,7 +179,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     refresh(transaction) {
       const oldest = clock.monotonic() - maxAgeMs
       if (!supports.subscriptions || readAt > oldest) return undefined
-      // A read that is already in progress may have begun too long ago, and is then followed by another.
+      // If a read is already in progress but began too long ago, another read follows it.
       const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
       if (transaction === undefined) return shared
       shared.catch(() => undefined)
@@ -195,7 +195,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
         return Promise.race([own, shared.catch(() => own)])
       }
       // Sends with the same transaction object share a read. That object may be a proxy for several
-      // transactions, so if the read fails, each waiting send tries its own.
+      // transactions, so if the read fails, each waiting send tries a read of its own.
       const handle = Object(transaction) as object
       const pending = readsByTransaction.get(handle)
       if (pending !== undefined) return pending.catch(readOwn)
@@ -207,7 +207,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     async record(signal, findPeers) {
       await reconcile(findPeers)
       // Another instance of this release may have added the subscriptions a moment ago, so the wait depends
-      // on their age, and not on who added them.
+      // on the age of the subscriptions, and not on who added them.
       const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
       if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
         await sleep(clock, maxAgeMs - youngestMs, signal)

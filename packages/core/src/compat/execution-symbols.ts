@@ -31,9 +31,9 @@ export class SharedMembers {
   }
 
   /**
-   * Whether this record belongs to the given `sent` map of a context. It may not, because a bus of version
-   * 1.2 or earlier copies all properties of a handler's `sent`, including this record, to the `sent` of each
-   * step.
+   * Whether this record belongs to the given `sent` map of a context. The record may belong to another map,
+   * because a bus of version 1.2 or earlier copies all properties of a handler's `sent`, including this
+   * record, to the `sent` of each step.
    */
   isOf(sent: object): boolean {
     return this.sent === sent

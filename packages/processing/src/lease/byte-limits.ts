@@ -10,9 +10,9 @@ export interface ByteShare {
   /** The byte limit of the loop's next lease call. */
   nextBatchBytes(): number
   /**
-   * Whether the bodies of the queued rows take a quarter of this processor's byte limit, or more. The processor
-   * then leases only one row per ordering key. Otherwise the rows that wait behind a few slow handlers would
-   * use up the limit, and no other key could be leased.
+   * Whether the bodies of the queued rows take a quarter of this processor's byte limit, or more. While this
+   * is true, the processor leases only one row per ordering key. Without that rule, the rows that wait behind
+   * a few slow handlers would use up the limit, and no other key could be leased.
    */
   hasLargeQueue(): boolean
   /** Reserves `bytes` while a lease call is in flight, so that other processors do not count on the same bytes. */

@@ -52,10 +52,10 @@ const batches = 3
  * Rows that only wait for their outcome to be stored block leasing only when they amount to three batches;
  * otherwise a relay would stall on every settle.
  *
- * The row limit of a lease call starts at `concurrency`. It doubles if the next call follows a full batch
- * within a second. Otherwise it shrinks to the number of rows that took a second: 100 rows in four seconds give
- * a limit of 25. A failed call halves it, down to one row, because the call may have timed out on too many
- * large messages.
+ * The row limit of a lease call starts at `concurrency`. The limit doubles if the next call follows a full
+ * batch within a second. Otherwise the limit shrinks to the number of rows that took a second: 100 rows in
+ * four seconds give a limit of 25. A failed call halves the limit, down to one row, because the call may have
+ * timed out on too many large messages.
  *
  * Rows that wait for an earlier row of their key do not block leasing, or one slow key would stall all others.
  * There is room for two batches of such rows, and each key gets a quarter of the room that is left. For
@@ -153,8 +153,8 @@ const checkMs = 2000
 const resumeTurns = 8
 
 /**
- * Releases rows that do not start soon, so that other instances can run them. The loop then leases only for free slots
- * until its handlers are fast again; otherwise it would take the same rows back.
+ * Releases rows that do not start soon, so that other instances can run them. After such a release, the loop
+ * leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
  *
  * While all slots are in use, the rows that wait behind an earlier row of their key are released too. Otherwise those
  * rows would refill the slots without a lease call, and the store could not put other keys or higher priorities first.
@@ -175,8 +175,8 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
     suspended = { at: clock.monotonic(), starts: runner.starts }
   }
   /**
-   * The rows of a batch that has failed and was split are not released, because they would form the failing batch
-   * again.
+   * The rows of a batch that has failed and was split are not released, because after a release they would
+   * form the failing batch again.
    */
   const mayRelease = (work: HeldWork): boolean => work.batchLimit === Infinity
   const release = (matches: (work: HeldWork) => boolean): void => {

@@ -10,9 +10,9 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Makes each processor of this store in this process renew its leases, if it is running a message whose lease
-   * has expired by this process's clock. Otherwise the next lease call could return a message that is still
-   * running. Rejects if a renewal fails.
+   * Makes each processor of this store in this process renew its leases, if that processor is running a
+   * message whose lease has expired by this process's clock. Otherwise the next lease call could return a
+   * message that is still running. Rejects if a renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */

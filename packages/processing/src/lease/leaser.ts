@@ -58,8 +58,8 @@ export interface Leaser {
   readonly awaitsRoom: boolean
   /**
    * Whether the store has promised, with its last batch, to send a work signal for each message that becomes
-   * available, including one that was waiting for an earlier message of its key. The loop then need not poll
-   * after a success.
+   * available, including one that was waiting for an earlier message of its key. With that promise, the loop
+   * need not poll after a success.
    */
   readonly isWatched: boolean
   /** The number of dead letters that the store has made during this processor's lease calls. */
@@ -141,7 +141,8 @@ const shortRunsPerTurn = 8
 
 /**
  * A processor that has held messages for this long without a break tells the store that it has no free slots.
- * The store then leaves new messages to other instances, so that slow work spreads over them.
+ * In response, the store leaves new messages to other instances, so that slow work spreads over the
+ * instances.
  */
 const longestBusyMs = 500
 
@@ -194,8 +195,8 @@ export function createLeaser<TTransaction>(
     const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
     // A claim (a lease of new rows that the store has named) must reach the store before the first `await` of
-    // this function. It can skip the renewal, which only keeps a call from leasing a row that is still running
-    // here. A new row cannot be running.
+    // this function. A claim can skip the renewal of leases, which only keeps a call from leasing a row that
+    // is still running here. A new row cannot be running.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs
@@ -209,8 +210,8 @@ export function createLeaser<TTransaction>(
     if (pass.counts.leased === 0 || clock.monotonic() < deadline) {
       if (!isClaim) settings.demand.leased(batch.envelopes.length, batch.more)
     } else {
-      // The leases expired before the batch arrived. Its rows are released unstarted; shrink the next batch, or it would
-      // be late too.
+      // The leases expired before the batch arrived. The rows of this batch are released unstarted. Shrink
+      // the next batch, which would otherwise be late too.
       settings.demand.failed()
       const fault = `expected leased messages within leaseMs (${String(leaseMs)}), found their leases expired on arrival`
       errorLog.report('starting a batch', new StoreUnavailableError(fault))
@@ -298,8 +299,8 @@ export function createLeaser<TTransaction>(
     return limits === operator.limits && paused === operator.pausedContracts
   }
   /**
-   * How many rows the limits of the group allow to lease now. A group with a limit does not prefetch, because its
-   * waiting messages would hold global slots, and would later start all at once.
+   * How many rows the limits of the group allow to lease now. A group with a limit does not prefetch, because
+   * prefetched messages would hold global slots while they wait, and would later start all at once.
    */
   function leasable(): number {
     return limitsTenantRate || hasGroupLimit(operator.limits)
@@ -375,7 +376,7 @@ export function createLeaser<TTransaction>(
 /**
  * Aborts the running dispatches of one leased batch when the store signals that their leases may end early, as
  * after a lost connection. The leases are still renewed, so a handler that ignores its signal completes its
- * message unless another process has taken it.
+ * message unless another process has taken that message.
  */
 function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases): void {
   const abort = (): void => {

@@ -194,7 +194,7 @@ function queryCounts(
 
 /**
  * Registers the gauges. Reading a gauge returns the cached counts. If the last query began at least ten seconds
- * ago, it also starts a new one in the background.
+ * ago, reading a gauge also starts a new query in the background.
  */
 export function createQueueGauges({
   store,

@@ -96,7 +96,7 @@ async function ended(
 ): Promise<DispatchOutcome> {
   let outcome = answered.kind === 'succeeded' ? await afterSuccess(work, options) : answered
   // If the row is no longer running, the runner has stopped waiting for this dispatch, and has already called
-  // the `abandon` hook. The result is then ignored.
+  // the `abandon` hook. The result of such a dispatch is ignored.
   if (work.stage !== 'running') return outcome
   if (work.overdue && outcome.kind === 'failed') {
     outcome = { ...overBudget, error: outcome.error ?? overBudget.error }

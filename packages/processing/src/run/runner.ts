@@ -165,8 +165,8 @@ export function createRunner(options: RunnerOptions): Runner {
       const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
       for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
     } else if (outcome?.kind === 'persistFailed') {
-      // A single message may have made the commit fail, so each runs alone. If the batch did commit, the release
-      // changes nothing.
+      // A single message may have made the commit fail, so each message runs again alone. If the batch did
+      // commit, the release changes nothing.
       releaseToRunAlone(batch)
     } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
@@ -239,8 +239,9 @@ export function createRunner(options: RunnerOptions): Runner {
       errorLog.report('aborting a dispatch', new DOMException('', 'TimeoutError'))
       const batch = [...runningBatches].find(({ works }) => works.includes(work))
       if (batch !== undefined) {
-        // Let the store roll the batch back first, because its messages will run again and send follow-ups with
-        // the same ids, which would conflict with the uncommitted ones.
+        // Let the store roll the batch back first. The messages of the batch will run again and send
+        // follow-ups with the same ids. Before the rollback, those follow-ups would conflict with the
+        // uncommitted ones.
         onNextTurn(() => {
           finishBatch(batch, undefined)
         })

@@ -63,8 +63,8 @@ interface ConcluderOptions {
   readonly errorLog: ErrorLog
   readonly progress: Progress
   /**
-   * The periodic search for messages that no instance has a handler for, if this processor runs one. `waits`
-   * tells it that such a message has to wait, and returns the delay for its release.
+   * The periodic search for messages that no instance has a handler for, if this processor runs one. Calling
+   * `waits` tells the search that such a message has to wait, and returns the delay for its release.
    */
   readonly unhandled: { waits(message: StoredMessage, delayMs: number): number } | undefined
   readonly clock: Clock
@@ -141,9 +141,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   }
   /**
    * Lets the next row of an ordering key start after a success that is not stored yet. The next row starts at
-   * once if the processor will store its outcome too. If its handler may complete it in a transaction instead,
-   * it starts only when this success is stored, because it would otherwise have to wait for that inside its
-   * transaction.
+   * once if the processor will store its outcome too. If the next row's handler may complete that row in a
+   * transaction instead, the row starts only when this success is stored. Otherwise the handler would have to
+   * wait inside its transaction until this success is stored.
    */
   function continueKey(work: HeldWork): void {
     plainContracts.record(work, 'processor')
@@ -161,9 +161,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   }
   /**
    * Handles a commit whose result is unknown. If the handler's writes and the completion were in one
-   * transaction, a retry is scheduled, which the store refuses if the commit did succeed. Otherwise, and on the
-   * last attempt, the lease is left to expire. If the commit of the last attempt did fail, the expiry makes the
-   * message a dead letter.
+   * transaction, a retry is scheduled, which the store refuses if the commit did succeed. If they were not in
+   * one transaction, and on the last attempt, the lease is left to expire. If the commit of the last attempt
+   * did fail, the expiry makes the message a dead letter.
    */
   function retryUnconfirmed(work: HeldWork, outcome: DispatchOutcome): void {
     releaseRestOfKey(work)
@@ -208,7 +208,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     const delayMs = reportWait(work.envelope, outcome, askedMs)
     release(work, delayMs)
     // The later rows of the key get no delay after a `postpone`. The postponed message can be woken or cancelled early,
-    // and they must then be able to run.
+    // and in that case the later rows must be able to run.
     releaseRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
   }
   /**

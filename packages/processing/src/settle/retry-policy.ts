@@ -48,15 +48,15 @@ export interface DispatchPolicy extends SettlementPolicy {
 export interface DispatchPolicies {
   readonly of: (message: StoredMessage) => DispatchPolicy
   /**
-   * The highest `maxAttempts` of all handlers. The store does not know the limit of each handler, so it
-   * dead-letters a message with a lost lease only when the message has used this many attempts.
+   * The highest `maxAttempts` of all handlers. The store does not know the limit of each handler, so the
+   * store dead-letters a message with a lost lease only when the message has used this many attempts.
    */
   readonly mostAttempts: number
   /**
    * True if some `maxAttempts` is so low that crashes could use up all attempts of a prefetched message before
    * it has ever run. That is so for a `maxAttempts` of 1, and for 2 if another `maxAttempts` of this processor
-   * is higher. Otherwise, lost leases make the message a suspect before its last attempt, and suspects are not
-   * prefetched but leased one at a time.
+   * is higher. With any other values, lost leases make the message a suspect before its last attempt, and
+   * suspects are not prefetched but leased one at a time.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */

@@ -249,8 +249,8 @@ interface GroupCommitOptions<T, A> {
    */
   readonly admit?: (entries: readonly T[]) => readonly T[]
   /**
-   * Writes the entries and returns one result each, in order. It is safe to call this again, because the store
-   * ignores a write for a lease that has ended.
+   * Writes the entries and returns one result each, in order. It is safe to call this function again, because
+   * the store ignores a write for a lease that has ended.
    */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
   /**

@@ -78,7 +78,7 @@ export async function append(
  *
  * If the message sequence turns out to be behind its table, that is, to return numbers that are already in
  * use, the next call has to check the schema again. That check refuses later calls before their writes can
- * abort their callers' transactions, and lets them pass again once the sequence is repaired.
+ * abort their callers' transactions, and lets calls pass again once the sequence is repaired.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -172,7 +172,7 @@ function wakeProcessors(
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
     // The SQL function sends no notification for a delayed message, so no other process learns when it is
-    // due. This process therefore polls, even if it otherwise leaves the group's new rows to another process.
+    // due. This process therefore polls, even if it normally leaves the group's new rows to another process.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -285,11 +285,12 @@ interface CheckedServer {
 
 /**
  * Wraps a write so that it checks the message sequence if the server has changed. After a switch-over, the
- * sequence can return lower numbers than its table already has, and a new message would then overtake older
- * messages of its ordering key.
+ * sequence can return lower numbers than its table already has, and without this check a new message would
+ * overtake older messages of its ordering key.
  *
- * The check is part of the writing statement. A separate statement would delay the write after a mere restart
- * of the server, and a caller that does not await the write could commit without it.
+ * The check is part of the statement that writes the message. A separate statement would delay the write
+ * after a mere restart of the server, and a caller that does not await the write could commit before the
+ * message is written.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,

@@ -119,8 +119,8 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
  * Splits a batch into parts that are written one after another. Nearly every batch has a single part.
  *
  * A new part begins at a message that has the id of an earlier message, but another idempotency key. If the
- * earlier message turns out to be a duplicate by its key, the id stays free. The later message is then
- * inserted, and must get its sequence number before the messages that follow it.
+ * earlier message turns out to be a duplicate by its key, the id stays free. In that case, the later message
+ * is inserted, and must get its sequence number before the messages that follow it.
  */
 function independentParts(messages: readonly NewMessage[]): readonly (readonly number[])[] {
   let part: number[] = []
@@ -246,8 +246,8 @@ export function takesLock(message: NewMessage | undefined): boolean {
 
 function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
   // The write of a batch also records which transaction it runs in (`marks`). If the batch is refused later,
-  // the statement that deletes its rows can then verify that it runs in the same transaction. A single
-  // message never has to be undone.
+  // this record lets the statement that deletes the batch's rows verify that the deletion runs in the same
+  // transaction. A single message never has to be undone.
   const marks = !name.startsWith('append_one')
   return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }
@@ -326,8 +326,8 @@ let started = 0
 
 /**
  * Tracks the rows that an append has inserted, and will delete again if the rest of its batch is refused. A
- * concurrent append in the same transaction sees these rows, and must not report its messages as duplicates
- * of them.
+ * concurrent append in the same transaction sees these rows, and must not report its own messages as
+ * duplicates of these rows.
  */
 class UndoableWrites {
   /** The ids that were inserted. */
@@ -352,8 +352,8 @@ class UndoableWrites {
 
   /**
    * Checks whether another unfinished append has inserted this id, and so may still delete its row. If that
-   * append began earlier, returns a promise of its end. If it began later, returns `later`: waiting could
-   * deadlock, since it may be waiting for this append.
+   * append began earlier, returns a promise of its end. If that append began later, returns `'later'`.
+   * Waiting for it could deadlock, since it may itself be waiting for this append.
    */
   dependencyOn(id: string): Promise<undefined> | 'later' | undefined {
     const writer = this.#writers.get(id)

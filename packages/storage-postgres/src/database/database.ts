@@ -72,7 +72,8 @@ export interface Database {
    *
    * The number of these transactions is limited so that one connection of the pool remains for the store's
    * own statements. Otherwise leases could not be renewed while their handlers run. The work may append the
-   * SQL of `commitSql` to its last statement, and then has to throw if that statement fails.
+   * SQL of `commitSql` to its last statement, and if it does, the work has to throw when that statement
+   * fails.
    */
   transactionOf<T>(
     doing: string,
@@ -101,8 +102,8 @@ export interface Database {
   /**
    * An SQL condition that is true until the statement timeout has passed, and raises an error after that. At
    * that timeout, the client stops waiting and asks the server to cancel the statement, but the request can
-   * be lost. Without this condition, a statement that was blocked on a lock would then continue, and take
-   * leases that no processor receives.
+   * be lost. If the request were lost and this condition were absent, a statement that was blocked on a lock
+   * would later continue, and take leases that no processor receives.
    */
   readonly isAwaited: string
   /**
@@ -234,7 +235,7 @@ export function createDatabase(source: ConnectionSource): Database {
             if (!link.isBegun) {
               // TCP keepalive is enabled for the whole session only on connections that run handlers. A
               // process that only sends may be suspended between requests, as in a serverless function, and
-              // the server would then close its connections.
+              // with keepalive the server would close the connections of such a process.
               if (mark !== undefined && source.ownsPool === true) await keepSessionAlive(connection)
               await connection.run(beginSql())
             }
@@ -262,8 +263,8 @@ export function createDatabase(source: ConnectionSource): Database {
             signal?.removeEventListener('abort', onAbort)
           })
       }
-      // A permit is the right to occupy one connection of the pool. It is released once the caller stops
-      // waiting, even if the work never ends.
+      // A permit is the right to occupy one connection of the pool. The permit is released once the caller
+      // stops waiting, even if the work never ends.
       const withPermit = async (limitMs: number): ReturnType<typeof work> => {
         const permit = await budget.forTransaction(shareOf(group), { ...permitWaitLimit, limitMs })
         if (permit === undefined) {
@@ -322,7 +323,7 @@ export function createDatabase(source: ConnectionSource): Database {
   }
 }
 
-/** Runs work in the open transaction of a connection, and ends it. */
+/** Runs work in the open transaction of a connection, and ends that transaction. */
 async function inTransaction<T>(
   connection: OwnConnection,
   work: (run: Run) => Promise<T>,

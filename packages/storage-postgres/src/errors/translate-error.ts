@@ -167,8 +167,9 @@ export function loginFault(error: Error): string {
 }
 
 /**
- * Extracts the error text of the SQL function `partition_enter`. It has to be searched for, because Knex puts
- * the statement before it, and Prisma has it only in the error's cause.
+ * Extracts the error text of the SQL function `partition_enter`. That text has to be searched for, because
+ * Knex puts the SQL of the failed statement before the text, and Prisma has the text only in the error's
+ * cause.
  */
 function partitionFault({ message, cause }: { readonly message: unknown; readonly cause?: unknown }): string {
   const text =

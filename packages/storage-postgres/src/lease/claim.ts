@@ -10,7 +10,8 @@
  *   (`LeaseRequest.offer`): an object through which the store can count its free slots and hand it rows at
  *   any later time.
  * - A group is caught up in this process if its last poll left no ready row behind, and the process is
- *   listening, so that it learns of every new row. Only then are rows claimed, so that a new row does not overtake a backlog.
+ *   listening, so that it learns of every new row. Rows are claimed only while the group is caught up, so
+ *   that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
  *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the
  *   commit, and replaces the notification. Otherwise the claim follows a notification that names the row.
@@ -20,9 +21,9 @@
  *   claim.
  *
  * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
- * always correct: the notification that the claim replaced is then sent, and a poll finds the row. A claim
- * that fails never fails the sender's commit: the store then rolls back to a savepoint before the claim, and
- * commits without it.
+ * always correct: for a declined row, the notification that the claim replaced is sent after all, and a poll
+ * finds the row. A claim that fails never fails the sender's commit: after a failed claim, the store rolls
+ * back to a savepoint before the claim, and commits without the claim.
  *
  * Example. A processor has 10 free slots, and its group is caught up. In the same process, `bus.transaction`
  * sends a job, which is inserted as row 41 without a notification. One slot is reserved, and the commit is
@@ -53,8 +54,8 @@ const maxBodyBytes = 64 * 1024
  */
 const pauseAfterRefusalMs = 60_000
 /**
- * How long claims pause after a message has failed or was released. The cause may lie in this process, which
- * must then not take all new rows before other processes see them.
+ * How long claims pause after a message has failed or was released. If the cause lies in this process, this
+ * process must not take all new rows before other processes see them.
  */
 const pauseAfterFailureMs = 1000
 /**
@@ -169,8 +170,8 @@ export class GroupClaims {
 
   /**
    * Notifies the group of messages that were written without a notification in order to be claimed, but then
-   * were not claimed. At most one such statement runs at a time. If it fails, the periodic poll finds the
-   * messages.
+   * were not claimed. At most one statement that sends such a notification runs at a time. If the
+   * notification fails, the periodic poll finds the messages.
    */
   notify(): void {
     this.#parts.signal.notified()
@@ -198,7 +199,8 @@ export class GroupClaims {
   /**
    * Whether this many rows can be claimed now. A claim never takes the last free slot. That slot is left to a
    * poll, because a poll that fills all slots, unlike a claim, makes this process tell the others that it is
-   * busy. Until then, they may be ignoring notifications, and leaving all new rows to this process.
+   * busy. Until they are told, the other processes may be ignoring notifications, and leaving all new rows to
+   * this process.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts
@@ -276,8 +278,8 @@ export class GroupClaims {
         const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
         if (outcome === 'refused') this.pause(pauseAfterRefusalMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
-        // The claim may have leased rows whose response was lost. Only a poll of this process releases them,
-        // so it polls even if it otherwise leaves the group's new rows to another process.
+        // The claim may have leased rows whose response was lost. Only a poll by this process releases those
+        // rows, so this process polls even if it normally leaves the group's new rows to another process.
         if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
         resolve(asLeaseRows(answer))
         onEnd(answer ?? { rows: [], hasDeclined: true })
@@ -286,8 +288,9 @@ export class GroupClaims {
   }
 
   /**
-   * Asks the processor to collect the claimed rows, and releases them if it does not. The processor collects
-   * them through `MessageStore.lease`, so that every wrapper of that method also sees claimed rows.
+   * Asks the processor to collect the claimed rows, and releases the rows if the processor does not collect
+   * them. The processor collects them through `MessageStore.lease`, so that every wrapper of that method also
+   * sees claimed rows.
    */
   async #deliver(
     { owner, offer }: LeaseRequest,

@@ -64,16 +64,16 @@ interface LeaseSource {
 }
 
 /**
- * Wraps the call of a lease function, so that it runs only if the group's limits admit `request.limit` rows,
- * and the leased rows are charged to those limits. If the limits do not admit the call, the result has no
- * rows, not even a header.
+ * Wraps the call of a lease function, so that the function runs only if the group's limits admit
+ * `request.limit` rows. The wrapper also charges the leased rows to those limits. If the limits do not admit
+ * the call, the result has no rows, not even a header.
  */
 export function withinLimits(axis: AxisNames, request: LeaseRequest, source: LeaseSource): LeaseSource {
   const added = limitArguments(request)
   const placeholders = added.map((_, index) => `$${String(source.values.length + index + 1)}`).join(', ')
   const values = [...source.values, ...added, request.limit]
   // PostgreSQL evaluates each of these `where` subqueries once, before it produces the rows that they filter.
-  // So `admit` runs before the lease, and `charge` after it.
+  // So the SQL function `admit` runs before the lease, and the SQL function `charge` runs after the lease.
   const text = `(with r as materialized (
       select * from ${source.text} where (select ${axis.fn('admit')}(${placeholders}, $${String(values.length)})))
     select r.* from r where (select ${axis.fn('charge')}(${placeholders},

@@ -11,15 +11,15 @@ import type { LeaseContext } from './lease-context.ts'
 const ownLeaseMs = 60_000
 
 /**
- * A group counts as idle after this time without work. Until then it runs its own lease calls, which skip the
- * index entries of recently finished rows.
+ * A group counts as idle after this time without work. Until that time has passed, the group runs its own
+ * lease calls, which skip the index entries of recently finished rows.
  */
 const busyMs = 2000
 
 /**
  * The query that checks all idle groups together always reads its indexes from the beginning, so it becomes
- * slow while an old snapshot keeps vacuum from removing dead rows. If it takes longer than this twice in a
- * row, the groups poll separately for a minute.
+ * slow while an old snapshot keeps vacuum from removing dead rows. If that query takes longer than this twice
+ * in a row, the groups poll separately for a minute.
  */
 const slowMs = 100
 

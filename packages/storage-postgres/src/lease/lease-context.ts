@@ -45,7 +45,7 @@ export interface LineRequest extends LeaseRequest {
   readonly priority?: Priority
   /**
    * With tenant limits, a suspect that waits to run normally reserves a slot and a rate-limit token of its
-   * tenant. If this is true, the tenant's other rows may use them.
+   * tenant. If this is true, the tenant's other rows may use that slot and that token.
    */
   readonly passesSuspects?: boolean
   /**

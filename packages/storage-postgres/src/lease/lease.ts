@@ -110,7 +110,7 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   /**
    * Polls a group, and reports the start and the result to the group's work signal. If the group's last wait
    * for work has timed out, one cheap statement that checks all idle groups together may answer the poll, and
-   * the group's own lease call is then skipped.
+   * if that statement does answer, the group's own lease call is skipped.
    */
   async function poll(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const signal = signals.of(group)

@@ -25,15 +25,15 @@ interface Calls {
   lost: Call | undefined
   /**
    * Set while a statement is releasing the rows of a call whose response was lost. New lease calls wait for
-   * that statement, because it would release their rows too.
+   * that statement, because otherwise it would release the rows of the new calls too.
    */
   releasing: Promise<unknown> | undefined
 }
 
 /**
  * Tracks lease calls whose response was lost. The database may have leased rows in such a call, although no
- * processor has received them. Unless they are released, those rows wait until their leases expire, and are
- * then treated as if their process had crashed.
+ * processor has received them. If those rows were not released, they would wait until their leases expire,
+ * and would be treated as if their process had crashed.
  */
 export class LostResponses {
   readonly #owners = new Map<string, Calls>()
@@ -54,8 +54,8 @@ export class LostResponses {
   }
 
   /**
-   * Records the start of a lease call. Pass `end` the generation of the leased rows, 0 if there were none, or
-   * `lost`.
+   * Records the start of a lease call. When the call has ended, call the function `end` with the generation
+   * of the leased rows, with 0 if no row was leased, or with `'lost'` if the response was lost.
    */
   begin(owner: string): { end(generation: number | 'lost'): void } {
     const calls = this.#callsOf(owner)
@@ -75,9 +75,9 @@ export class LostResponses {
   }
 
   /**
-   * Whether a lease call of this owner has lost its response, and the rows that it may have leased are not
-   * released yet. In that case a call must start through {@link LostResponses.watch}, which waits for a
-   * running release, and not through {@link LostResponses.begin}.
+   * Whether this owner may still have unreleased rows from a lease call whose response was lost. While this
+   * is true, a new call must start through {@link LostResponses.watch}, which waits for a running release,
+   * and not through {@link LostResponses.begin}.
    */
   hasLoss(owner: string): boolean {
     const calls = this.#owners.get(owner)

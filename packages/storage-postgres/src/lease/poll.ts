@@ -143,8 +143,8 @@ async function leaseLine(context: LeaseContext, state: ScanState, request: LineR
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
     const { parked, suspects } = leased.header
-    // With tenant limits and `passesSuspects`, the statement does not report suspects, so the known ones are
-    // kept.
+    // If there are tenant limits and `passesSuspects` is true, the lease statement does not report suspects,
+    // so the known ones are kept.
     state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])
     if (leased.envelopes.length + parked > 0 || !leased.more || statements === maxStatements) return leased
   }
@@ -166,7 +166,7 @@ async function visitTenants(
 
 /**
  * Runs one lease statement. Normally it reads the oldest ready rows. If `suspects` is given, it reads only
- * those rows, and if `turns` is given, only the rows of those tenants.
+ * the rows in that list. If `turns` is given, it reads only the rows of the tenants in that list.
  */
 async function scan(
   context: LeaseContext,
@@ -228,8 +228,9 @@ async function callLease(
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
-  // `isAwaited` fails the statement if the caller has timed out. It is evaluated for the header, which is the
-  // last row and has no sequence, so that it runs after all lock waits of the function.
+  // The SQL condition `isAwaited` fails the lease statement if the caller has timed out. The condition is
+  // evaluated for the header, which is the last row and has no sequence, so that the check comes after all
+  // lock waits of the function.
   const text = `select l.*, case when l.o_seq is null then ${server} || ' ' || ${snapshotColumn} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await lostResponses.watch(
     owner,

@@ -218,8 +218,8 @@ export class ScanPositions {
    * Updates the remembered transactions (`#writers`) that have ended. Each has a point to which scans go back
    * to find its rows.
    *
-   * - If this scan went back that far, the point moves up to where the scan has stopped. Once that is at or
-   *   beyond the normal start of scans (`#position`), the transaction is forgotten.
+   * - If this scan went back that far, the point moves up to where the scan has stopped. Once that point is
+   *   at or beyond the normal start of scans (`#position`), the transaction is forgotten.
    * - Otherwise the point is kept for a later scan, under the dummy transaction id `nobody`.
    */
   #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {

@@ -15,8 +15,8 @@ const idleLeadMicros = 2_000_000
 /** Where each of the index scans of one lease call starts, and what was known when the call began. */
 interface ScanTickets {
   /**
-   * The object that held the starting points of scans when the lease call began. If it is replaced meanwhile,
-   * as after a failover, the result of the call updates only this old object.
+   * The object that held the starting points of scans when the lease call began. If that object is replaced
+   * during the call, as after a failover, the result of the call updates only this old object.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
@@ -59,7 +59,7 @@ export class PassedRows {
   isSwept = false
   /**
    * The point in the index at which sweeps start. Ordinary scans (`line`) move past leased rows, but this
-   * point stays below them, so that a sweep finds their leases if they are lost.
+   * point stays below them, so that a sweep finds those rows if their leases are lost.
    */
   readonly low: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /**

@@ -1,7 +1,7 @@
 /*
  * Two extra rules for leasing the requests that the SQL function `enqueue` stores. A worker turns each
- * request into a message. The requests of all contracts share one group, and run concurrently, which would
- * have two visible effects:
+ * request into a message. The requests of all contracts share one group, and run concurrently. Without these
+ * rules, that would have two visible effects:
  *
  * - A backlog of one contract would delay all others. `inContractTurns` lets the contracts take turns.
  * - Of two requests with the same idempotency key, the later one (the repeat) could be sent before the
@@ -25,8 +25,8 @@ type Leaser = Pick<MessageStore, 'lease' | 'release'>
 
 /**
  * After a full batch, `inContractTurns` searches for requests of the contracts that were not in it. If that
- * search does not fill a batch, the next one waits for this multiple of its duration: 200 ms after a search
- * of 20 ms.
+ * search does not fill a batch, the next search waits for this multiple of the last search's duration: 200 ms
+ * after a search of 20 ms.
  */
 const restPerSearch = 10
 const repeatDelayMs = 500
@@ -78,8 +78,8 @@ function contractsOf(envelopes: readonly LeasedEnvelope[]): Set<string> {
 
 /**
  * Wraps `lease` so that the requests with one idempotency key cannot overtake the first of them. If a leased
- * request repeats the key of an earlier request that is still unfinished, it is released again, with a short
- * delay. The later requests of its ordering key are released with it.
+ * request repeats the key of an earlier request that is still unfinished, the leased request is released
+ * again, with a short delay. The later requests of its ordering key are released with it.
  */
 export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leaser['lease'] {
   return async (request) => {
@@ -161,9 +161,9 @@ async function sortOutRepeats(
  * with the idempotency key of an earlier request, and is delayed only if that first request is not leased
  * yet.
  *
- * The statement locks each first request, so the call that leases it later sees the delayed repeats, and
- * makes them due again. The delay ends after a minute anyway, in case the first request is cancelled, or is
- * leased by an earlier version of this package.
+ * The statement that delays the repeats also locks each first request. So the call that later leases a first
+ * request sees its delayed repeats, and makes them due again. The delay ends after a minute anyway, in case
+ * the first request is cancelled, or is leased by an earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

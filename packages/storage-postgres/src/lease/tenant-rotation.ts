@@ -122,8 +122,8 @@ export class TenantRotation {
       const keepsTurn = state === 'ready' && header.isFull && !served.has(tenant)
       if (!keepsTurn) this.#turns.delete(tenant)
       if (start === null && tenant !== '') continue
-      // If a tenant had ready rows, and the call reports no more work, the remaining rows are locked or are
-      // suspects. Polling again at once would not help.
+      // If the call reports no more work although a tenant had ready rows, the remaining rows are locked or
+      // are suspects. Polling again at once would not help.
       const isStuck = visit?.[2] === 'ready' && !header.more
       const tokenAtMs = waitMs === null ? undefined : nowMs + waitMs
       this.#turns.set(tenant, { tenant, start: start ?? 0, state: isStuck ? 'busy' : state, tokenAtMs })

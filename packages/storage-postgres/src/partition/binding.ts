@@ -22,8 +22,9 @@ export class UnboundPartitionError extends StoreUnavailableError {}
  */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /**
-   * Wraps a write so that it first checks that it runs in the database of this partition, and records its
-   * tenants there. If the store is no partition, the write is returned unchanged.
+   * Wraps a write so that the write first does two things: it checks that it runs in the database of this
+   * partition, and it records its tenants there. If the store is no partition, the write is returned
+   * unchanged.
    */
   guard(write: Write, rows: Tenanted, transaction: 'callers' | 'own'): Write
   /**
@@ -40,8 +41,8 @@ export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
   /**
    * Set if this process uses the store without `partitionedStorage`, although the service has other
-   * partitions, all of them still without tenants. Writes then record their tenants in this partition too,
-   * because those tenants have to stay here.
+   * partitions, all of them still without tenants. While this is set, writes record their tenants in this
+   * partition too, because those tenants have to stay here.
    */
   let implied: typeof bound
   return {

@@ -10,7 +10,7 @@ export function isClientOfPg(handle: unknown): boolean {
 
 /**
  * The transaction status of a client of `pg` that is not running anything: `I` idle, `T` in a transaction, `E` in a
- * failed one. Undefined while a statement runs, since the last reported status is then stale.
+ * failed one. Undefined while a statement runs, since the last reported status is stale during that time.
  */
 export function statusOf(client: PostgresTransaction): string | null | undefined {
   return isBusy(client) === false ? client.getTransactionStatus?.() : undefined

@@ -12,7 +12,7 @@ import { PoolGate } from './pool-gate.ts'
 interface Permit {
   /**
    * Runs `work` under this permit. A transaction that `work` starts while the permit is held counts as an
-   * inner transaction: it needs a second connection, while the outer one waits for it.
+   * inner transaction: it needs a second connection, and the outer transaction waits for the inner one.
    */
   run<T>(work: () => T): T
   release(): void
@@ -127,8 +127,8 @@ export class ConnectionBudget {
   }
 
   /**
-   * Registers a group, so that a connection is kept in reserve for it whenever it has no transaction. Slow
-   * groups can then not occupy all connections.
+   * Registers a group, so that a connection is kept in reserve for it whenever it has no transaction. This
+   * reserve keeps slow groups from occupying all connections.
    */
   expectGroup(group: string): void {
     this.#share(group, 'group')
@@ -185,8 +185,8 @@ export class ConnectionBudget {
 
   /**
    * Waits for a permit. A request (a `bus.transaction` outside handlers) that has waited for 90% of its time
-   * limit may borrow the connection that is kept free for the store. It does not do so sooner, because the
-   * store can take that connection back, which aborts the transaction.
+   * limit may borrow the connection that is kept free for the store. The request does not borrow that
+   * connection sooner, because the store can take that connection back, which aborts the transaction.
    */
   async #wait(share: Share, waitLimit: WaitLimit): Promise<boolean> {
     if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, waitLimit)

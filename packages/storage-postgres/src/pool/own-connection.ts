@@ -40,7 +40,7 @@ export interface ConnectionSource {
   readonly handlesRefusal?: boolean
   /** Finds the locks that statements wait for, to name them in timeout errors. */
   readonly locks?: LockMonitor
-  /** Aborts when the storage is closed. The connections that are in use are then closed too. */
+  /** Aborts when the storage is closed. The abort also closes the connections that are in use. */
   readonly closed?: AbortSignal
   /** Called when a read-only connection is closed. */
   readonly onReadOnly?: () => void
@@ -184,8 +184,9 @@ interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
 }
 
 /**
- * Closes a client of a pool. If the client is running a statement, it stays checked out until the statement
- * has been cancelled. Otherwise the pool would open another session while the server still has this one.
+ * Closes a client of a pool. If the client is running a statement, the client stays checked out until the
+ * statement has been cancelled. Otherwise the pool would open another session while the server still has this
+ * one.
  */
 function discard(
   client: PostgresPoolClient,
@@ -204,8 +205,9 @@ function discard(
 }
 
 /**
- * Checks out a client that is not in a transaction. A transaction the application left open would absorb the store's
- * writes or be committed half done, so it is rolled back by closing its connection.
+ * Checks out a client that is not in a transaction. If the application has left a transaction open on a
+ * client, that transaction is rolled back by closing the connection. Otherwise it would absorb the store's
+ * writes, or be committed half done.
  */
 async function checkOutIdle(
   source: ConnectionSource,
@@ -248,8 +250,9 @@ async function checkOutIdle(
 }
 
 /**
- * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback, not after a
- * promise: a connection lost in between would emit an unhandled error and crash the process.
+ * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback. If
+ * it were attached only after a promise had resolved, a connection that was lost in between would emit an
+ * unhandled error and crash the process.
  *
  * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
  */
@@ -323,7 +326,7 @@ const waitsByPool = new WeakMap<PostgresPool, Waits>()
 
 /**
  * Returns the functions that fail the pending check-outs of a pool. A pool of `pg` that is ending never
- * answers its waiting callers, so they are failed when its last connection is removed.
+ * answers its waiting callers, so those check-outs are failed when the pool's last connection is removed.
  */
 function waitsFor(pool: PostgresPool): Waits {
   const known = waitsByPool.get(pool)

@@ -22,16 +22,16 @@ const turnMs = 100
  */
 const busyLineMs = 250
 /**
- * These apply after the server has refused a connection because of its connection limit. The pool then keeps
- * to the connections that it has, and tries to open one more every `probeMs`. The restriction ends `limitMs`
- * after the last refusal.
+ * These apply after the server has refused a connection because of its connection limit. After such a
+ * refusal, the pool keeps to the connections that it has, and tries to open one more every `probeMs`. The
+ * restriction ends `limitMs` after the last refusal.
  */
 const probeMs = 250
 const limitMs = 10_000
 /**
  * If another pool of this process has no connection at all, because the server is at its connection limit,
- * this pool closes one of its own, provided that it has at least `kept`. It then opens no new connection for
- * `withinMs`, so that the other pool can connect.
+ * this pool closes one of its own, provided that this pool has at least `kept` connections. After closing
+ * one, this pool opens no new connection for `withinMs` milliseconds, so that the other pool can connect.
  */
 const handOver = { kept: 2, withinMs: 4 * probeMs }
 
@@ -158,8 +158,8 @@ export class PoolGate {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
     // After this pool has given up a connection, it gets time to reopen that one before it gives up another.
-    // The other pool may be refused because of a limit on its own role or database, and giving up more
-    // connections would then not help it.
+    // The other pool may be refused because of a limit on its own role or database, and in that case giving
+    // up more connections would not help the other pool.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined
@@ -213,7 +213,7 @@ export class PoolGate {
 
   /**
    * Records a failed login, and fails all waiting callers with the same error, so that they do not each try
-   * to log in. They keep waiting if an open connection may still serve them.
+   * to log in. If an open connection may still serve the callers, they are not failed, and keep waiting.
    */
   #onFailedLogin(error: Error): void {
     this.#logins.failed(error)

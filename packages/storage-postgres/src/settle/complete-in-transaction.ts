@@ -41,8 +41,8 @@ export function completeInTransaction(
  *
  * The results are sent first, as the parameter of a separate statement. They are not part of the query that
  * commits, because the server logs the text of a failed query. They are not sent between the completion and
- * the commit either, because the completed rows would then stay locked while the server waits for this
- * process.
+ * the commit either, because in that order the completed rows would stay locked while the server waits for
+ * this process.
  */
 async function sendEndings(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<string> {
   await run("select set_config('litebus.endings', $1, true) is null", [endingsOf(leases)])

@@ -57,7 +57,7 @@ export interface ListenerOptions {
   readonly notify: (payload: string) => Promise<unknown>
   /**
    * Called once for each connection that is known to be direct, that is, not to pass through a pooler in
-   * transaction mode. If it rejects, the connection is replaced.
+   * transaction mode. If this callback rejects, the connection is replaced.
    */
   readonly onDirect?: (connection: DirectConnection) => Promise<void>
   /**
@@ -91,7 +91,7 @@ const answerMs = 5_000
 /**
  * The most test notifications that one check sends. A test is repeated if its notification has arrived
  * through a pooler while the connection was running a statement. At such a time, even a pooler in transaction
- * mode passes notifications on, although it loses them otherwise.
+ * mode passes notifications on, although such a pooler loses them at other times.
  */
 const maxEchoes = 5
 const firstRetryMs = 250
@@ -105,8 +105,8 @@ const longestDirectRetryMs = 1000
 
 /**
  * Keeps one connection listening for notifications. Connections can die silently behind firewalls and
- * poolers, so the listener regularly sends itself a test notification, and reconnects if that does not
- * arrive. After each connect, it calls `onWork`, since notifications may have been missed.
+ * poolers, so the listener regularly sends itself a test notification, and reconnects if that notification
+ * does not arrive. After each connect, it calls `onWork`, since notifications may have been missed.
  */
 export class Listener {
   readonly #options: ListenerOptions
@@ -300,8 +300,9 @@ export class Listener {
     this.#connection = undefined
     connection?.ended.abort()
     if (connection?.isPooled === true && !this.#isDirect) {
-      // A pooler in transaction mode keeps the server session that ran `listen`, and that session would go on
-      // listening. The pooler usually assigns the same session again, so `unlisten` is likely to reach it.
+      // A pooler in transaction mode keeps the server session that ran `listen`, and without `unlisten` that
+      // session would go on listening. The pooler usually assigns the same session again, so `unlisten` is
+      // likely to reach the session that is listening.
       const { channel, clock } = this.#options
       const unlistened = connection.client.query(`unlisten ${quote(channel)}`)
       await withTimeoutOr(unlistened, { clock, limitMs: firstRetryMs / 2 }, undefined)

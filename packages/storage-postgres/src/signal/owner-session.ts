@@ -18,7 +18,7 @@ interface OwnerSessionOptions {
   readonly logger: Logger
   /**
    * How long, in milliseconds, other processes must have seen this process's advisory lock missing before
-   * they take it for dead and end its leases.
+   * they take this process for dead and end its leases.
    */
   readonly timeoutMs: number
 }
@@ -36,8 +36,8 @@ interface LockedConnection extends DirectConnection {
    */
   isRegistered: boolean
   /**
-   * Whether the owners have to be registered again, because there is a new owner, or the table may name a
-   * lock that no connection holds.
+   * Whether the owners have to be registered again. That is needed if there is a new owner, or if the table
+   * may name a lock that no connection holds.
    */
   isOutdated: boolean
   /**
@@ -76,20 +76,21 @@ const rememberedOwners = 100
 const statesForPool = new Set<string | undefined>(['42501', '40001'])
 
 /**
- * Lets other processes detect a crash of this process, and stops its handlers before they can mistake it for
- * dead.
+ * Lets other processes detect a crash of this process. Also stops the handlers of this process before another
+ * process can wrongly conclude that this one is dead.
  *
  * The listening connection holds an advisory lock, whose key is called the session. The owner table maps each
- * lease owner to its session. Other processes end an owner's leases after they have seen that lock missing
- * for `timeoutMs`.
+ * lease owner to its session. Other processes end an owner's leases after they have seen the lock of that
+ * owner's session missing for `timeoutMs`.
  *
- * A sign of life is either a response on the connection that holds the lock, or a new row in the owner table.
- * Both prove that no other process began to count `timeoutMs` before the statement was sent. So this process
- * trusts its leases for most of `timeoutMs` from then.
+ * This process regularly sends a statement as a sign of life: either a query on the connection that holds the
+ * lock, or the write of a new row to the owner table. If the statement succeeds, any count of `timeoutMs` by
+ * another process can only have begun after the statement was sent. So this process trusts its leases for
+ * most of `timeoutMs`, measured from the time of sending.
  *
  * When that trust expires, no more work starts. Running work is aborted too, unless the connection is still
- * open, as after a blocked event loop. In that case, the next response on the connection proves that the lock
- * was never missing.
+ * open, as after a blocked event loop. If the connection is still open, its next response proves that the
+ * lock was never missing.
  */
 export class OwnerSession {
   readonly #options: OwnerSessionOptions
@@ -179,7 +180,8 @@ export class OwnerSession {
   }
 
   /**
-   * Deletes this process's rows from the owner table. Leases that it still holds then last until they expire.
+   * Deletes this process's rows from the owner table. After that, any leases that this process still holds
+   * last until they expire.
    */
   async close(): Promise<void> {
     this.#isClosed = true
@@ -192,7 +194,7 @@ export class OwnerSession {
       await this.#options.database.run('deregister lease owners', ...this.#table.deregister())
       this.#extendTrust(Infinity)
     } catch {
-      // The rows remain. Other processes take this process for dead, and delete them a day later.
+      // The rows remain. Other processes take this process for dead, and delete its rows a day later.
     }
   }
 
@@ -216,7 +218,9 @@ export class OwnerSession {
     this.#revokeIfExpired()
   }
 
-  /** Sends a sign of life on the connection, which is dropped if that fails. */
+  /**
+   * Sends a statement on the connection as a sign of life. If the statement fails, the connection is dropped.
+   */
   #beat(connection: LockedConnection): Promise<void> {
     connection.pending ??= {
       ticks: 0,
@@ -253,8 +257,8 @@ export class OwnerSession {
 
   /**
    * Shows that this process is alive while there is no listening connection. It registers the owners through
-   * the pool under a new lock key, which no connection holds. Other processes then have to begin counting
-   * `timeoutMs` anew.
+   * the pool under a new lock key, which no connection holds. The new key makes other processes begin
+   * counting `timeoutMs` anew.
    */
   #beatThroughPool(): Promise<void> {
     return (this.#throughPool ??= this.#register(this.#table.nextSession(), (statement) =>

@@ -93,7 +93,7 @@ export class GroupSignal {
 
   /**
    * Reports new messages. If another process has announced that it keeps up with the group (`state.leader`),
-   * this process leaves the messages to it, and does not poll.
+   * this process leaves the messages to that process, and does not poll.
    */
   notified(sequence?: string): void {
     if (this.#parts.budget.isSpent) this.dispatch({ type: 'overBudget' })
@@ -102,8 +102,8 @@ export class GroupSignal {
 
   /**
    * Handles an announcement, by which a process says that it now takes the group's new rows (it leads), or no
-   * longer does. All processes receive announcements in the same order, and the latest one wins. So if this
-   * process hears its own announcement that it leads, it stops leaving rows to the previous leader.
+   * longer does. All processes receive announcements in the same order, and the latest one wins. So when this
+   * process receives its own announcement of taking the lead, it stops leaving rows to the previous leader.
    */
   announced([announcement, peer = '', filter = '']: readonly string[]): void {
     if (filter !== this.#filter) return

@@ -219,7 +219,8 @@ export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 /**
  * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created
  * lazily, since creating them costs more than all other fields. A relay needs the bytes of every body, so it
- * passes `madeAtOnce`, which creates them immediately and avoids the cost of a getter.
+ * passes the value `madeAtOnce`, with which the bytes are created immediately. That avoids the cost of a
+ * getter.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,
@@ -231,8 +232,8 @@ export function withBody(
   }
   const { id, contractName, contractVersion, createdAt } = fields
   if (bodies === 'madeAtOnce') {
-    // Omit the text, or both forms would be retained, and copied by the garbage collector, until the message is
-    // settled.
+    // Omit the text. Otherwise both the text and the bytes would be retained, and copied by the garbage
+    // collector, until the message is settled.
     return shortLived({ id, contractName, contractVersion, createdAt, body: Buffer.from(received, 'utf8') })
   }
   const message = shortLived({ id, contractName, contractVersion, createdAt, text: received })

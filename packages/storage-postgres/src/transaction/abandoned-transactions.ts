@@ -4,7 +4,8 @@
  *
  * - The client's host has vanished. TCP keepalive lets the server notice that.
  * - A connection of this process has broken. `Orphans` ends its session through another connection.
- * - Another process is frozen. `StaleTransactions` ends its transactions once it has lost its leases.
+ * - Another process is frozen. `StaleTransactions` ends the transactions of that process once the process has
+ *   lost its leases.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import type { Clock, LogFields, Logger } from '@litebus/core'
@@ -49,7 +50,7 @@ export function keepAliveSql(client: object): string {
 
 /**
  * Ends the sessions of transactions whose connection broke. The server may not notice, as behind a load balancer that has
- * forgotten the connection, and would keep their locks.
+ * forgotten the connection, and would keep the locks of those transactions if their sessions were not ended.
  */
 interface Orphans {
   /** Runs a transaction, and remembers its session if the connection breaks. */
@@ -63,8 +64,8 @@ interface Orphans {
  * role.
  *
  * After `SET ROLE`, even the sessions of the same login are hidden, and cannot be ended. So the expression
- * resets the role until the end of the statement. The statement's table permissions are not affected, because
- * they were checked at its start.
+ * resets the role until the end of the statement that contains it. That statement's table permissions are not
+ * affected, because they were checked at its start.
  */
 export const activityAsLogin = (pid: string): string =>
   `pg_stat_get_activity(case when set_config('role', 'none', true) is not null then ${pid} end)`
@@ -149,8 +150,8 @@ export interface StaleTransactions {
   markOf(owner: string): string
   /**
    * Starts a search for stale transactions in the background. The search can read the whole queue, so pass
-   * `all` only after a lease call or sweep has ended leases that had expired, or whose owner was dead. With
-   * `blocking`, only transactions that block another session are considered.
+   * the value `'all'` only after a lease call or sweep has ended leases that had expired, or whose owner was
+   * dead. With the value `'blocking'`, only transactions that block another session are considered.
    */
   end(which: 'all' | 'blocking'): void
 }

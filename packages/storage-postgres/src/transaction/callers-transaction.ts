@@ -2,8 +2,9 @@
  * Writes in a transaction that the application has begun, and decides what happens to a write that comes too late.
  *
  * The problem. An application does not always wait for its call. It may forget `await`, or another branch of a `Promise.all`
- * may fail first. Its transaction then ends while the call is still under way. A statement that we send afterwards
- * commits on its own, or runs in the transaction of the connection's next user. We call such a write late.
+ * may fail first. In both cases, its transaction can end while the call is still under way. A statement that
+ * we send afterwards commits on its own, or runs in the transaction of the connection's next user. We call
+ * such a write late.
  *
  * The rule. A late write is stored, in a transaction of the store, only if there is proof that its own transaction
  * committed. Every other late write is rejected and logged, and writes nothing (`late-calls.ts`).
@@ -26,8 +27,9 @@
  *     the write                            Kysely refuses it by now
  *
  * Transaction 701 has committed, but that proves nothing about the order. So the mark also reports whether it ran inside an
- * older transaction. Here it did not, and then only the library's own report of a commit counts. Kysely reports a rollback,
- * and the send is rejected. After a COMMIT in the same place, Kysely would report a commit, and the message would be stored.
+ * older transaction. In this example, the mark did not run inside an older transaction, so only the library's
+ * own report of a commit counts. Kysely reports a rollback, and the send is rejected. After a COMMIT in the
+ * same place, Kysely would report a commit, and the message would be stored.
  */
 import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
@@ -43,7 +45,8 @@ import { scopeOf } from './scope.ts'
 
 /**
  * The caller's transaction as of the start of a call. A caller that does not await the call may end the transaction
- * before the write; the client's next statement would then autocommit or run in an unrelated transaction.
+ * before the write; without a check, the client's next statement would autocommit or run in an unrelated
+ * transaction.
  */
 export interface HeldTransaction {
   /**
@@ -55,7 +58,7 @@ export interface HeldTransaction {
   /**
    * Runs a statement that writes, and returns its value.
    *
-   * @throws HeldTransactionEnded when the transaction has ended; nothing was written then.
+   * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
    * @throws HeldTransactionUnknown when the transaction id is not recorded yet and the client was, at any statement
    * of this call, busy or not in an open transaction; nothing was written.
    */
@@ -84,8 +87,8 @@ export function evaluate(expression: string): GuardedText {
 export interface WriteHow {
   /**
    * Makes the write also return the transaction id and set a mark in the session, so that a later write of
-   * the same call can verify that it runs in the same transaction, whatever else the client is doing by then.
-   * Adds about 10% to a write.
+   * the same call can verify that it runs in the same transaction, whatever else the client is doing at the
+   * time of that write. Adds about 10% to a write.
    *
    * @defaultValue false
    */
@@ -225,8 +228,8 @@ export function holdTransaction(
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
           // The handler has ended, so the same session is asked afterwards how its transaction has ended. If
-          // the session can no longer be queried, then, as behind a pooler, the write counts as late, and is
-          // stored only if the server reports that the transaction has committed.
+          // the session can no longer be queried, the write is treated as it is behind a pooler: it counts as
+          // late, and is stored only if the server reports that the transaction has committed.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -260,8 +263,9 @@ function withoutTransaction(options?: { readonly cause: unknown }): HeldTransact
 
 /**
  * Called after a statement ran outside the caller's transaction. Usually that transaction has ended, and the
- * library's handle refuses further statements. If the handle still accepts one, its transaction is still open
- * and may yet roll back, but the library runs statements outside it. In that case, this function throws.
+ * library's handle refuses further statements. If the handle still accepts a statement, its transaction is
+ * still open and may yet roll back, but the library runs statements outside it. In that case, this function
+ * throws.
  */
 async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
@@ -277,19 +281,19 @@ async function refuseEscaped(client: PostgresTransaction): Promise<void> {
 
 /**
  * Reads the id of the client's transaction, and sets `mark` in its session, so that later statements can
- * verify that they run in the same transaction. The statement is sent before this function returns its
- * promise.
+ * verify that they run in the same transaction. The statement that does both is sent before this function
+ * returns its promise.
  */
 async function markTransaction(
   client: PostgresTransaction,
   mark: Mark,
   { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
 ): Promise<Marked> {
-  // The statement has to find out whether it runs inside the caller's transaction. On a plain client, it sets
-  // a savepoint, which the server refuses outside a transaction. Through a database library, that test would
-  // take two more round trips, so a column of the result answers instead. The column is left out if the
-  // answer cannot matter: without `isWhole`, not even a commit would prove that the caller's writes were
-  // kept.
+  // The statement that marks the transaction has to find out whether it runs inside the caller's transaction.
+  // On a plain client, it sets a savepoint, which the server refuses outside a transaction. Through a
+  // database library, that test would take two more round trips, so a column of the result answers instead.
+  // The column is left out if the answer cannot matter: without `isWhole`, not even a commit would prove that
+  // the caller's writes were kept.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

@@ -35,7 +35,8 @@ interface Claimer {
 export class WrittenMessages {
   /**
    * The messages to claim for each group. An entry becomes undefined once a statement has written messages of
-   * that group that cannot be claimed. Those need a poll, which then leases the group's other messages too.
+   * that group that cannot be claimed. Those messages need a poll, and that poll leases the group's other
+   * messages too.
    */
   readonly #groups = new Map<Claimer, readonly NewMessage[] | undefined>()
 
@@ -92,7 +93,7 @@ export function runWithClaims(
   const all = [...values]
   const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
   return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
-    // If the error comes from the append and not from a claim, the statement is not repeated. A repeat would
+    // If the error comes from the append and not from a claim, the `select` is not repeated. A repeat would
     // double a timeout, or defeat a cancellation.
     const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
     if (where.includes('box_append')) throw error

@@ -24,15 +24,15 @@ export interface CompletedWork extends WorkOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /**
-   * The application's work. If `isShared` is set, it gets {@link SharedTransaction.beforeNext} to call
+   * The application's work. If `isShared` is set, the work gets {@link SharedTransaction.beforeNext} to call
    * between messages.
    */
   readonly work: (transaction: PostgresTransaction, beforeNext?: () => Promise<void>) => Promise<void>
   /**
-   * Completes the message if its lease is still held, and commits. It has to send `resetSql` first. It also
-   * has to check the SQL condition `isMarked`, which is true only in the transaction that the handler was
-   * given: if the handler has ended the original transaction, the completion would otherwise commit
-   * independently of the handler's work.
+   * Completes the message if its lease is still held, and commits. This function has to send `resetSql`
+   * first. It also has to check the SQL condition `isMarked`, which is true only in the transaction that the
+   * handler was given: if the handler has ended the original transaction, the completion would otherwise
+   * commit independently of the handler's work.
    */
   readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
   /**
@@ -44,7 +44,8 @@ export interface CompletedWork extends WorkOptions {
 
 /**
  * Runs the work and the completion in one transaction. The completion comes last, so that the message's row
- * is not locked while the work runs. It checks the lease, and rolls everything back if the lease is lost.
+ * is not locked while the work runs. The completion checks the lease, and rolls everything back if the lease
+ * is lost.
  */
 export async function completeWith(
   database: Database,
@@ -61,8 +62,8 @@ export async function completeWith(
         firstErrorOf = (error) =>
           isInFailedTransaction(error) ? (lent.failure() ?? causeOf(error) ?? error) : error
         // `options.mark` is set only for the transaction of a message's handler. If the server ends such a
-        // transaction because it was idle for too long, the error has to name that cause, since it may end up
-        // in a dead letter. A `bus.transaction` keeps the error of its own statement.
+        // transaction because it was idle for too long, the error has to name that cause, since the error may
+        // end up in a dead letter. A `bus.transaction` keeps the error of its own statement.
         if (options.mark !== undefined) wasLeftIdle = () => serverErrorsOf(lent.client).wasIdleTooLong
         const shared = isShared ? new SharedTransaction(lent) : undefined
         try {
@@ -73,8 +74,8 @@ export async function completeWith(
           handler.failed = true
           await lent.takeBack('failed')
           // If several messages share the transaction, a deadlock or lock timeout is reported as the cause
-          // even if the handler has caught it, because the sharing itself may have caused it, and the caller
-          // needs to know of the conflict.
+          // even if the handler has caught that error, because the sharing itself may have caused the
+          // conflict, and the caller needs to know of the conflict.
           const cause = (shared && lent.lockConflict()) ?? firstErrorOf(error)
           handler.error = (await isOpen(run)) ? cause : new TransactionEndedByHandlerError()
           throw error
@@ -201,8 +202,8 @@ class SharedTransaction {
 
   /**
    * Prepares the transaction for each message after the first, and sets the short lock timeout. The first
-   * message needs no such timeout, since the transaction then holds only the locks that this message would
-   * hold alone.
+   * message needs no such timeout, since during that message the transaction holds only the locks that this
+   * message would hold alone.
    */
   readonly beforeNext = async (): Promise<void> => {
     if (this.#lent.hasEnded()) throw new TransactionEndedByHandlerError()

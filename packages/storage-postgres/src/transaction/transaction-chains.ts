@@ -85,9 +85,9 @@ export function createTransactionChains(
         })
         lastCommitted = Math.max(lastCommitted, own.number)
         const { extendedAfter } = own
-        // In a chained transaction, `now()` is the time at which the previous commit was sent. So the
-        // transaction is not used if a transaction that began later has committed in the meantime: `now()`
-        // would go backwards.
+        // In a chained transaction, `now()` is the time at which the previous commit was sent. So the chained
+        // transaction is not used if a transaction that began later has committed in the meantime. If it were
+        // used, `now()` would go backwards.
         const following = nextTransaction(
           state,
           ({ mark }) => mark === first.mark && lastCommitted <= (extendedAfter ?? -1) && mayContinue(),

@@ -67,7 +67,7 @@ export async function runAttempts<TTransaction>(
     }
     if (isAborted(call)) await rejectionOf(call)
     // With `storeAttemptFirst`, an attempt is logged before its work starts. So if the last logged attempt
-    // has no end time, it was cut short by a crash, a stop or a lost lease.
+    // has no end time, that attempt was cut short by a crash, a stop or a lost lease.
     const last = step.attemptLog?.at(-1)
     const lost = last?.endedAt === undefined ? last : undefined
     const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)
@@ -136,7 +136,7 @@ async function judge<TTransaction>(
 
 /**
  * Stores an attempt before its work starts. If the work cannot start, for example without a connection, the
- * step is restored to `before`, so that the attempt does not count.
+ * step is restored to its earlier state (`before`), so that the attempt does not count.
  */
 async function storingFirst<TTransaction, T>(
   { log }: WorkflowParts<TTransaction>,
@@ -204,8 +204,8 @@ async function tryAttempt<TTransaction>(
     return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
   } catch (error) {
     if (error instanceof StepResult) {
-      // After `postpone`, the next attempt continues the work and does not repeat it. So its calls of
-      // `schedule` and `cancel` must not be taken for repeats of the calls in this attempt.
+      // After `postpone`, the next attempt continues the work and does not repeat it. So the next attempt's
+      // calls of `schedule` and `cancel` must not be taken for repeats of the calls in this attempt.
       const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
       if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
       return { result: error.result }

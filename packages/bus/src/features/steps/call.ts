@@ -25,8 +25,8 @@ export interface Wait {
   readonly polls?: boolean
   /**
    * Whether the run ends even if this wait is already due, unless the run has to continue for another reason,
-   * such as a running step. The next attempt of the step then needs a new lease, so the limits of the group
-   * apply to each attempt.
+   * such as a running step. If the run does end, the next attempt of the step needs a new lease, so the
+   * limits of the group apply to each attempt.
    */
   readonly yields?: boolean
   /**
@@ -68,7 +68,7 @@ export interface Call extends Omit<CallTerms, 'isReplay'> {
    * has to wait after all, for example for a child that was redriven.
    */
   isReplay: boolean
-  /** Whether the call was made after the function had ended, and therefore must not start. */
+  /** Whether the call was made after the function had ended. Such a call must not start. */
   readonly isDropped: boolean
   /**
    * The signals that abort the call: its option `signal` and, unless `mustFinish` is true, the cancellation
@@ -80,7 +80,7 @@ export interface Call extends Omit<CallTerms, 'isReplay'> {
    * Resolves with true when the wait is due, and with false when the call should poll the store. The promise
    * never settles if the run ends first.
    *
-   * @throws Aborted if the call is aborted, and `onAbort` is `reject`.
+   * @throws Aborted if the call is aborted while the wait's option `onAbort` is `'reject'`.
    */
   readonly waitFor: (wait: Wait) => Promise<boolean>
 }

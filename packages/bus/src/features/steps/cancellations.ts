@@ -1,6 +1,6 @@
 /*
  * Lets running workflows with `onCancel: 'throw'` notice that their job was cancelled. Any process can store
- * a cancellation, and doing so does not end the lease of such a job, so its run has to poll the store.
+ * a cancellation, and doing so does not end the lease of such a job, so the job's run has to poll the store.
  */
 import type { Clock } from '@litebus/core'
 import type { Timer, WorkflowLifetime } from '@litebus/core/adapter'
@@ -17,8 +17,8 @@ export interface Cancellations {
    */
   watch(id: string, onCancel: (at: number) => void): () => void
   /**
-   * Reads now whether the job with this row id is cancelled, and resolves after its `onCancel` has been
-   * called if so.
+   * Reads now whether the job with this row id is cancelled. If it is, calls the job's `onCancel` callback
+   * before resolving.
    */
   check(id: string): Promise<void>
   /** Like `check`, for all watched jobs. Used after this process has cancelled a job. Never rejects. */

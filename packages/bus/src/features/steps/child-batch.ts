@@ -2,9 +2,9 @@
  * Handles child jobs that exist before their step has sent them.
  *
  * The ids of children are derived from the id of their parent. If a parent is purged and then sent again, its
- * children get the same ids as before, and are reported as duplicates. The parent adopts such a child unless
- * the child is cancelled, which is the case if it was unfinished at the purge. In place of each cancelled
- * child, the parent sends a new child with another id.
+ * children get the same ids as before, so the store reports them as duplicates. The parent adopts such a
+ * child unless the child is cancelled, which is the case if the child was unfinished at the purge. In place
+ * of each cancelled child, the parent sends a new child with another id.
  */
 import { InvalidOperationError, type SendReceipt } from '@litebus/core'
 import type { JobRecord } from '@litebus/core/adapter'
@@ -43,8 +43,8 @@ export class ChildBatch {
   /**
    * Returns the ids of the children, given the receipts of all entries.
    *
-   * @throws InvalidOperationError if some children existed already. Pass their records to `replaceCancelled`,
-   * and send again.
+   * @throws InvalidOperationError if some children existed already. In that case, pass the records of those
+   * children to `replaceCancelled`, and send the entries again.
    */
   childrenOf(receipts: readonly SendReceipt[]): string[] {
     const children = this.#latest.flatMap((index) => receipts[index] ?? [])
@@ -65,7 +65,7 @@ export class ChildBatch {
       const isCancelled =
         record?.state === 'cancelled' || (record?.isCleaningUp ?? record?.isStopping) === true
       // Each id is examined only once. If send middleware sets the id, the new entry leads to the same child,
-      // and replacing it again would never end.
+      // and without this rule that child would be replaced endlessly.
       this.#examined.add(id)
       if (!isCancelled) continue
       const message = this.entries[position]?.message

@@ -17,8 +17,8 @@ export function hasResult(end: ChildEnd | null | undefined): end is Result {
 
 /**
  * Adds the field `accepted` to the result of a child, which records what the result's schema has returned for
- * it. Returns `end` unchanged if it has that field already, if the contract has no schema for results, or if
- * this instance cannot decode the result.
+ * it. Returns the argument `end` unchanged if that field is already present, if the contract has no schema
+ * for results, or if this instance cannot decode the result.
  */
 export async function withAccepted(
   contract: MessageContract<unknown>,
@@ -40,7 +40,7 @@ export async function withAccepted(
 
 /**
  * Decodes the result of a child, with the defaults that its schema generated at first. If the schema now
- * refuses the result, restores the value that it accepted then.
+ * refuses the result, restores the value that the schema returned at first.
  */
 export async function resultOf(contract: MessageContract<unknown>, end: Result): Promise<unknown> {
   const { text, version, accepted } = end

@@ -201,7 +201,7 @@ async function awaitCleanup<TTransaction>(
 
 /**
  * Asks the store to wake the parent when one of these children ends. Returns the time at which the parent has
- * to check them itself.
+ * to check the children itself.
  */
 async function watch<TTransaction>(
   { id, workflows, clock, reach }: Parts<TTransaction>,
@@ -228,7 +228,8 @@ async function mayHaveEnded<TTransaction>(
 
 /**
  * Warns if cancelling the children skips the `catch` and `finally` of a child workflow. Only the first child
- * is read, since children start in their order, and so its function is the most likely to have run already.
+ * is read, since children start in their order, and so the first child's function is the most likely to have
+ * run already.
  */
 async function warnOfSkippedCleanup<TTransaction>(
   { jobs, reach, warnOnce }: Parts<TTransaction>,
@@ -288,8 +289,8 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. Its end is then
-  // ordered after all other signals and ends of children.
+  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. The end of such
+  // a child is ordered after all other signals and ends of children.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

@@ -24,8 +24,8 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   readonly transaction?: OpenTransaction<TTransaction>
   /**
    * The error classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. A
-   * failure is stored with the name of its class, which a minifier can change. So `defineWorkflow` also takes
-   * an object, as in `{ CardDeclined }`, and then stores the key as the name.
+   * failure is stored with the name of its class, which a minifier can change. So this option may also be an
+   * object, as in `{ CardDeclined }`. In that form, the key is stored as the name of the class.
    *
    * @defaultValue only built-in classes such as `TypeError`, with a warning if a step fails with another
    * class
@@ -49,15 +49,15 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   readonly onCancel?: 'throw' | 'stop'
   /**
    * What a job does if the function no longer calls one of the job's stored steps. With `warn`, the job logs
-   * a warning and continues. With `wait`, it waits for a release that calls the step. Do not choose `wait` if
-   * an `await` outside a step, such as that of a concurrency limiter, decides the order of calls.
+   * a warning and continues. With `wait`, the job waits for a release that calls the step. Do not choose
+   * `wait` if an `await` outside a step, such as that of a concurrency limiter, decides the order of calls.
    *
    * @defaultValue 'warn'
    */
   readonly onChange?: 'wait' | 'warn'
   /**
    * With `releaseKey`, the later messages of a job's ordering key can run as soon as the job waits for a
-   * sleep, a signal or a child. With `holdKey`, they wait until the job has ended.
+   * sleep, a signal or a child. With `holdKey`, those messages wait until the job has ended.
    *
    * @defaultValue 'holdKey', with a warning if a message waits behind the job
    */

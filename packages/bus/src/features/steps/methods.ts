@@ -18,8 +18,8 @@ export type Named = <T>(
   work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
   /**
-   * Called before an abort of the call is stored, even if `work` was never called. If it returns an outcome,
-   * the call gets that outcome instead of the abort.
+   * Called before an abort of the call is stored, even if `work` was never called. If this callback returns
+   * an outcome, the call gets that outcome instead of the abort.
    */
   beforeAbort?: (step: NewStep, call: Call) => Promise<StepOutcome<T> | undefined>,
 ) => Promise<T>
@@ -62,8 +62,8 @@ export function namedCalls<TTransaction>(
           () => run.holdForReplay(call),
           checkCancellation,
         ]) {
-          // Most of these checks return undefined, and skipping `await` then lets the call start
-          // synchronously.
+          // Most of these checks return undefined instead of a promise. For those, `await` is skipped, so
+          // that the call can start synchronously.
           const waiting = precede()
           if (waiting !== undefined) await waiting
         }

@@ -24,10 +24,10 @@ export interface Obstacles extends Pick<
    */
   readonly unavailable: (error: unknown) => RunEnd
   /**
-   * Called if the function continues although its run is over and its message has been postponed, because it
-   * was awaiting something outside a step. Wakes the message, and remembers a grace, that is, an extra time
-   * for which its next run in this process stays alive, so that the awaited work can finish. `run.ts` has an
-   * example.
+   * Called if the function continues although its run is over and its message has been postponed, because the
+   * function was awaiting something outside a step. Wakes the message, and remembers a grace, that is, an
+   * extra time for which the message's next run in this process stays alive, so that the awaited work can
+   * finish. `run.ts` has an example.
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined

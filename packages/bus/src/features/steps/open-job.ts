@@ -1,6 +1,6 @@
 /*
- * Loads the steps of a message at the start of a run. For a workflow, the same statement records options such
- * as `revision` and `onCancel`, and what the schema has returned for the payload.
+ * Loads the steps of a message at the start of a run. For a workflow, the statement that loads the steps also
+ * records options such as `revision` and `onCancel`, and what the schema has returned for the payload.
  */
 import type { HandlerContext } from '@litebus/core'
 import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/adapter'
@@ -52,8 +52,8 @@ export async function openJob<TTransaction>({
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
    * Loads the job. `former` is what an earlier run has recorded of the schema's output, or `{}` in the first
-   * run. If it is given, this also records what the schema now returns for the payload, but keeps the
-   * generated defaults from `former`.
+   * run. If `former` is given, this function also records what the schema now returns for the payload, but
+   * keeps the generated defaults from `former`.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)
@@ -62,8 +62,8 @@ export async function openJob<TTransaction>({
     const text = await recordAccepted(contract, encoded, message, former)
       .then((recorded) => JSON.stringify(recorded))
       .catch((error: unknown) => {
-        // The caller takes any error but a `RunEnd` for an outage of the store, and would postpone the job
-        // forever.
+        // The caller treats every error other than a `RunEnd` as an outage of the store. If this error were
+        // passed on unchanged, the job would be postponed forever.
         throw missingKeyOf(error) === undefined ? RunEnd.failed(error) : error
       })
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }

@@ -1,7 +1,7 @@
 /*
- * Delivers the outcomes of calls one at a time, which means that it settles their promises. Each outcome is
- * stored with a position, its rank among the outcomes of the job. Every run delivers in that order, so that a
- * race has the same winner in each run.
+ * Delivers the outcomes of calls one at a time. To deliver an outcome is to settle the promise of its call.
+ * Each outcome is stored with a position, its rank among the outcomes of the job. Every run delivers in that
+ * order, so that a race has the same winner in each run.
  */
 import type { Call, CallPromise, StepOutcome } from './call.ts'
 import { causesOf, isAbortError } from './step-error.ts'
@@ -80,7 +80,7 @@ export class Outcomes {
 
   /**
    * Settles the promise of the call whose outcome comes first in the stored order, unless an outcome that
-   * comes even earlier is still being stored. Returns whether it has delivered an outcome.
+   * comes even earlier is still being stored. Returns whether an outcome was delivered.
    */
   deliverNext(): boolean {
     const next = this.#undelivered.sort((a, b) => b.position - a.position).at(-1)
@@ -95,12 +95,12 @@ export class Outcomes {
     return this.#delivered.has(name)
   }
 
-  /** Whether a call has rejected with this error, and the function has awaited that call. */
+  /** Whether a call that the function has awaited has rejected with this error. */
   hasReceived(error: Error): boolean {
     return this.#rejected.get(error)?.promise.isAwaited === true
   }
 
-  /** Whether this call has failed, and the function has awaited it more than once. */
+  /** Whether this call has both failed and been awaited more than once by the function. */
   isShared(name: string): boolean {
     return [...this.#rejected.values()].some((call) => call.name === name && call.promise.isShared)
   }

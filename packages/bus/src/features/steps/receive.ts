@@ -11,8 +11,9 @@ import type { NewStep } from './step-log.ts'
 import type { Received, ReceiveOptions } from './workflow-types.ts'
 
 /**
- * The time by which a due timeout is put off while a signal may still be on its way: either its sender has
- * not committed yet, or the message that would send it may be waiting in the backlog of an outage.
+ * The time by which a due timeout is put off while a signal may still be on its way: either the signal's
+ * sender has not committed yet, or the message whose handler would send the signal may be waiting in the
+ * backlog of an outage.
  */
 const senderWaitMs = 1000
 
@@ -53,8 +54,8 @@ export function receiveMethod<TTransaction>(
         const dueAt = step.startedAt + checkTimeout(name, timeoutMs)
         for (const signal of new Set(signals)) {
           const other = otherWait(signal, call)
-          // Two open waits for one signal are refused. The earlier wait would take the signal, even if that
-          // wait has lost a race and nothing reads its result.
+          // Two open waits for one signal are refused. If both were allowed, the earlier wait would take the
+          // signal, even if that wait has lost a race and nothing reads its result.
           if (other !== undefined && !isAborted(other))
             throw invalidStep(
               `expected one wait for ${signal} at a time, found "${name}" while "${other.name}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
@@ -75,7 +76,8 @@ export function receiveMethod<TTransaction>(
       },
       options,
       // Runs before an abort is stored. A call with `last: true` still receives a signal that is already
-      // stored, because its sender was told `sent`, and no later call is expected to receive it.
+      // stored, because the signal's sender has got the result `sent`, and no later call is expected to
+      // receive that signal.
       async (step, call) => {
         if ((Object(options) as ReceiveOptions).last !== true) return undefined
         const choices = choicesOf(name, given)
@@ -151,8 +153,8 @@ async function awaitSignal<TTransaction>(
     return isOpen
   }
   let signal = await read()
-  // The store wakes the job only for the signal names that are saved with the step. They are missing for a
-  // new wait, and outdated if a deployment has changed them.
+  // The store wakes the job only for the signal names that are saved with the step. The saved names are
+  // missing for a new wait, and outdated if a deployment has changed which signals the call accepts.
   if (signal === undefined && log.find(step.name)?.signals?.join() !== step.signals.join())
     await log.save(step)
   for (let { dueAt } = step; signal === undefined;) {

@@ -1,9 +1,10 @@
 /*
- * Holds back new work until the function has received all stored outcomes, because those outcomes may make it
- * abort a call, or show that its code has changed.
+ * Holds back new work until the function has received all stored outcomes, because those outcomes may make
+ * the function abort a call, or may reveal that the function's code has changed.
  *
  * A stored step records in `follows` which outcome was delivered last before the step was called. An
- * unchanged function calls the step again right after that outcome. If it does not, the function has changed.
+ * unchanged function calls the step again right after that outcome. If that call does not come, the function
+ * has changed.
  */
 import type { StepRecord } from '@litebus/core/adapter'
 import type { Call } from './call.ts'

@@ -2,8 +2,8 @@ import { postpone, reject } from '@litebus/core'
 import type { RejectResult, RetryResult } from '@litebus/core/adapter'
 
 /**
- * Ends the whole run when it is thrown inside a call. The application's function never sees this error,
- * because its `catch` could mistake it for a failure of the step's work.
+ * An error that ends the whole run when it is thrown inside a call. The application's function never sees
+ * this error, because a `catch` in that function could mistake the error for a failure of the step's work.
  */
 export class RunEnd extends Error {
   /** Returns or throws the result that the inbox processor gets for the message. */

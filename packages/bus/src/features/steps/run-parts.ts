@@ -82,8 +82,8 @@ export interface RunParts<TTransaction> {
    */
   readonly checkCancellation: () => Promise<void> | undefined
   /**
-   * Cancels the unfinished children of one step or, without `step`, of all steps. With `waits`, a child that
-   * is running ends only after its current attempt.
+   * Cancels the unfinished children of one step or, without `step`, of all steps. If `waits` is true, a child
+   * that is running ends only after its current attempt.
    */
   readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
   /** Runs `work`, and calls `onLost` if a `bus.transaction` within it loses its connection. */
@@ -189,8 +189,8 @@ export interface StepRules<TTransaction> {
    */
   abort?(step: NewStep, call: Call, code: string): Promise<StepOutcome<never>>
   /**
-   * Decides how children are sent. With `rerunId`, they get other ids than the children from before the
-   * rerun.
+   * Decides how children are sent. If `rerunId` is given, the children get other ids than those from before
+   * the rerun.
    */
   planChildren(name: string, call: ChildrenCall, rerunId: string | undefined): ChildrenPlan
   /** Whether the parent still has to wait for this child. */
@@ -198,7 +198,8 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * Whether this step has failed for good, and a redrive would retry neither this step nor any other.
+   * Whether both of these conditions hold: this step has failed for good, and the job has no failed step that
+   * a redrive would retry. A redrive does not retry a step whose failure is marked as permanent.
    *
    * @defaultValue false
    */

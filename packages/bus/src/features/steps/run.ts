@@ -92,8 +92,8 @@ interface RunOptions {
   readonly clock: Clock
   readonly context: Pick<HandlerContext, 'signal' | 'stopping'>
   /**
-   * Aborts if the job is a child that its parent has cancelled. No further call starts then, and the running
-   * steps are asked to end.
+   * Aborts if the job is a child that its parent has cancelled. After this signal has aborted, no further
+   * call starts, and the running steps are asked to end.
    */
   readonly halted: AbortSignal
   /**
@@ -166,8 +166,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Whether the bus is stopping or the signal of the run has aborted. An error of a step may then result from
-   * that interruption, so it does not count as a failure of the step.
+   * Whether the bus is stopping or the signal of the run has aborted. While this is true, an error of a step
+   * may result from that interruption, so it does not count as a failure of the step.
    */
   get isInterrupted(): boolean {
     return this.signal.aborted || this.#options.context.stopping.aborted
@@ -228,8 +228,8 @@ export class WorkflowRun {
       this.#markNotRunning(call)
     }
     const interrupt = (error: unknown): void => {
-      // During a stop of the bus, the function gets no chance to catch this error. Reporting the stop instead
-      // keeps the error from using up an attempt of the message.
+      // During a stop of the bus, the function gets no chance to catch this error. Reporting the stop in
+      // place of the error keeps the error from using up an attempt of the message.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
@@ -321,8 +321,8 @@ export class WorkflowRun {
 
   /**
    * Records that the function has made a call or has ended. If the run is already over and its message
-   * postponed (`suspended`), the function was awaiting something outside a step. The next run then has to
-   * stay alive for longer: for a second plus twice the time since the previous call.
+   * postponed (`suspended`), the function was awaiting something outside a step. In that case, the next run
+   * has to stay alive for longer: for a second plus twice the time since the previous call.
    */
   #noteCall(event: RunEvent): void {
     const { calls, calledAt } = this.#activity
@@ -381,16 +381,17 @@ export class WorkflowRun {
 
   /**
    * With `onChange: 'wait'`, returns true while the function has not called a stored step that it should have
-   * called by now. The engine then neither delivers an outcome nor ends a wait. The function may only be
-   * awaiting something outside a step, so it gets some time before the job is postponed as changed.
+   * called by now. While the result is true, the engine neither delivers an outcome nor ends a wait. The
+   * function may merely be awaiting something outside a step, so the function gets some time before the job
+   * is postponed as changed.
    */
   #awaitsStoredCall(): boolean {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // The function has failed in its own code, so the other branches stop, and the message is retried as
-    // usual. If it had failed with the error of a call, the job would be postponed as changed instead,
-    // because that error would end the job for good without the steps of the other branches.
+    // If the function has failed in its own code, the other branches stop, and the message is retried as
+    // usual. If the function has failed with the error of a call, the code below postpones the job as changed
+    // instead. Otherwise that error would end the job for good, without the steps of the other branches.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
@@ -435,7 +436,8 @@ export class WorkflowRun {
 
   /**
    * Ends the earliest wait that is due. If no wait is due, keeps the run alive while a step is running or
-   * while `grace` gives the function extra time for an `await` outside a step. Otherwise ends the run.
+   * while the option `grace` gives the function extra time for an `await` outside a step. Otherwise ends the
+   * run.
    */
   #serveWaits(): void {
     const { clock, isWorkflow, grace } = this.#options
@@ -463,7 +465,8 @@ export class WorkflowRun {
     const calls = [...this.#waiting].map(({ call }) => call)
     const [first] = waits
     this.waitingSteps = waits.map(({ call }) => call.name)
-    // An abort is not stored while the run is interrupted, so the message runs again at once to store it.
+    // The abort of a call is not stored while the run is interrupted, so the message runs again at once to
+    // store that abort.
     if (this.isInterrupted && calls.some(isAborted))
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
     else if (first !== undefined)

@@ -173,8 +173,8 @@ export function createSignalSender<TTransaction>(
             jobs.keys.storedKeys(address.job.name, address.idempotencyKey, transaction),
           ]).then(([one, jobKeys]) => ({ ...one, jobKeys }))
         : encoded
-    // If the store refuses the transaction, it never awaits `signal`, whose rejection would then be
-    // unhandled.
+    // A store that refuses the transaction never awaits the promise `signal`. Without this line, a rejection
+    // of that promise would be unhandled.
     signal.catch(() => undefined)
     let outcome = await store.signal(signal, transaction)
     if (outcome === 'notFound' && address.id !== undefined) {

@@ -29,15 +29,15 @@ export type NewStep = Omit<StepRecord, 'position'>
 /** Options for the transaction of a transactional step. */
 export interface TransactionTerms {
   /**
-   * Rolls the transaction back when it aborts.
+   * When this signal aborts, the transaction is rolled back.
    *
    * @defaultValue the signal of the handler
    */
   readonly signal?: AbortSignal
   /**
    * Whether a refused commit, or a transaction that was idle for too long, counts as a failure of the step's
-   * work. This is safe even if the commit did succeed, because the store then refuses to save a failure for
-   * the step.
+   * work. This is safe even if the commit did succeed, because in that case the store refuses to save a
+   * failure for the step.
    */
   readonly failsWithCommit?: boolean
 }
@@ -145,8 +145,8 @@ export class StepLog<TTransaction> {
    * this one is written.
    */
   expectOutcome(name: string): number {
-    // After a redrive, a step with failed children reads their results again. It keeps its position, so that
-    // a race has the same winner as before.
+    // After a redrive, a step with failed children reads their results again. The step keeps its position in
+    // the order of outcomes, so that a race has the same winner as before.
     const stored = this.find(name)
     const position = stored?.hasFailures === true ? stored.position : this.nextPosition()
     this.#parts.onOutcome(name, position)
@@ -277,8 +277,8 @@ export class StepLog<TTransaction> {
 }
 
 /**
- * Ends the run if its lease is lost. The postponement has no effect then, since the row no longer belongs to
- * this processor.
+ * Ends the run if its lease is lost. After the loss of the lease, the postponement has no effect, since the
+ * row no longer belongs to this processor.
  */
 function requireLease(result: SettleResult): void {
   if (result === 'leaseLost') throw RunEnd.postponed(0)

@@ -6,7 +6,8 @@ import type { StepOutcome } from './call.ts'
 import type { NewStep, TransactionTerms } from './step-log.ts'
 
 /**
- * Calls the work of a step once, and stores its value. With `terms`, both happen in one transaction.
+ * Calls the work of a step once, and stores its value. If `terms` is given, the work runs and its value is
+ * stored in one transaction.
  *
  * @throws the error of the work, a {@link StepResult}, or a {@link RunEnd} if the work is not at fault.
  */

@@ -114,8 +114,8 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // A cancellation by the parent gets its own signal. If it aborted the signal of the context, the run
-    // would stop waiting for its running steps, and would drop their timeouts.
+    // A cancellation by the parent gets its own signal. If that cancellation aborted the signal of the
+    // context, the run would stop waiting for its running steps, and would drop their timeouts.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -146,7 +146,7 @@ export function createSteps<TTransaction>(
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
         // After an operator has corrected the job or rerun it from a step, the function may rightly take
-        // another path. It is then not required to call its stored steps again.
+        // another path. So after such a change, the function is not required to call its stored steps again.
         steps: job.steps.filter(
           (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
         ),
@@ -166,9 +166,9 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // Once a step is stored with a `writer`, only handlers with `acceptsSteps` lease its message. A
-        // wrapper of the handler may have dropped that option. No writer is recorded then, because the
-        // handler could no longer lease its own messages.
+        // Once a step is stored with the field `writer`, only handlers with the option `acceptsSteps` lease
+        // the step's message. If a wrapper of this handler has dropped that option, the field is left out.
+        // Storing it would keep this handler from leasing its own messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),

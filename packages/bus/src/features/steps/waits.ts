@@ -90,9 +90,9 @@ export function keepHeadStart(
 }
 
 /**
- * Whether a cancellation of the job at `cancelledAt` makes this wait reject. It does not if the call has
- * `mustFinish: true`, if `onAbort` is not `reject`, or if the awaited signal or the end of the children came
- * before the cancellation.
+ * Whether a cancellation of the job at `cancelledAt` makes this wait reject. The wait does not reject if the
+ * call has `mustFinish: true`, if `onAbort` is not `reject`, or if the awaited signal or the end of the
+ * children came before the cancellation.
  */
 function isStopped(wait: Waiting, cancelledAt: number): boolean {
   const { call, onAbort = 'reject' } = wait
@@ -105,8 +105,8 @@ function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number
 
 /**
  * Whether a wait continues after the function has ended. The option `mustFinish` decides if it is set. By
- * default, only the wait of a step continues, if it is a backoff or nobody has awaited the step. Any other
- * wait may have lost a race, and might never end.
+ * default, only the wait of a step continues, and only if that wait is a backoff or nobody has awaited the
+ * step. Any other wait may have lost a race, and might never end.
  */
 function outlastsFunction({ call, isRetry }: Waiting): boolean {
   return call.mustFinish ?? (call.kind === 'step' && (isRetry === true || !call.promise.isAwaited))

@@ -66,8 +66,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // If a resumable handler has run this job before, it has stored all failed calls of a name in one step,
-      // without a suffix.
+      // If a resumable handler has run this job before, that handler has stored all failed calls of a name in
+      // one step, without a suffix.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
@@ -190,7 +190,10 @@ async function afterSuccess<TTransaction>(parts: WorkflowParts<TTransaction>): P
   if (log.namesOf(({ signals }) => signals !== undefined).length > 0) await warnOfUnreceivedSignal(parts)
 }
 
-/** Warns of a stored signal that the workflow has not received, since its sender was told `sent`. */
+/**
+ * Warns of a stored signal that the workflow has not received, since the signal's sender has got the result
+ * `sent`.
+ */
 async function warnOfUnreceivedSignal<TTransaction>({
   id,
   workflows,
@@ -224,7 +227,8 @@ async function endAsCancelled<TTransaction>(
 
 /**
  * Decides how the children of a step are sent. Without the option `key`, the id of each child is derived from
- * its payload. A rerun can keep the id of the parent, so `rerunId` is added to give it new children.
+ * its payload. A rerun can keep the id of the parent, so the id of the rerun is included too, to give the
+ * parent new children.
  */
 function planChildren(
   name: string,

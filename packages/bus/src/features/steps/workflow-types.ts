@@ -56,8 +56,8 @@ export interface StepOptions extends Pick<CallOptions, 'signal'> {
    */
   readonly timeoutMs?: number
   /**
-   * Stores each attempt before its work starts, which takes one more commit. An attempt that a crash or stop
-   * interrupts then counts too, so with `maxAttempts: 1` the work runs at most once.
+   * Stores each attempt before its work starts, which takes one more commit. With this option, an attempt
+   * that a crash or stop interrupts counts too, so with `maxAttempts: 1` the work runs at most once.
    *
    * @defaultValue false
    */
@@ -76,7 +76,7 @@ export interface StepOptions extends Pick<CallOptions, 'signal'> {
 /** Options of the child jobs of a workflow. */
 export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pick<CallOptions, 'signal'> {
   /**
-   * Identifies a child within its step, so that the step finds the same child if it runs again, for example
+   * Identifies a child within its step, so that a step that runs again finds the same child, for example
    * after a database restore.
    *
    * @defaultValue the child's payload

@@ -51,8 +51,8 @@ export function copyContract<T>(contract: MessageContract<T>): MessageContract<T
 }
 
 /**
- * Lists the faults of a contract, however it was created: a misspelt `schema` property would disable validation, and an
- * invalid schema would reject or accept every message.
+ * Lists the faults of a contract, however it was created. Without this check, a misspelt `schema` property
+ * would disable validation, and an invalid schema would reject or accept every message.
  */
 export function contractFaults(given: unknown): readonly string[] {
   const misnamed = optionFaults('contract.', given as Contract, { shape })

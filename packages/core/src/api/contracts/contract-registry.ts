@@ -42,8 +42,8 @@ export interface ContractRegistry {
   /** Parses, upcasts and validates a body, given as bytes or as already decoded UTF-8 text. */
   decode(name: string, version: number, body: Uint8Array | string): Promise<DecodedMessage>
   /**
-   * Like `decode`, but synchronous unless the serializer, an upcaster or the schema is asynchronous; it then
-   * throws instead of rejecting.
+   * Like `decode`, but synchronous unless the serializer, an upcaster or the schema is asynchronous. When it
+   * runs synchronously, it throws instead of rejecting.
    */
   decodeNow(
     name: string,
@@ -126,7 +126,10 @@ export async function encodeMessage<T>(contract: MessageContract<T>, message: T)
   return encodeNow(contract, message)
 }
 
-/** Like `encodeMessage`, but synchronous unless the schema is asynchronous; it then throws instead of rejecting. */
+/**
+ * Like `encodeMessage`, but synchronous unless the schema is asynchronous. When it runs synchronously, it
+ * throws instead of rejecting.
+ */
 export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Array | Promise<Uint8Array> {
   const valid = validateNow(contract, message)
   return valid instanceof Promise

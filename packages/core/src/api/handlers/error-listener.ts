@@ -16,8 +16,8 @@ export interface ErrorContext {
   /** What happens next: another attempt, or none. */
   readonly next: 'retry' | 'deadLetter'
   /**
-   * The name of the failed step, if a step of a workflow has failed. `attempt` and `next` then refer to that step. Even
-   * if `next` is `deadLetter`, the workflow may catch the failure and continue.
+   * The name of the failed step, if a step of a workflow has failed. If this is set, `attempt` and `next`
+   * refer to that step. Even if `next` is `deadLetter`, the workflow may catch the failure and continue.
    */
   readonly step?: string
   /** Tenant of the message. */

@@ -16,8 +16,8 @@ export interface HandlerIdentity {
   /** The tenant of the handled message. The messages that the handler sends inherit it. */
   readonly tenantId?: string
   /**
-   * The correlation id of the handled message. The messages that the handler sends inherit it. If there is none, they
-   * get the id of the handled message as their correlation id.
+   * The correlation id of the handled message. The messages that the handler sends inherit it. If the handled
+   * message has no correlation id, they get the id of the handled message as their correlation id.
    */
   readonly correlationId?: string
   /** The trace context of the handled message. The messages that the handler sends inherit it. */
@@ -43,8 +43,8 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   /** The id of the message whose handler has sent this message. */
   readonly causationId?: string
   /**
-   * Present if a replay has delivered the message. The message may then be older than messages of its ordering key that
-   * were already handled.
+   * Present if a replay has delivered the message. Such a message may be older than messages of its ordering
+   * key that were already handled.
    */
   readonly replayId?: string
   /** Present if the message has succeeded before, and an operator runs it again. */

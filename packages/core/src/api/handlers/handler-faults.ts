@@ -51,7 +51,7 @@ function shapeOf(given: unknown): OptionShape<object> {
 /** Copies a handler, also one whose `handle` is a method of its class. */
 export function copyHandler<T extends object>(handler: T): T {
   const { batch, ...copy } = optionsOf<object>(handler, shapeOf(handler)) as MessageHandler<unknown>
-  // If `handle` was replaced, for example by a permission check, batches must not bypass it.
+  // If `handle` was replaced, for example by a permission check, batches must not bypass the new function.
   return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
 }
 

@@ -44,13 +44,16 @@ export interface MessageHandler<T, TTransaction = unknown> {
    */
   readonly maxPerCommit?: number
   /**
-   * Lets this handler run a message for which a workflow has stored steps. The handler then repeats the effects of
-   * those steps. If false, such a message waits for an instance with the workflow. `defineWorkflow` sets this option.
-   * Inbox only.
+   * Lets this handler run a message for which a workflow has stored steps. A handler that runs such a message
+   * repeats the effects of those steps. If this option is false, such a message waits for an instance with
+   * the workflow. `defineWorkflow` sets this option. Inbox only.
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean
-  /** Set by `defineBatchHandler`. `handle` is then called only for a message that runs outside a batch. */
+  /**
+   * Set by `defineBatchHandler`. If this is set, `handle` is called only for a message that runs outside a
+   * batch.
+   */
   readonly batch?: HandlerBatching<TTransaction>
   /** Handles the message. Returns nothing, `retry(...)`, `postpone(...)` or `reject(...)`; a throw is a failure. */
   readonly handle: (message: T, context: HandlerContext<TTransaction>) => HandlerReturn
@@ -88,8 +91,8 @@ export interface HandlingContext<TTransaction = unknown> extends HandlerContext<
    * Completes the message in the handler's own transaction, so that the handler's effects happen once. A commit stores
    * both the effects and the completion, and a rollback stores neither.
    *
-   * Call this function last, await it, and roll back if it throws. The handler of a job passes its result as the second
-   * argument. Only available in an inbox.
+   * Call this function last, await it, and roll the transaction back if the call throws. The handler of a job
+   * passes its result as the second argument. Only available in an inbox.
    */
   readonly completeIn: (transaction: TTransaction, result?: unknown) => Promise<void>
 }

@@ -6,7 +6,8 @@ import type { AnyMessageHandler, HandlerReturn } from './message-handler.ts'
 
 /**
  * Runs around a handler, inside the handler's transaction if there is one. If the middleware returns nothing, the
- * result or error of `next` applies. If it does not call `next`, the message is completed without its handler.
+ * result or error of `next` applies. If the middleware does not call `next`, the message is completed without
+ * its handler.
  */
 export type HandlerMiddleware<TTransaction = unknown> = (
   context: HandlerContext<TTransaction>,

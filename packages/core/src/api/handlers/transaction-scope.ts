@@ -59,9 +59,9 @@ interface Frame<TValue> {
 
 /**
  * How long writes are refused after a rollback. Node runs the callbacks of an interval or a socket in the
- * context in which it was created. If it was created in a transaction that has rolled back, its callbacks
- * cannot be told from the unfinished code of that transaction. Without this limit, their writes would be
- * refused forever.
+ * context in which that interval or socket was created. If it was created in a transaction that has since
+ * rolled back, those callbacks cannot be told from the unfinished code of that transaction. Without this
+ * limit, their writes would be refused forever.
  */
 const refusalMs = 60_000
 
@@ -124,8 +124,8 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     else around[0]?.undos.push(undo)
   }
   /**
-   * Registers `undo` with the savepoint of the calling code, if that savepoint is inside `transaction`. Otherwise
-   * registers it with `transaction`.
+   * Registers `undo` with the savepoint of the calling code, if that savepoint is inside `transaction`.
+   * Otherwise registers `undo` with `transaction` itself.
    */
   const onRollbackOf = (transaction: Frame<TValue>, undo: () => void): void => {
     const calling = uncommitted()
@@ -133,8 +133,8 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   }
   /**
    * Called when a transaction or savepoint has ended. If it has rolled back, runs its undo functions.
-   * Otherwise passes them to the surrounding transaction or savepoint, because the writes of a released
-   * savepoint are still undone if that one rolls back.
+   * Otherwise passes those functions to the surrounding transaction or savepoint, whose rollback would still
+   * undo the writes of a released savepoint.
    */
   const passOnUndos = (frame: Frame<TValue>): void => {
     const around = uncommitted(frame)

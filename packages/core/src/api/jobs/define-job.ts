@@ -27,9 +27,10 @@ export type Returning<TReturned> =
 /**
  * Tells the compiler to keep the literals and tuples that a handler returns.
  *
- * The compiler determines what a handler returns before it has read the type of the result from the contract. It would therefore
- * widen `{ state: 'paid' }` to `{ state: string }`, and `['a', 1]` to an array, and then refuse the handler. It does not widen a
- * value whose expected type has a literal or a tuple at the same place, and this type has them everywhere.
+ * The compiler determines what a handler returns before it has read the type of the result from the contract.
+ * Without this type, the compiler would therefore widen `{ state: 'paid' }` to `{ state: string }`, and
+ * `['a', 1]` to an array, and then refuse the handler. The compiler does not widen a value whose expected
+ * type has a literal or a tuple at the same place, and this type has literals and tuples at every place.
  *
  * This type is used in a conditional branch of {@link Returning} that no actual `TReturned` selects. The
  * compiler considers that branch only while `TReturned` is still unresolved, so no further result is

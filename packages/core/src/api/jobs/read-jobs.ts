@@ -31,7 +31,7 @@ export async function readJobs(
 
 /**
  * Chooses between a job's row and the row that has replaced it. After a rerun, the original row is used if it
- * still has its result and the copy has none yet. In all other cases, the newer row is used.
+ * still has its result while the copy has no result yet. In all other cases, the newer row is used.
  */
 function successorOf(row: JobRecord, next: JobRecord | undefined): JobRecord | undefined {
   if (row.wasRerun !== true) return next
@@ -44,8 +44,8 @@ export function isUnfinished({ state }: JobRecord): boolean {
 }
 
 /**
- * Whether a workflow waits for this child. It does if the child is unfinished, and also if an operator has
- * cancelled the child, since a redrive can undo that cancellation.
+ * Whether a workflow waits for this child. The workflow waits if the child is unfinished, and also if an
+ * operator has cancelled the child, since a redrive can undo that cancellation.
  */
 export function keepsWorkflowWaiting(child: JobRecord): boolean {
   return isUnfinished(child) || child.failure?.code === cancelledByOperator.code

@@ -52,14 +52,14 @@ export interface MessageMetadata {
   /** With `rerunId`: the sequence number that the original message has in the inbox. */
   readonly rerunPosition?: number
   /**
-   * In the inbox: set if a timer has created this message, and `cancel` can still stop it. The value
+   * In the inbox: set for a message that a timer has created and that `cancel` can still stop. The value
    * identifies that one firing of the timer, and is the same in the rows of all handler groups.
    */
   readonly timerId?: string
   /**
-   * Allows the store to mark the message's timer as started when it leases the message as the first of its
-   * ordering key. A started timer can no longer be cancelled, so the store then omits `timerId` from the
-   * leased message.
+   * Allows the store to mark the message's timer as started when the store leases the message as the first of
+   * its ordering key. A started timer can no longer be cancelled, so a store that marks the timer omits
+   * `timerId` from the leased message.
    */
   readonly startsWithLease?: true
   /** Set if the message's group is a saga, and its ordering key is the business key in that saga. */
@@ -81,7 +81,7 @@ export interface MessageMetadata {
     readonly key: string
     /**
      * Identifies the saga step that has caused this message. If a follow-up of this message is sent through a
-     * broker, the entry that it adds to `sagaRequests` begins with this value.
+     * broker, the entry that the follow-up adds to `sagaRequests` begins with this value.
      */
     readonly step?: string
     /** Set if a handler has sent this message: the id of the message with which the saga's step started the chain. */
@@ -111,7 +111,8 @@ export interface NewMessage extends MessageMetadata {
   /** UUID in lower case. */
   readonly id: string
   /**
-   * The id was generated for this write, so the store can skip the check for a duplicate id.
+   * True if the id was generated for this write. For such an id, the store can skip the check for a duplicate
+   * id.
    *
    * @defaultValue false
    */

@@ -6,6 +6,6 @@ export const unreadableContract: ContractName = { name: 'litebus.unreadable', ve
 export const propertiesHeader = 'received'
 /**
  * A stored message cannot have headers with reserved names. So if an unreadable delivery has such a header,
- * it is stored with this prefix before its name.
+ * the header is stored with this prefix before its name.
  */
 export const receivedPrefix = 'received.'

@@ -25,8 +25,8 @@ import { createKeyCache, type KeyCache, type KeyWait } from './key-cache.ts'
 import type { JobReport } from '../../api/sagas/saga-rules.ts'
 
 /**
- * Like `then`, but synchronous if the value is not a promise. A write has to reach its store before the caller can end
- * the transaction.
+ * Like the method `then` of a promise, but synchronous if the value is not a promise. A write has to reach
+ * its store before the caller can end the transaction.
  */
 export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
   return value instanceof Promise ? value.then(next) : next(value)
@@ -116,9 +116,11 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts the body of a message, which must already have its id. For a delivery, pass `brief` as `wait`.
-   * If the key provider then lacks the key, or has failed to return it for ten seconds, the delivery is
-   * encrypted with a substitute that is derived from `identityKey`, so that it can still be stored.
+   * Encrypts the body of a message, which must already have its id. `wait` says how long to wait for the
+   * tenant's key, and should be `'brief'` for a message that was received from a broker. With that value, the
+   * message can be stored even if the key provider lacks the tenant's key, or has failed to return it for ten
+   * seconds. In those two cases, the body is encrypted with a substitute key, which is derived from the key
+   * that the option `identityKey` names.
    */
   encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
     let fetching = this.keyFor(message.tenantId, wait)
@@ -217,9 +219,9 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Returns a substitute for a key that the provider lacks, or has failed to return for ten seconds. Rethrows
-   * any other error. Without a substitute, the deliveries of one tenant would be held until they fill the
-   * prefetch window of their source, which would stop the other tenants.
+   * Returns a substitute key if `error` is about a key that the provider lacks, or has failed to return for
+   * ten seconds. Rethrows any other error. Without a substitute key, the deliveries of one tenant would be
+   * held until they fill the prefetch window of their source, which would stop the other tenants.
    */
   async #substituteIfLost(error: unknown): Promise<DataKey> {
     const id = missingKeyOf(error)

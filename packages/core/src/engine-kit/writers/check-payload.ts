@@ -81,7 +81,8 @@ function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, 
   try {
     const sent = JSON.stringify(message)
     const answer = schema['~standard'].validate(JSON.parse(sent))
-    // Ignore the result of an asynchronous schema: the write would have to await it twice.
+    // Ignore the result of an asynchronous schema. To use that result, the write would have to await the
+    // schema twice.
     ignoreRejection(answer)
     if (!('value' in answer)) return false
     return JSON.stringify(answer.value) === sent && haveSameDates(answer.value, message)
@@ -201,8 +202,8 @@ async function reviewOutput(
   const fields = new Set<string>()
   removeMissing(input, output, '', fields)
   if (fields.size === 0) return
-  // Validate again without these fields. If the schema then fails or returns another value, it does use the fields, for
-  // example by renaming them, so no warning is due.
+  // Validate again without these fields. If this second validation fails or returns another value, the schema
+  // does use the fields, for example by renaming them, so no warning is due.
   const without = await Promise.resolve()
     .then(() => validateNow(contract, input))
     .catch(() => undefined)

@@ -72,7 +72,8 @@ function assertObject(axis: string, value: unknown, expected: string): void {
 }
 
 /**
- * Rejects an invalid batch, and options placed directly on a batch item: they would be ignored, even a transaction.
+ * Rejects an invalid batch, and options placed directly on a batch item. Without this check, such options
+ * would be ignored, even a transaction.
  *
  * @throws OptionsError naming the first fault.
  */
@@ -278,8 +279,8 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
 
 /**
  * Warns that a follow-up was dropped as a repeat only because its payload equals an earlier one. That is right for a
- * retry that starts over. But it loses a message if a job resumes at a checkpoint and sends an equal payload, and
- * LiteBus cannot tell the two cases apart.
+ * retry that starts over. But dropping it loses a message if a job resumes at a checkpoint and sends an equal
+ * payload, and LiteBus cannot tell the two cases apart.
  */
 export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
   const { from, sendKey, messageId, idempotency } = options

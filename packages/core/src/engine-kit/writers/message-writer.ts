@@ -282,8 +282,8 @@ function fanOut<TTransaction>(
 }
 
 /**
- * Reduces the results of all rows to one result per message. A message is a repeat if any of its rows existed; its new
- * rows then belong to groups that have subscribed since the first send.
+ * Reduces the results of all rows to one result per message. A message is a repeat if any of its rows
+ * existed; any new rows of such a message belong to groups that have subscribed since the first send.
  */
 function resultsOf(
   copies: readonly (readonly NewMessage[])[],
@@ -331,8 +331,9 @@ function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessa
 /**
  * Returns the result of a write to its caller, and marks a `TransactionEndedError` as handled.
  *
- * If the transaction of a write has already rolled back, the store refuses and logs the write, and nothing is lost. If
- * the caller has not awaited that write, its unhandled rejection would by default end the Node.js process.
+ * If the transaction of a write has already rolled back, the store refuses and logs the write, and nothing is
+ * lost. If the error were not marked and the caller had not awaited that write, the unhandled rejection would
+ * by default end the Node.js process.
  */
 export function toCaller<T>(writing: Promise<T>): Promise<T> {
   const answer = writing.catch((error: unknown) => {

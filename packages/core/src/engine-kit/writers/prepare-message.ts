@@ -58,7 +58,7 @@ export async function prepareMessage(item: WriteItem, settings: WriterSettings):
 
 /**
  * Like `prepareMessage`, but synchronous unless it has to wait, for example for a schema or an encryption
- * key; it then throws instead of rejecting.
+ * key. When it runs synchronously, it throws instead of rejecting.
  */
 export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   const prepared = prepareClear(item, settings)
@@ -73,8 +73,9 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
           : undefined
       if (!isValidated(item) && published?.clearOnBroker !== true) refuseTooLarge(message.body, settings)
       if (published === undefined) return message
-      // The stored content type tells the relay whether to publish the body encrypted or decrypted. The relay cannot
-      // look that up, because it may belong to a release that does not know the contract.
+      // The stored content type tells the relay whether to publish the body encrypted or decrypted. The relay
+      // cannot look that up in the contract, because the relay may belong to a release that does not know the
+      // contract.
       const { clearOnBroker, serializer = jsonSerializer } = published
       return {
         ...message,
@@ -99,7 +100,8 @@ function prepareClear(item: WriteItem, settings: WriterSettings): NewMessage | P
     return encoded instanceof Promise ? encoded.then(finish) : finish(encoded)
   }
   refuseTooLarge(body, settings)
-  // Decode now: a body that the receiver cannot read would be lost after the sender was told that the write succeeded.
+  // Decode the body now. Otherwise a body that the receiver cannot read would be lost after the sender was
+  // told that the write succeeded.
   const decoded = settings.registry.decodeNow(contract.name, contract.version, body)
   return decoded instanceof Promise ? decoded.then(() => finish(body)) : finish(body)
 }

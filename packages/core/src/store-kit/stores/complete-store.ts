@@ -35,8 +35,9 @@ export interface CompleteStore<TTransaction = unknown>
     Required<Omit<MessageStore<TTransaction>, WithoutFallback | OptionalPart>>,
     Pick<MessageStore<TTransaction>, WithoutFallback | OptionalPart> {
   /**
-   * The original store, without fallbacks. Use this object as the key of state that belongs to the store. Also pass
-   * this object to other packages, which would mistake a fallback for a real capability.
+   * The original store, without fallbacks. Use this object as the key of state that belongs to the store.
+   * Also pass this object to other packages, because they would mistake a fallback of the completed store for
+   * a real capability.
    */
   readonly given: MessageStore<TTransaction>
   /** The capabilities of the store, as they were when `completeStore` was called. */
@@ -85,8 +86,8 @@ export function completeStore<TTransaction>(store: MessageStore<TTransaction>): 
 
     recordedBy: (telemetry) => store.recordedBy?.(telemetry),
     queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
-    // Without `checkLeases`, report that no lease is known to be still held. The caller then renews the
-    // leases, which shows whether they are.
+    // Without `checkLeases`, report that no lease is known to be still held. That answer makes the caller
+    // renew the leases, and the renewal shows which of them are still held.
     checkLeases: (leases) => store.checkLeases?.(leases) ?? Promise.resolve(leases.map(() => false)),
     countRefundedRuns: (leases, kind) =>
       store.countRefundedRuns?.(leases, kind) ?? Promise.resolve(leases.map(() => 1)),

@@ -16,8 +16,9 @@ export interface SeparateLease {
 /** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
 export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
   /**
-   * Leases due messages that are not suspects. With `passesSuspects`, they may use up the concurrency and
-   * rate limits. Otherwise the store leaves room in those limits for a suspect that is waiting.
+   * Leases due messages that are not suspects. If `passesSuspects` is true, these messages may use up the
+   * concurrency and rate limits. Otherwise the store leaves room in those limits for a suspect that is
+   * waiting.
    */
   leaseOrdinary(request: LeaseRequest & { readonly passesSuspects?: boolean }): Promise<SeparateLease>
   /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */

@@ -25,8 +25,9 @@ export const leaseRequestDefaults: {
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
 /**
- * The most rows of one ordering key in one lease. Under tenant limits it is 1, because the later rows of a
- * key would count against the tenant's concurrency and rate limit while they only wait for the first.
+ * The most rows of one ordering key in one lease. Under tenant limits it is 1, because otherwise the later
+ * rows of a key would count against the tenant's concurrency and rate limit while they only wait for the
+ * first.
  */
 export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1

@@ -9,9 +9,9 @@ export type GateDecision = 'shared' | 'suspect' | 'closed'
 /** Options of a {@link SuspectGate}. */
 export interface SuspectGateOptions {
   /**
-   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. Ordinary
-   * messages then get an equally long turn. A suspect waits up to half this time for the messages that are
-   * already leased to finish, and then runs alongside them.
+   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. After that
+   * time, ordinary messages get an equally long turn. A suspect waits up to half this time for the messages
+   * that are already leased to finish, and then runs alongside them.
    * @defaultValue 5000
    */
   readonly patienceMs?: number
@@ -222,7 +222,7 @@ export class SuspectGate {
 
   /**
    * Whether the processor that had the last suspect has to let the other processors that have seen suspects
-   * go first. It yields only once, because those processors may have stopped.
+   * go first. That processor yields only once, because those processors may have stopped.
    */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false

@@ -88,8 +88,8 @@ export function idOfDelivery(destination: string, sourceId: string): string {
 }
 
 /**
- * The `destination` to pass to `idOfDelivery`. It includes the service, because several services can read one source,
- * such as a Kafka topic.
+ * The value for the parameter `destination` of `idOfDelivery`. It includes the service, because several
+ * services can read one source, such as a Kafka topic.
  */
 export function sourceInService(source: string, service: string | undefined): string {
   return service === undefined ? source : JSON.stringify([service, source])
