@@ -104,7 +104,10 @@ export async function runAttempts<TTransaction>(
   }
 }
 
-/** Runs an attempt in its span, and reports its success or failure to the processor, which decides on a retry. */
+/**
+ * Runs an attempt in its tracing span, and reports its success or failure to the inbox processor, which
+ * decides on a retry.
+ */
 async function judge<TTransaction>(
   { attempts, telemetry }: WorkflowParts<TTransaction>,
   terms: Omit<FailedAttempt, keyof NoValue>,

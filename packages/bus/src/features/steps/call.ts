@@ -24,9 +24,10 @@ export interface Wait {
    */
   readonly polls?: boolean
   /**
-   * Whether the run ends even if this wait is already due, unless the run has to continue for another reason,
-   * such as a running step. If the run does end, the next attempt of the step needs a new lease, so the
-   * limits of the group apply to each attempt.
+   * If true, the run ends at this wait even if the wait is already due. The next attempt of the step then
+   * needs a new lease, so the limits of the group apply to each attempt.
+   *
+   * The flag has no effect while the run has to stay alive for another reason, such as a running step.
    */
   readonly yields?: boolean
   /**

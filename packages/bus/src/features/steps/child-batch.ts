@@ -2,9 +2,9 @@
  * Handles child jobs that exist before their step has sent them.
  *
  * The ids of children are derived from the id of their parent. If a parent is purged and then sent again, its
- * children get the same ids as before, so the store reports them as duplicates. The parent adopts such a
- * child unless the child is cancelled, which is the case if the child was unfinished at the purge. In place
- * of each cancelled child, the parent sends a new child with another id.
+ * children get the same ids as before, so the store reports them as duplicates. The purge has cancelled the
+ * children that were unfinished at that time. In place of each cancelled child, the parent sends a new child
+ * with another id. The parent adopts every other existing child.
  */
 import { InvalidOperationError, type SendReceipt } from '@litebus/core'
 import type { JobRecord } from '@litebus/core/adapter'

@@ -1,9 +1,10 @@
 /*
  * Keeps the result of a child the same in each run of its parent.
  *
- * A schema can generate defaults, or refuse a value later that it has accepted before, such as a date that
- * must be in the future. So the parent records what the schema returned at first, in the field `accepted`.
- * Signals work in the same way.
+ * Each run validates the stored result again, and the schema may answer differently each time. It can
+ * generate new defaults, or refuse a value that it has accepted before, such as a date that must be in the
+ * future. So the parent records what the schema returned the first time, in the field `accepted`. Signals
+ * work in the same way.
  */
 import type { MessageContract } from '@litebus/core'
 import { acceptedOf, decodeResult, firstResult, withGenerated, type ChildEnd } from '@litebus/core/internal'

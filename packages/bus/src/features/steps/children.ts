@@ -66,8 +66,10 @@ export async function runChildren<TTransaction>(
       if (areCancelled) await awaitCleanup(parts, unfinished)
       else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
-      // A step waits here for its place in the order in which the function gets the outcomes of its calls. If
-      // a redrive only reads the children again, the step keeps the place that it had, and need not wait.
+      // All children have ended. The step now waits for its position in the order in which the function gets
+      // the outcomes of its calls. This wait is skipped if the step has stored failed children before
+      // (`hasFailures`), because a step that only reads its children again after a redrive keeps its
+      // position.
       if (record.hasFailures !== true) {
         await checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })

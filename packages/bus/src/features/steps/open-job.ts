@@ -32,7 +32,10 @@ interface Opening<TTransaction> {
   readonly cipher: Cipher
   readonly lease: Lease
   readonly context: HandlerContext
-  /** Undefined for a resumable handler, which only reads the steps. */
+  /**
+   * The options of the workflow, and the host that provides the message's payload. Undefined for a resumable
+   * handler, for which opening a job only reads the steps.
+   */
   readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost } | undefined
 }
 

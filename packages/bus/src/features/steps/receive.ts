@@ -75,9 +75,9 @@ export function receiveMethod<TTransaction>(
         return outcome
       },
       options,
-      // Runs before an abort is stored. A call with `last: true` still receives a signal that is already
-      // stored, because the signal's sender has got the result `sent`, and no later call is expected to
-      // receive that signal.
+      // Runs before an abort is stored. An aborted call with `last: true` still receives a signal that is
+      // already stored. Otherwise that signal would be lost: its sender has got the result `sent`, and no
+      // later call is expected to receive it.
       async (step, call) => {
         if ((Object(options) as ReceiveOptions).last !== true) return undefined
         const choices = choicesOf(name, given)

@@ -34,8 +34,8 @@ export class Replay {
   isActive: boolean
 
   /**
-   * Each pair has a stored step, and a step that had failed before that step began. A redrive now retries the
-   * failed step.
+   * The stored steps that began after the failure of a step that a redrive now retries. Each entry pairs one
+   * such later step with the failed step.
    */
   readonly #afterFailure: readonly (readonly [step: StepRecord, failed: StepRecord])[]
 
@@ -69,7 +69,7 @@ export class Replay {
 
   /**
    * Returns a `RunEnd` that rejects a redriven job whose function no longer calls a step that began after the
-   * failure. Such a step was a reaction to the failure, for example a refund. Retrying the failed step would
+   * failure. Such a step may have been a compensation, for example a refund. Retrying the failed step would
    * continue the workflow although an earlier effect may have been undone.
    */
   refusal(): RunEnd | undefined {

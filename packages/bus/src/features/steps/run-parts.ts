@@ -29,8 +29,11 @@ export interface WorkflowCall<TTransaction> {
 export interface Steps<TTransaction> {
   /**
    * Runs a handler's function once, on the stored steps of its message. `context` may be a copy that a
-   * wrapper of the handler has made. A resumable handler passes `earlierRules`, which replace the rules of
-   * workflows unless a workflow has already run this job.
+   * wrapper of the handler has made.
+   *
+   * A resumable handler, the deprecated predecessor of a workflow, follows different {@link StepRules}, and
+   * passes a function that creates them as `earlierRules`. A job that a workflow has already run keeps the
+   * rules of workflows, so `earlierRules` is ignored for such a job.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -176,16 +179,16 @@ export interface StepRules<TTransaction> {
    */
   resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
   /**
-   * Called before each call that has no stored outcome. The call may undo earlier work in reaction to a
-   * failure, so a workflow marks the failures that its function has received so far as permanent. A redrive
-   * does not retry a step that has this mark.
+   * Called before each call that has no stored outcome. Such a call may be a compensation for a failure, so a
+   * workflow marks the failures that its function has received so far as permanent. A redrive does not retry
+   * a step that has this mark.
    */
   beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
   /**
-   * Stores that a call was aborted. If the rules lack this method, calls ignore the options `signal` and
-   * `mustFinish`.
+   * Stores that a call was aborted. This method is optional: if it is missing, calls ignore their options
+   * `signal` and `mustFinish`.
    */
   abort?(step: NewStep, call: Call, code: string): Promise<StepOutcome<never>>
   /**

@@ -97,8 +97,9 @@ interface RunOptions {
    */
   readonly halted: AbortSignal
   /**
-   * False for a deprecated resumable handler. Only in a workflow can a wait end while a step is running, and
-   * can other branches continue with their steps after the function has ended.
+   * True for a workflow, and false for a deprecated resumable handler. A workflow differs in two ways: a wait
+   * can end while a step is running, and parallel branches can continue with their steps after the function
+   * has ended.
    */
   readonly isWorkflow: boolean
   /** Whether earlier runs have stored steps. */
@@ -141,8 +142,8 @@ export class WorkflowRun {
   /** Names of the calls that were still waiting when the run ended. */
   waitingSteps: readonly string[] = []
   /**
-   * Name of a call in another branch that stays unfinished because the function has ended. Calls that set
-   * `mustFinish` are not reported here.
+   * Name of a call in a parallel branch that stays unfinished because the function has ended. A call that
+   * sets `mustFinish`, to either true or false, is not reported here.
    */
   droppedStep: string | undefined
   /**

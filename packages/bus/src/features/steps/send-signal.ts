@@ -135,7 +135,10 @@ interface StoreWithJobs<TTransaction> {
   }
 }
 
-/** Creates the method that {@link sendSignal} calls on the bus or, with `from`, on a context. `stores` lists all stores of the bus. */
+/**
+ * Creates the method that {@link sendSignal} calls on a bus or on a handler's context. The method's argument
+ * `from` is that context, or undefined for a bus. `stores` lists all stores of the bus.
+ */
 export function createSignalSender<TTransaction>(
   own: StoreWithJobs<TTransaction>,
   send: Send<TTransaction>,

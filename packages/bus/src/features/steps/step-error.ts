@@ -113,7 +113,8 @@ interface WithStatus {
 }
 
 /**
- * Returns the fields to store for a {@link StepError}. Sequelize keeps the cause of its errors in `original`.
+ * Returns the fields to store for a {@link StepError}. If the error has no `cause`, its field `original` is
+ * stored as the cause, because that is where Sequelize keeps the cause of its errors.
  */
 export function identifyingFieldsOf(
   thrown: unknown,

@@ -229,8 +229,9 @@ export class StepLog<TTransaction> {
       return this.#saved(reached.record)
     } catch (error) {
       committed.resolve(false)
-      // The workflow gets the error only if the work has failed while its connection was intact. `reached`
-      // records that, since an ORM may replace the error.
+      // Passes on a `RunEnd`, and the error of work that has failed while its connection was intact. The
+      // second case is read from `reached.hasFailed` and not from the error, since an ORM may replace the
+      // error.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
       if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()
@@ -277,8 +278,8 @@ export class StepLog<TTransaction> {
 }
 
 /**
- * Ends the run if its lease is lost. After the loss of the lease, the postponement has no effect, since the
- * row no longer belongs to this processor.
+ * Ends the run if a write has found that the lease is lost. The run ends by postponing its message, but that
+ * postponement has no effect, since the row no longer belongs to this processor.
  */
 function requireLease(result: SettleResult): void {
   if (result === 'leaseLost') throw RunEnd.postponed(0)

@@ -145,8 +145,9 @@ export function createSteps<TTransaction>(
       isWorkflow: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
-        // After an operator has corrected the job or rerun it from a step, the function may rightly take
-        // another path. So after such a change, the function is not required to call its stored steps again.
+        // Lists the steps that a workflow has stored, which its function has to call again. The list is empty
+        // if an operator has corrected the job or rerun it from a step (`isRepaired`), because the function
+        // may then rightly take another path.
         steps: job.steps.filter(
           (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
         ),
@@ -166,9 +167,10 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // Once a step is stored with the field `writer`, only handlers with the option `acceptsSteps` lease
-        // the step's message. If a wrapper of this handler has dropped that option, the field is left out.
-        // Storing it would keep this handler from leasing its own messages.
+        // Sets the field `writer` of stored steps only if this handler has the option `acceptsSteps`, which a
+        // wrapper of the handler may have dropped. Once a step is stored with that field, only handlers with
+        // the option lease the step's message. A handler without the option would therefore be unable to
+        // lease its own messages.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),

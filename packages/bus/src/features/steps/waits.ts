@@ -10,8 +10,9 @@ import { Aborted } from './run-end.ts'
 const pollMs = { min: 250, perWait: 25 }
 
 /**
- * If several waits are overdue, the earliest ends first, and each later wait is put off by its original
- * distance from that one. This is the longest such delay. `run.ts` calls it a head start, and has an example.
+ * The longest time by which an overdue wait is put off. If several waits are overdue, the earliest ends
+ * first, and each later wait is put off by its original distance from the earliest. `run.ts` calls this delay
+ * a head start, and has an example.
  */
 const maxHeadStartMs = 60_000
 
@@ -90,9 +91,9 @@ export function keepHeadStart(
 }
 
 /**
- * Whether a cancellation of the job at `cancelledAt` makes this wait reject. The wait does not reject if the
- * call has `mustFinish: true`, if `onAbort` is not `reject`, or if the awaited signal or the end of the
- * children came before the cancellation.
+ * True if a cancellation of the job at `cancelledAt` makes this wait reject. False if the call has
+ * `mustFinish: true`, if `onAbort` is not `reject`, or if the awaited signal or the end of the children came
+ * before the cancellation.
  */
 function isStopped(wait: Waiting, cancelledAt: number): boolean {
   const { call, onAbort = 'reject' } = wait
@@ -104,9 +105,10 @@ function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number
 }
 
 /**
- * Whether a wait continues after the function has ended. The option `mustFinish` decides if it is set. By
- * default, only the wait of a step continues, and only if that wait is a backoff or nobody has awaited the
- * step. Any other wait may have lost a race, and might never end.
+ * True if a wait continues after the function has ended. If the call has the option `mustFinish`, that option
+ * is the result. Otherwise the result is true only for the wait of a step, if that wait is a backoff or
+ * nobody has awaited the step. It is false for any other wait, which may have lost a race and might never
+ * end.
  */
 function outlastsFunction({ call, isRetry }: Waiting): boolean {
   return call.mustFinish ?? (call.kind === 'step' && (isRetry === true || !call.promise.isAwaited))

@@ -52,9 +52,13 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
-   * Whether a call merely continues a parallel branch after `failure` has ended the function, and so is no
-   * reaction to that failure. A call may be a reaction if it directly follows the failure, has
-   * `mustFinish: true`, or could have learned of the failure through a shared promise or an abort.
+   * Decides whether a call is unrelated to the failed step named `failure`, and so cannot be a compensation
+   * for that failure.
+   *
+   * True if that step's error has ended the function, and the call only continues a parallel branch. False if
+   * the function has not ended with that error. Also false if the call may be a compensation: it directly
+   * follows the failure, has `mustFinish: true`, or could have learned of the failure through a shared
+   * promise or an aborted call.
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
     run.cause === 'failed' &&
@@ -66,8 +70,10 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // If a resumable handler has run this job before, that handler has stored all failed calls of a name in
-      // one step, without a suffix.
+      // Chooses the name under which the call is stored. The first call uses the given name, and later calls
+      // get a suffix such as `#2`. A resumable handler, however, stores all failed calls of a name in one
+      // step, without a suffix. If such a handler has run this job before, the given name is used until all
+      // the failures in that step have been returned again.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
@@ -123,7 +129,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const result = await running
         const waits = run.cause === 'waiting' ? run.waitingSteps.map((name) => log.latest(name)?.kind) : []
         if (run.cause === 'succeeded') await afterSuccess(parts)
-        // While any step waits for a retry, the job keeps its ordering key, even if a sleep is waiting too.
+        // With `onWait: 'releaseKey'`, a waiting job releases its ordering key here. The release is skipped
+        // while any step waits for a retry, even if a sleep is waiting too.
         else if (waits.length > 0 && !waits.includes('step')) await parts.releaseKey()
         return result
       } catch (error) {
@@ -191,8 +198,8 @@ async function afterSuccess<TTransaction>(parts: WorkflowParts<TTransaction>): P
 }
 
 /**
- * Warns of a stored signal that the workflow has not received, since the signal's sender has got the result
- * `sent`.
+ * Warns of a stored signal that the workflow has not received. The signal's sender has got the result `sent`,
+ * so it cannot know that the signal had no effect.
  */
 async function warnOfUnreceivedSignal<TTransaction>({
   id,
