@@ -20,9 +20,9 @@ export interface BusPlan<TTransaction> {
    */
   readonly isVacantAndDown?: () => Promise<boolean>
   /**
-   * Whether the storage is a partition that has no tenants and whose server does not answer at all. Unlike
-   * `isVacantAndDown`, this is false if the server answers with an error, for example because the schema is
-   * missing.
+   * True if the storage is a partition that has no tenants and whose server does not answer at all. False if
+   * the server answers with an error, for example because the schema is missing. That case is the difference
+   * from `isVacantAndDown`.
    */
   readonly isVacantAndSilent?: () => Promise<boolean>
   readonly transactions: BusTransactions<TTransaction>

@@ -80,7 +80,10 @@ type Capability =
   | 'reruns'
   | 'sagaPayloads'
 
-/** The storage of one service, as the bus uses it. A part that is undefined has no fallback. */
+/**
+ * The storage of one service, as the bus uses it. A member is undefined if the storage lacks that feature and
+ * no fallback can replace it.
+ */
 export interface CompleteStorage<TTransaction> {
   /** The object of the storage package, which applications get as `bus.storage`. */
   readonly given: BusStorage<TTransaction>
@@ -106,8 +109,9 @@ export interface CompleteStorage<TTransaction> {
   /** @throws InvalidOperationError for the storage of an ORM. */
   transactions(): Required<Pick<BusStorage<TTransaction>, 'transaction' | 'savepoint'>>
   /**
-   * The transaction that a write joins: its own, or else the transaction of the sending handler, provided
-   * that this transaction belongs to this storage.
+   * Returns the transaction that a write joins. That is the option `transaction` if it is given. Otherwise it
+   * is the transaction of the sending handler, provided that the handler's transaction belongs to this
+   * storage.
    */
   transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
   /** Finds the service's tables, migrates them if asked to, and records their owner. */

@@ -78,9 +78,9 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work` and then all nested transactions. The commit waits for the nested transactions anyway. Until
- * they have ended, writes must still be able to join the outer transaction, because a nested transaction may
- * be waiting for such a write.
+ * Awaits `work` and then all nested transactions, so that writes can join the outer transaction until the
+ * nested ones have ended. That is necessary because a nested transaction may be waiting for such a write. It
+ * adds no delay, since the commit waits for the nested transactions anyway.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work

@@ -10,8 +10,8 @@ import type { Outgoing } from './outgoing.ts'
 const current = processWide('rerunSender', () => new AsyncLocalStorage<HandlerIdentity | undefined>())
 
 /**
- * Runs the code of a handler or step, and remembers it as the current sender. A call of `bus.send` has no
- * context, so this is how it finds the rerun whose `sends` list limits it.
+ * Runs the code of a handler or step, and remembers that handler or step as the current sender. A call of
+ * `bus.send` has no context, so it uses the current sender to find the rerun whose `sends` list applies.
  */
 export function asSender<T>(sender: HandlerIdentity | undefined, work: () => T): T {
   const scope = sender && executionOf(sender).rerun

@@ -50,7 +50,8 @@ export function createRoute<TTransaction>(
   const toInbox = inboxWrites(plan, subscriptions, inbox)
   const sends = new Map<string, Write<TTransaction>>()
   const events = new Map<string, Write<TTransaction>>()
-  // With a broker, `send` refuses an event. An event that was sent instead of published would reach only this
+  // Lets `send` write the local contracts to the inbox. With a broker, events (contracts with a `stream`) are
+  // left out, so `send` refuses them. An event that was sent instead of published would reach only this
   // service's own handlers, and silently miss the other subscribers.
   for (const { name, stream } of local)
     if (transport === undefined || stream === undefined) sends.set(name, toInbox.send)
@@ -80,8 +81,8 @@ function inboxWrites<TTransaction>(
   store: WriterOptions<TTransaction>['store'],
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
-  // Even a bus with a single group reads the recorded subscriptions once, because its handlers may have moved
-  // to that group from another.
+  // A bus that shares subscriptions keeps refreshing them. Any other bus has a single group, but still reads
+  // the recorded subscriptions once, because its handlers may have moved to that group from another group.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]

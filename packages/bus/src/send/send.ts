@@ -44,8 +44,8 @@ interface SendParts<TTransaction> {
       }
     | undefined
   /**
-   * Set in a service with jobs. It records the jobs that are sent in a transaction of the application. The
-   * bus can then notice if the application waits for the result of a job that it has not committed yet.
+   * Records the jobs that are sent in a transaction of the application, so that the bus can notice if the
+   * application waits for the result of a job that it has not committed yet. Set only in a service with jobs.
    */
   readonly noteJob:
     ((outgoing: Outgoing<TTransaction>, sending: Promise<SendReceipt>) => Promise<SendReceipt>) | undefined

@@ -44,8 +44,9 @@ export function attributeToStep<TTransaction>(
 }
 
 /**
- * Adds the transaction of the step that sends a message. The writer would take that transaction from the
- * context only if the storage had opened it, and not if an ORM had.
+ * Adds the transaction of the sending step to the options of a message. The message writer can take a
+ * transaction from the step's context by itself, but only one that the storage has opened. Without this
+ * function, the writer would miss a transaction that an ORM has opened.
  */
 export function inStepTransaction<TTransaction>(
   outgoing: Outgoing<TTransaction>,
@@ -56,8 +57,8 @@ export function inStepTransaction<TTransaction>(
   if (step?.bus !== bus || step.context.transaction === undefined) return outgoing
   const { transaction = step.context.transaction as TTransaction } = outgoing.options
   const options = { ...outgoing.options, transaction }
-  // A child job must have no ordering key. If a key that send middleware has added were kept, that key could
-  // be held by the parent, which is waiting for the child.
+  // Removes any ordering key that send middleware has added to a child job. The parent could hold the same
+  // key while it waits for the child, and the child would then never run.
   if (step.sendsChildren) delete options.orderingKey
   return { ...outgoing, options }
 }

@@ -31,8 +31,9 @@ export interface Subscriptions {
   /** The groups that get a contract, the default one first. */
   readonly groupsOf: GroupsOf
   /**
-   * Returns the lineage of a group's subscription, which is the name of the first group that had the handler.
-   * The ids of the group's inbox rows are derived from that name.
+   * Returns the lineage of a group's subscription, that is, the group name from which the ids of its inbox
+   * rows are derived. If the handler has moved between groups, this is the name of its original group, so
+   * that the ids stay the same.
    */
   readonly lineageOf: (contractName: string, group: string) => string
   readonly isRemoved: IsRemoved
@@ -150,7 +151,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
           )
         else unhandled.push({ contract: contractName, group })
       }
-    // A group without handlers in this instance belongs to another process of the service.
+    // Warns of unhandled contracts in each group whose handlers this instance runs. A group without handlers
+    // in this instance is skipped, because it belongs to another process of the service.
     for (const { name: group } of groups.filter((one) => one.handlers.length > 0 && !options.sendOnly)) {
       const contractNames = unhandled.filter((row) => row.group === group).map(({ contract }) => contract)
       if (contractNames.length > 0)
@@ -206,8 +208,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     reconcile,
     async record(signal, findPeers) {
       await reconcile(findPeers)
-      // Another instance of this release may have added the subscriptions a moment ago, so the wait depends
-      // on the age of the subscriptions, and not on who added them.
+      // Waits until the newest subscription is `maxAgeMs` old, so that the other instances have read it. The
+      // wait applies even if this instance has added nothing, because another instance of this release may
+      // have added the subscriptions a moment ago.
       const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
       if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
         await sleep(clock, maxAgeMs - youngestMs, signal)

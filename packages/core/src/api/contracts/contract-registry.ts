@@ -205,7 +205,10 @@ function accepted<T>(contract: MessageContract<T>, result: StandardSchemaV1.Resu
   )
 }
 
-/** Avoids `instanceof`: schemas may use their own promise implementation. */
+/**
+ * Whether a value has a method `then`. `instanceof Promise` would not be enough, because a schema may use its
+ * own promise implementation.
+ */
 function isPromise<T>(answer: T | PromiseLike<T>): answer is PromiseLike<T> {
   return typeof (answer as Partial<PromiseLike<T>> | null | undefined)?.then === 'function'
 }

@@ -60,7 +60,10 @@ export function haveSameDates(one: unknown, other: unknown): boolean {
   return true
 }
 
-/** Whether JSON serializes the members of a value. An object with `toJSON` defines its own serialization. */
+/**
+ * True if JSON serializes a value member by member. False for a primitive, and for an object with `toJSON`,
+ * which defines its own serialization.
+ */
 function hasMembers(value: unknown): value is object {
   return (
     typeof value === 'object' &&

@@ -51,7 +51,8 @@ function shapeOf(given: unknown): OptionShape<object> {
 /** Copies a handler, also one whose `handle` is a method of its class. */
 export function copyHandler<T extends object>(handler: T): T {
   const { batch, ...copy } = optionsOf<object>(handler, shapeOf(handler)) as MessageHandler<unknown>
-  // If `handle` was replaced, for example by a permission check, batches must not bypass the new function.
+  // Keeps `batch` only if `handle` is still the function for which `batch` was created. If `handle` was
+  // replaced, for example by a permission check, batches would bypass the new function.
   return (batch !== undefined && batch.insteadOf === copy.handle ? { ...copy, batch } : copy) as T
 }
 

@@ -62,8 +62,9 @@ export interface MessageHandler<T, TTransaction = unknown> {
 /** How a transactional handler takes several messages at once. */
 export interface HandlerBatching<TTransaction = unknown> {
   /**
-   * The `handle` function that batches replace. If the handler has another `handle`, for example because it was
-   * wrapped, each message runs alone.
+   * The handler's original `handle` function, instead of which the batch function is called. If the handler
+   * now has a different `handle`, for example because it was wrapped, batches are not used, and each message
+   * runs alone.
    */
   readonly insteadOf: unknown
   /** Maximum number of messages per call. */

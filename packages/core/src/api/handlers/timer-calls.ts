@@ -15,8 +15,9 @@ interface TimerCallMarks {
    */
   readonly triggers?: 'timer' | 'send' | undefined
   /**
-   * Whether the call is in the transaction that completes the handled message. A `postpone` rolls such a call
-   * back, so its record need not be deleted afterwards.
+   * Whether the call is in the transaction that completes the handled message. The store keeps a record of
+   * each call, by which it recognizes a repeat. A `postpone` rolls this transaction back together with that
+   * record, so the record need not be deleted afterwards.
    */
   readonly commitsOnce?: boolean
 }
@@ -55,8 +56,9 @@ export function nextTimerCall(
     if (sent.has(nameOf('schedule'))) sent.set(nameOf('anew'), 1)
   }
   if (sent.has(nameOf('anew'))) return { undoes }
-  // Even a call that does not use this id takes a number, because the ids that are already stored for later
-  // calls were derived with that numbering.
+  // Numbers the call, and derives an id from that number. A call with a `sendKey`, or for a unique or
+  // debounced job, does not use this id but still takes a number. Otherwise the later calls would get other
+  // ids than those that are already stored for them.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
     const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`

@@ -51,8 +51,8 @@ interface Frame<TValue> {
   isWorking: boolean
   isCommitted?: boolean
   /**
-   * After a rollback, writes are refused until this time. It is measured in the time for which the process has been
-   * running.
+   * After a rollback, writes are refused until this time. The value is a reading of `createRunningTime`,
+   * which counts the time for which the process has been running.
    */
   refusesUntil: number
 }

@@ -44,8 +44,8 @@ export function isUnfinished({ state }: JobRecord): boolean {
 }
 
 /**
- * Whether a workflow waits for this child. The workflow waits if the child is unfinished, and also if an
- * operator has cancelled the child, since a redrive can undo that cancellation.
+ * True if a workflow has to keep waiting for this child: the child is unfinished, or an operator has
+ * cancelled it. A child that an operator has cancelled counts because a redrive can undo that cancellation.
  */
 export function keepsWorkflowWaiting(child: JobRecord): boolean {
   return isUnfinished(child) || child.failure?.code === cancelledByOperator.code
