@@ -20,8 +20,8 @@ const sharedKeys = {
 }
 
 /**
- * The members of an `Execution` that earlier packages read and write as properties of a context's `sent`. This class
- * stores them in the same place.
+ * Packages up to 1.2 read and write some members of an `Execution` as properties of a context's `sent`. This class
+ * stores those members in the same place.
  */
 export class SharedMembers {
   readonly sent: object
@@ -31,9 +31,9 @@ export class SharedMembers {
   }
 
   /**
-   * Whether this record belongs to the given `sent` map of a context. The record may belong to another map,
-   * because a bus of version 1.2 or earlier copies all properties of a handler's `sent`, including this
-   * record, to the `sent` of each step.
+   * True if this record belongs to the given `sent` map of a context. False if the record was copied from another
+   * map: a bus of version 1.2 or earlier copies all properties of a handler's `sent`, including this record, to the
+   * `sent` of each step.
    */
   isOf(sent: object): boolean {
     return this.sent === sent
@@ -53,8 +53,8 @@ export class SharedMembers {
 }
 
 /**
- * Builds the `Execution` of a context that an earlier package or the application has created, from the separate
- * symbols.
+ * Builds the `Execution` from the separate symbols, for a context that was created by a package up to 1.2 or by the
+ * application.
  */
 export function earlierExecutionOf(context: Pick<HandlerIdentity, 'sent'>): {
   readonly lease: Lease | undefined

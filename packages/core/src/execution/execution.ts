@@ -82,8 +82,8 @@ export interface StartedStep {
 type Executing = Pick<HandlerIdentity, 'sent'>
 
 /**
- * The key under which a context's `sent` has the `Execution`. The map `sent` counts the sends of an attempt.
- * It is a suitable place, because each attempt has a new one, and all copies of a context share it.
+ * The key under which the `Execution` is stored on a context's `sent`, the map that counts the sends of an attempt.
+ * That map is a suitable place, because each attempt has a new map, and all copies of a context share it.
  */
 const executionKey = Symbol.for('litebus.execution')
 
@@ -95,8 +95,8 @@ export function startExecution({ sent }: Executing, members: Execution): Executi
 }
 
 /**
- * Returns the `Execution` of a context. This also works for a context that an application or an earlier package has
- * created.
+ * Returns the `Execution` of a context. This also works for a context that was created by an application, or by a
+ * LiteBus package of an earlier version.
  */
 export function executionOf(context: Executing): Execution {
   const { [executionKey]: own } = Object(context.sent) as {

@@ -22,7 +22,7 @@ export interface FailedAttempt {
   readonly maxAttempts?: number
   /** The step's own backoff. Each member that is set replaces the same member of the handler's backoff. */
   readonly backoff?: BackoffOptions
-  /** What the step has returned, unless it has thrown. */
+  /** What the step has returned. Undefined if the step has thrown. */
   readonly result?: RetryResult | RejectResult | undefined
   /** What the step has thrown. */
   readonly error?: unknown

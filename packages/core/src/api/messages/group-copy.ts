@@ -87,7 +87,8 @@ export function forwardedCopy(
   const prefix = keyPrefixOf(from)
   const idempotency = key?.startsWith(prefix) === true && { idempotency: { key: key.slice(prefix.length) } }
   const copy = copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
-  // A row of a rerun must be a duplicate only of the row that the same rerun has made for the target group.
+  // If the row belongs to a rerun, derive the new id from the rerun's id too. The store then treats the new row as
+  // a duplicate only if the same rerun has already made a row for the target group.
   return row.rerunId === undefined ? copy : rerunCopy(copy, { rerunId: row.rerunId, asNew: false })
 }
 

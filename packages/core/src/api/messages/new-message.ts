@@ -95,13 +95,14 @@ export interface MessageMetadata {
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /**
-   * In the inbox: the name from which the id of the row was derived, which is the name of the first group
-   * that had the handler (the `lineage` of its subscription). Absent if the row is still in that group.
+   * In the inbox: the group name from which the id of the row was derived. If the handler has moved between groups,
+   * this is the name of its original group (the `lineage` of its subscription). Absent if the row is in that
+   * original group.
    */
   readonly lineage?: string
   /**
-   * In the inbox: the id that the message had first, which its handler still sees. Set if the row has moved with its
-   * handler to another group, or if a saga has queued it again.
+   * In the inbox: the original id of the message, which its handler still sees. Set if the row has moved with its
+   * handler to another group, or if a saga has queued the message again.
    */
   readonly originalId?: string
 }

@@ -76,8 +76,8 @@ export function findRequest(text: string, scope: string): SagaRequest | undefine
 }
 
 /**
- * Returns the saga instance that has caused a message, which may belong to another service. Returns undefined
- * unless the message's ordering key is the business key of that instance.
+ * Returns the saga instance that has caused a message, if the message's ordering key is the business key of that
+ * instance. Otherwise returns undefined. The instance may belong to another service.
  */
 export function keyOwnerOf({
   sagaInstance,

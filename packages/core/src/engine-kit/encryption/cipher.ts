@@ -81,8 +81,8 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Fetches the keys that the options name. If the key provider is down, that is only logged, as an outage of the
-   * database is.
+   * Fetches the keys that the options name. An outage of the key provider is only logged, like an outage of the
+   * database.
    *
    * @throws OptionsError if the provider answers without a valid key.
    */
@@ -148,8 +148,8 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts a text with the same key as the stored text that it replaces. If that text is unencrypted, so is the
-   * result.
+   * Encrypts `text` with the same key as `stored`, the text that it replaces. If `stored` is unencrypted, `text` is
+   * returned unchanged.
    */
   async encryptTextLike(purpose: string, stored: string, text: string): Promise<string> {
     return keyIdOf(stored) === undefined ? text : (await this.#keyOf(stored, 'full')).encrypt(purpose, text)

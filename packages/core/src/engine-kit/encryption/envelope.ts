@@ -47,8 +47,8 @@ export function keyIdOf(content: Content): string | undefined {
 }
 
 /**
- * Matches the contract names of reports: `failureOf` reactions, and the reports of jobs to sagas. A store builds the
- * body of a report from one line of JSON, followed by the stored body of the reported message.
+ * Matches the contract names of `failureOf` reactions, and of the reports of jobs to sagas. A store builds the body
+ * of both kinds from one line of JSON, followed by the stored body of the message that is reported on.
  */
 export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
 const reportPrefix = new RegExp(reportPattern, 'u')

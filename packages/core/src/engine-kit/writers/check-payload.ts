@@ -152,8 +152,8 @@ function deserialize({ serializer = jsonSerializer }: MessageContract<unknown>, 
 }
 
 /**
- * Whether the schema has rejected the message. Other errors do not show that the receiver will fail: for example, a
- * sender may lack the key to decrypt its own messages.
+ * True if the schema has rejected the message. False for other errors, which do not show that the receiver will
+ * fail: for example, a sender may lack the key to decrypt its own messages.
  */
 function isRejection(error: unknown): error is PayloadError {
   return error instanceof PayloadError && error.deliveryFault?.part === 'schema'

@@ -278,9 +278,9 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
 }
 
 /**
- * Warns that a follow-up was dropped as a repeat only because its payload equals an earlier one. That is right for a
- * retry that starts over. But dropping it loses a message if a job resumes at a checkpoint and sends an equal
- * payload, and LiteBus cannot tell the two cases apart.
+ * Warns that a follow-up was dropped as a repeat only because its payload equals that of an earlier follow-up.
+ * Dropping it is right for a retry that starts over. But a message is lost if a job resumes at a checkpoint and
+ * sends an equal payload, and LiteBus cannot tell the two cases apart.
  */
 export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
   const { from, sendKey, messageId, idempotency } = options

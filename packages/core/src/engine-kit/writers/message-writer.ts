@@ -62,8 +62,8 @@ export interface WriterOptions<TTransaction> {
   /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
   readonly groupsOf?: GroupsOf
   /**
-   * Returns the name from which the ids of a group's rows are derived: that of the first group that had the
-   * handler.
+   * Returns the group name from which row ids are derived. If the handler has moved between groups, this is the
+   * name of its original group, so that the ids stay the same.
    * @defaultValue the name of the group
    */
   readonly lineageOf?: (contractName: string, group: string) => string
@@ -77,7 +77,11 @@ export interface WriterOptions<TTransaction> {
    * @defaultValue 'happensBefore'
    */
   readonly ordering?: 'happensBefore' | 'commit'
-  /** Messages without their own trace context get that of the code that writes them. @defaultValue none */
+  /**
+   * Supplies the trace context of the code that writes a message. It is used if the message has no trace context of
+   * its own.
+   * @defaultValue none
+   */
   readonly telemetry?: Telemetry
   /** Refuses to write without the caller's transaction, which is easy to forget. @defaultValue false */
   readonly requireTransaction?: boolean
@@ -237,7 +241,10 @@ export function createMessageWriter<TTransaction>(
   }
 }
 
-/** Makes the rows of a message for its handler groups, unless there is only the default group. */
+/**
+ * Wraps a store so that each message is written as one row per handler group. Returns the store unchanged if there
+ * is only the default group.
+ */
 function withGroups<TTransaction>(
   store: Appender<TTransaction>,
   { group = defaultGroup, groupsOf, lineageOf, refresh }: WriterOptions<TTransaction>,

@@ -203,8 +203,8 @@ function newMessage(
 }
 
 /**
- * The id of the handled message as its sender knows it. A source id that is not a UUID comes from a third party, and is
- * not used, because a broker may refuse it.
+ * The id of the handled message as its sender knows it: the source id if that is a UUID, or else the message id. A
+ * source id that is not a UUID comes from a third party, and a broker may refuse it.
  */
 function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | undefined {
   return [sourceId, messageId].find(isUuid)
@@ -228,8 +228,9 @@ function serialize(
 }
 
 /**
- * Whether a handler uses a send key for the first time in this run, or again with the same body and topic. Reusing a
- * key for another body or topic is a handler bug: the second message would be dropped as a duplicate.
+ * True if a handler uses a send key for the first time in this run, or again with the same body and topic. False if
+ * it reuses the key for another body or topic. That is a handler bug: the second message would be dropped as a
+ * duplicate.
  */
 function isFirstOfItsKey(
   contractName: string,

@@ -92,8 +92,9 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // This call has failed, but an earlier one has made dead letters, which the caller has to learn of.
-        // So the error is dropped. If the fault persists, the caller's next lease fails.
+        // `next` is undefined if this store call has failed after an earlier call of this `lease` made dead
+        // letters. The caller has to learn of those dead letters, so the earlier batch is returned and the error is
+        // dropped. If the fault persists, the caller's next lease fails.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -129,8 +129,8 @@ export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 't
 type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
 
 /**
- * Returns the group, the limits and `fairTenants` for a processor's lease requests, without those that have
- * their default.
+ * Returns the group, the limits and `fairTenants` for a processor's lease requests. A setting that has its default
+ * value is omitted.
  */
 export function leaseFeaturesOf({
   group = defaultGroup,
@@ -199,9 +199,9 @@ export interface Allowance {
 }
 
 /**
- * The burst of a rate limit is the number of messages that may be leased at once. By default, it is what the
- * rate allows in this time: for example, 50 messages at 500 per second. Without a burst, every message would
- * take a lease call, and high rates could not be reached.
+ * The burst of a rate limit is the number of messages that may be leased at once. By default, it is what the rate
+ * allows in this many milliseconds: for example, 50 messages at 500 per second. Without a burst, every message
+ * would take a lease call, and high rates could not be reached.
  */
 const defaultBurstMs = 100
 

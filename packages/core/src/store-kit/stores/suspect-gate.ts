@@ -84,8 +84,9 @@ export class SuspectGate {
   /** Processors whose last poll saw suspects, and when each began to wait for held leases to end. */
   readonly #claims = new Map<string, number | undefined>()
   /**
-   * Processors that were refused a lease call since the gate last closed to ordinary messages, and that have
-   * not made a call since then that found no ordinary message.
+   * Processors that may have ordinary messages waiting. A processor is added when the gate refuses its lease call,
+   * and removed when one of its calls finds no ordinary message. The set is emptied each time the gate closes to
+   * ordinary messages.
    */
   readonly #refused = new Set<string>()
   readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }
@@ -221,8 +222,8 @@ export class SuspectGate {
   }
 
   /**
-   * Whether the processor that had the last suspect has to let the other processors that have seen suspects
-   * go first. That processor yields only once, because those processors may have stopped.
+   * True if `claimant` leased the last suspect, and other processors are waiting to lease one, so that they go
+   * first. `claimant` yields only once, because the waiting processors may have stopped.
    */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false

@@ -21,8 +21,8 @@ export interface SendIdentity {
   /** Topic, tenant and ordering key, if the sender specifies them. */
   readonly address?: readonly (string | undefined)[]
   /**
-   * The transaction of the send. If a bus rolls that transaction back, the send is not counted when later equal sends
-   * are numbered.
+   * The transaction of the send. Equal sends are numbered to derive their ids. If a bus rolls this transaction
+   * back, the send is not counted in that numbering.
    */
   readonly transaction?: unknown
 }
@@ -140,9 +140,9 @@ export function announceRollbacks(transaction: object, onRollback: OnRollback): 
 }
 
 /**
- * Equal writes of an attempt are numbered to derive their ids. This map has the numbers whose writes were
- * rolled back, and which can be used again, by attempt and by the name of the write. Each list is in
- * descending order.
+ * Equal writes of an attempt are numbered to derive their ids. This map holds the numbers that can be used again,
+ * because their writes were rolled back. It is keyed by the attempt, and then by the name of the write. Each list
+ * is in descending order.
  */
 const freed = processWide('freedOccurrences', () => new WeakMap<object, Map<string, number[]>>())
 

@@ -6,8 +6,8 @@ export interface Wiring extends ProcessorWiring {
   /** On the options of an inbox processor: set if the processor belongs to a call of `runOnce`. */
   readonly shortRun?: ShortRun
   /**
-   * On the dispatcher of such a processor: whether too little time is left to lease or start the messages of a
-   * contract.
+   * On the dispatcher of a processor that belongs to a call of `runOnce`: returns true if too little time is left
+   * to lease or start the messages of a contract.
    */
   readonly isTooLateFor?: (contractName: string) => boolean
   /** On the `control` of a relay: whether its last attempt to read the paused contracts succeeded. */
