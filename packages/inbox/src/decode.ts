@@ -49,8 +49,9 @@ export function decodeStored(
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  // A delivery that the home partition keeps for another partition is only forwarded, so it needs no encryption
-  // key.
+  // Decode an unencrypted message without fetching a key in two cases: this service does not encrypt, or the
+  // message is a delivery that the home partition keeps for another partition. Such a delivery is only forwarded,
+  // so it needs no encryption key.
   if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>

@@ -62,11 +62,11 @@ export interface DispatcherOptions<TTransaction> {
   readonly clock: Clock
   /** Random number source, uniform in [0, 1). @defaultValue Math.random */
   readonly random?: (() => number) | undefined
-  /** Logs messages that are skipped because no transaction is available. */
+  /** Receives a report of each message that is skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
   /**
-   * Logs errors that occur after a handler has called `completeIn`. Also logs when a handler with
-   * `maxPerCommit` temporarily stops sharing one commit among several messages.
+   * Receives the errors that occur after a handler has called `completeIn`. Also receives a log line when a handler
+   * with `maxPerCommit` temporarily stops sharing one commit among several messages.
    */
   readonly logger: Logger
   readonly telemetry: Telemetry

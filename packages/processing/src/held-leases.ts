@@ -114,9 +114,8 @@ export function withoutHeld(
   const adopted = new Set<HeldWork>()
   const restartedKeys = new Set<string | undefined>()
   /**
-   * Whether a row can continue its run without breaking key order. The row cannot continue if an earlier
-   * message of its ordering key has to run again, here or elsewhere, because in that case this row must run
-   * again after that message.
+   * True if a row can continue its run without breaking key order. False if an earlier message of its ordering key
+   * has to run again, here or elsewhere, because this row must then run again after that message.
    */
   const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
     !restartedKeys.has(laneOf(envelope.message)) &&
@@ -138,9 +137,9 @@ export function withoutHeld(
 }
 
 /**
- * Whether a new lease continues the run of an old lease. It does not after a redrive, which resets the
- * attempts, or after a correction, which changes the body. Nor does it if the old lease object is frozen,
- * because `adoptLease` could not update that object.
+ * True if a new lease continues the run of an old lease. False after a redrive, which resets the attempts, and
+ * after a correction, which changes the body. Also false if the old lease object is frozen, because `adoptLease`
+ * could not update that object.
  */
 function isContinuedBy(old: LeasedEnvelope, next: LeasedEnvelope): boolean {
   return (

@@ -158,8 +158,8 @@ export class HeldWork {
   }
 
   /**
-   * True if lost leases have used up the attempts of this message. The store knows only the highest `maxAttempts` of
-   * all handlers, so the processor has to check a handler with a lower limit itself.
+   * True if lost leases have used up the attempts of this message. The store knows only the highest `maxAttempts`
+   * of all handlers. So if a handler has a lower `maxAttempts`, the processor has to enforce that limit.
    */
   get isExhausted(): boolean {
     const { maxAttempts } = this.policy

@@ -58,15 +58,15 @@ export interface Processor extends AsyncDisposable {
   degradedBy?(): string | undefined
   /** What the processor is doing, for operators. */
   report?(): ProcessorReport
-  /** Starts the loop; it runs until stopped. */
+  /** Starts the polling loop, which runs until the processor is stopped. */
   readonly start: () => void
   /**
-   * Leases and handles one batch without the loop, for tests and manual hosts. Resolves when every row of the
-   * batch is done. If the first call on a processor finds a suspect, it also runs that suspect after its batch,
-   * because a process that makes only one call would otherwise never run it. Messages without a handler are
-   * leased in a separate batch.
+   * Leases and handles one batch without the polling loop, for tests and manual hosts. Resolves when every row of
+   * the batch is done. If the first call on a processor finds a suspect, it also runs that suspect after its batch,
+   * because a process that makes only one call would otherwise never run it. Messages without a handler are leased
+   * in a separate batch.
    *
-   * @throws InvalidOperationError while the loop runs, and after a stop.
+   * @throws InvalidOperationError while the polling loop runs, and after a stop.
    */
   processPending(): Promise<PassSummary>
   /** Stops leasing. Resolves when all held messages are done, or earlier if a resume, drain or stop ends the pause. */
@@ -209,7 +209,8 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     concluder,
     releasesQueued,
     onRoom() {
-      // Without the loop, as in `processPending`, the whole batch runs, so no prefetched row is released.
+      // `watchQueue` releases prefetched rows that wait too long. It is skipped when there is no polling loop, as
+      // in `processPending`, because every leased row must then run.
       if (loop !== undefined) prefetch.watchQueue()
       slots?.settle()
       if (leaser.awaitsRoom && leaser.hasRoom()) wakeUp.wake()

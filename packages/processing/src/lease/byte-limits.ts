@@ -3,11 +3,14 @@ import type { HeldLeases } from '../held-leases.ts'
 
 /** One processor's share of `maxHeldBytes`, which several processors may have in common. */
 export interface ByteShare {
-  /** Whether the processor may lease more. If not, `onRoom` is called as soon as it may. */
+  /**
+   * True if the processor may lease more. After a false answer, `onRoom` is called as soon as the processor may
+   * lease again.
+   */
   hasRoom(): boolean
   /** How many bytes the processor may hold now. */
   limit(): number
-  /** The byte limit of the loop's next lease call. */
+  /** The byte limit of the polling loop's next lease call. */
   nextBatchBytes(): number
   /**
    * Whether the bodies of the queued rows take a quarter of this processor's byte limit, or more. While this

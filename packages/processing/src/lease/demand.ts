@@ -116,7 +116,7 @@ export function createDemand({
   }
 }
 
-/** Decides whether the loop may hold rows for which it has no free slot. */
+/** Decides whether the polling loop may hold rows for which it has no free slot. */
 export interface Prefetch {
   /** How many rows may be leased now; infinite while prefetching. */
   limit(): number
@@ -153,11 +153,12 @@ const checkMs = 2000
 const resumeTurns = 8
 
 /**
- * Releases rows that do not start soon, so that other instances can run them. After such a release, the loop
- * leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
+ * Releases rows that do not start soon, so that other instances can run them. After such a release, the polling
+ * loop leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
  *
- * While all slots are in use, the rows that wait behind an earlier row of their key are released too. Otherwise those
- * rows would refill the slots without a lease call, and the store could not put other keys or higher priorities first.
+ * While all slots are in use, the rows that wait behind an earlier row of their key are released too. Otherwise
+ * those rows would refill the slots without a lease call, and the store could not put other keys or higher
+ * priorities first.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options
@@ -175,8 +176,8 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
     suspended = { at: clock.monotonic(), starts: runner.starts }
   }
   /**
-   * The rows of a batch that has failed and was split are not released, because after a release they would
-   * form the failing batch again.
+   * True if a queued row may be released. False for the rows of a batch that has failed and was split, because
+   * after a release those rows would form the failing batch again.
    */
   const mayRelease = (work: HeldWork): boolean => work.batchLimit === Infinity
   const release = (matches: (work: HeldWork) => boolean): void => {

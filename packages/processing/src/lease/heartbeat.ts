@@ -10,9 +10,9 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Makes each processor of this store in this process renew its leases, if that processor is running a
-   * message whose lease has expired by this process's clock. Otherwise the next lease call could return a
-   * message that is still running. Rejects if a renewal fails.
+   * Prevents the next lease call from returning a message that is still running in this process. Checks each
+   * processor of this store in this process: if the processor is running a message whose lease has expired by the
+   * local clock, it renews its leases. Rejects if a renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */
@@ -132,8 +132,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     }
   }
   /**
-   * Removes a failed renewal from the processor's health once no leases are held. Normally the next successful
-   * renewal does that, but without leases there is none.
+   * Clears a failed renewal from the processor's health check once no leases are held. Normally the next successful
+   * renewal clears the failure, but a processor without leases makes no renewals.
    */
   const forgetPastFailure = (): void => {
     if (held.size === 0) errorLog.forget('renewal')

@@ -38,28 +38,28 @@ export type LeaseExcept = (except: readonly ContractSelector[], limit: number) =
 
 /** Leases batches, and queues their rows for the runner. */
 export interface Leaser {
-  /** Leases the next batch of the loop, whose size follows the speed of the handlers. */
+  /** Leases the next batch for the polling loop. The size of the batch follows the speed of the handlers. */
   readonly leaseAhead: (lookAheadMs: number) => Promise<LeasedPass>
-  /** Leases up to `limit` rows for `processPending`, which works without the loop. */
+  /** Leases up to `limit` rows for `processPending`, which works without the polling loop. */
   readonly leaseUpTo: (limit: number) => Promise<LeasedPass>
   /** Leases rows that no instance handles. */
   readonly leaseUnhandled: LeaseExcept
   /** Whether the limits on held rows and bytes allow another lease call now. */
   readonly hasRoom: () => boolean
   /**
-   * Like `hasRoom`, but called by the loop just before it leases. If several processors share one
+   * Like `hasRoom`, but called by the polling loop just before it leases. If several processors share one
    * `concurrency`, it also reserves one of their slots. Sets `awaitsRoom` if the answer is false.
    */
   reserveRoom(): boolean
   /**
-   * True while the loop waits for capacity, so that a freed slot has to wake it. False while it only waits for new
-   * messages.
+   * True while the polling loop waits for capacity, so that a freed slot has to wake the loop. False while the loop
+   * only waits for new messages.
    */
   readonly awaitsRoom: boolean
   /**
    * Whether the store has promised, with its last batch, to send a work signal for each message that becomes
-   * available, including one that was waiting for an earlier message of its key. With that promise, the loop
-   * need not poll after a success.
+   * available, including one that was waiting for an earlier message of its key. With that promise, the polling
+   * loop need not poll after a success.
    */
   readonly isWatched: boolean
   /** The number of dead letters that the store has made during this processor's lease calls. */
@@ -109,7 +109,7 @@ interface LeaserParts {
   readonly hasLoop: () => boolean
   /** Whether queued rows must be released instead of started. */
   readonly releasesQueued: () => boolean
-  /** Called after each lease, also if it has failed. */
+  /** Called after each lease call, even if the call has failed. */
   readonly onLeaseEnded: () => void
 }
 
@@ -177,10 +177,10 @@ export function createLeaser<TTransaction>(
         bytes.reserve(size.maxBytes, () => leaseAndHold({ ...size, limit }, settings)),
       )
       record(leased, size)
-      // If a stop, a pause or a change of limits came during the lease call, it has released only the rows that
-      // were queued at that time. The rows of this batch have to be released too.
+      // Release the rows of this batch if a stop, a pause or a change of limits came during the lease call. Such an
+      // event releases the rows that are queued at that moment, and this batch had not arrived yet.
       if (parts.releasesQueued() || !isCurrent(settings)) runner.releaseQueued()
-      // Let the loop start the next lease call first, so that it overlaps with handling this batch.
+      // Let the polling loop start the next lease call first, so that the call overlaps with handling this batch.
       else if (leased.batch.more) onNextTurn(runner.pump)
       else runner.pump()
       return leased
@@ -194,9 +194,9 @@ export function createLeaser<TTransaction>(
     const isClaim = size.claim !== undefined
     const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
-    // A claim (a lease of new rows that the store has named) must reach the store before the first `await` of
-    // this function. A claim can skip the renewal of leases, which only keeps a call from leasing a row that
-    // is still running here. A new row cannot be running.
+    // Renew expired leases first, so that this call does not lease a row that is still running here. A claim (a
+    // lease of new rows that the store has named) skips this renewal, because a claim must reach the store before
+    // the first `await` of this function. Skipping it is safe, since a new row cannot be running.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs
@@ -394,8 +394,8 @@ export function emptyPass(): LeasedPass {
 }
 
 /**
- * Whether a lease call has found that no message is due. An empty batch does not prove that if the store has
- * held messages back, because of a suspect or a limit, or has ended its search early.
+ * True if a lease call has found that no message is due. False even for an empty batch if the store has held
+ * messages back, because of a suspect or a limit, or has ended its search early.
  */
 export function isEmpty({ envelopes, more, withheld, limitedBy, hasLimitedTenants }: LeaseBatch): boolean {
   return (

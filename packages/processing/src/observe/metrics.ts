@@ -25,7 +25,7 @@ export interface ProcessorMetrics {
   passed(summary: PassSummary): void
   /** Counts a failed attempt of a workflow's step. */
   stepFailed(): void
-  /** Counts an error in the loop that leases messages. */
+  /** Counts an error in the polling loop, which leases messages. */
   readonly loopError: () => void
   /** Records the duration of one dispatch in milliseconds. */
   dispatched(durationMs: number, contract: string): void
@@ -112,7 +112,10 @@ interface BacklogGaugeOptions {
   readonly group: string
   readonly telemetry: Telemetry
   readonly tenantLimits?: TenantLimits
-  /** Whether the processor's loop is leasing, and whether it waits for local capacity. */
+  /**
+   * Returns the state of the processor's polling loop: `polling` while it leases, `full` while it waits for local
+   * capacity, and `inactive` while the processor is neither running nor draining.
+   */
   readonly loop: () => 'inactive' | 'polling' | 'full'
 }
 

@@ -46,7 +46,10 @@ export function createDispatch(
     failure: classifyHandlerFailure(error, classifier),
     error,
   })
-  /** Reading a result that comes from untyped code can throw, for example in a getter. */
+  /**
+   * Sanitizes the dispatcher's result. A result from untyped code can throw when it is read, for example in a
+   * getter. Such an error fails the dispatch.
+   */
   const outcomeOf = (answer: DispatchOutcome): DispatchOutcome => {
     try {
       return soundOutcome(answer)

@@ -25,8 +25,8 @@ interface ExecutionWatchOptions {
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits
   /**
-   * Logs a warning, at most every ten minutes, if each slot has been occupied by one dispatch for over five
-   * minutes.
+   * Receives a warning, at most every ten minutes, when all slots are in use by dispatches that have each been
+   * running for over five minutes.
    */
   readonly errorLog: ErrorLog
   /** Called for a dispatch that is still running `abortWaitMs` after it was aborted. */
@@ -107,8 +107,8 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
  */
 export interface OverdueShare {
   /**
-   * Whether a message may start. False if the message has timed out before, and such messages already use a
-   * quarter of the slots.
+   * True if the message may start. False if the message has timed out before, and messages that have timed out
+   * before already use a quarter of the slots.
    */
   enter(messageId: string): boolean
   /** Records the end of a dispatch. `overdue` is true if the dispatch has exceeded its timeout. */

@@ -27,8 +27,8 @@ export interface RunQueue {
    */
   takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
   /**
-   * Takes consecutive rows of one ordering key, and queues all but the first again, so that they directly
-   * follow the first.
+   * Given consecutive rows of one ordering key, queues all but the first row again, so that they directly follow
+   * the first row.
    */
   putBehind(run: KeyRun): void
   /** Puts rows back at the front of the queue. Each must have been taken as the first row of its key. */

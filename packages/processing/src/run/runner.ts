@@ -66,8 +66,8 @@ interface RunnerOptions extends DispatchOptions {
 const startsAtOnce = 16
 
 /**
- * Messages that have timed out before may use only a quarter of the slots. If those are in use, a further such
- * message is released with this delay.
+ * Messages that have timed out before may use only a quarter of the slots. If they already use that quarter, the
+ * next message that has timed out before is released with this delay.
  */
 const overdueRestMs = 5000
 
@@ -177,8 +177,9 @@ export function createRunner(options: RunnerOptions): Runner {
       // Log the error here. If it occurs only when several messages run together, no smaller batch will report it.
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         errorLog.report('a batch, now retried in smaller ones,', outcome.error)
-      // Each new run has to count towards the rate limit, which only a lease call does. So under a rate limit,
-      // the rows are released and leased again.
+      // Without a rate limit, the rows go back to the front of the local queue. Under a rate limit, they are
+      // released and leased again, because each new run has to count towards that limit, and only a lease call
+      // counts it.
       if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
         queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)

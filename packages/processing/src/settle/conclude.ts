@@ -72,7 +72,7 @@ interface ConcluderOptions {
   readonly onStartable: () => void
   /** Called for a row whose outcome or release could not be stored. */
   readonly onPersistFailed: (work: HeldWork) => void
-  /** Called whenever a row is done; `keyFreed`: its key has no queued or running rows left. */
+  /** Called whenever a row is done. `keyFreed` is true if the row's ordering key has no queued or running rows left. */
   readonly onDone: (keyFreed: boolean, result: WorkResult) => void
 }
 
@@ -160,10 +160,13 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
   /**
-   * Handles a commit whose result is unknown. If the handler's writes and the completion were in one
-   * transaction, a retry is scheduled, which the store refuses if the commit did succeed. If they were not in
-   * one transaction, and on the last attempt, the lease is left to expire. If the commit of the last attempt
-   * did fail, the expiry makes the message a dead letter.
+   * Handles a commit whose result is unknown.
+   *
+   * If the handler's writes and the completion were in one transaction, and the message has attempts left, a retry
+   * is scheduled. The store refuses that retry if the commit did succeed.
+   *
+   * In any other case, the lease is left to expire. If the commit of the last attempt did fail, the expiry makes
+   * the message a dead letter.
    */
   function retryUnconfirmed(work: HeldWork, outcome: DispatchOutcome): void {
     releaseRestOfKey(work)
@@ -341,8 +344,8 @@ export function createConcluder(options: ConcluderOptions): Concluder {
 }
 
 /**
- * Whether the outcome has to be dropped because the lease is lost. If the lease has expired only by the local
- * clock, a success is still sent to the store, which refuses it if another owner has the message.
+ * True if the outcome has to be dropped because the lease is lost. False for a success whose lease has expired only
+ * by the local clock: that success is still sent to the store, which refuses it if another owner has the message.
  */
 function hasLostLease(work: HeldWork, { kind }: DispatchOutcome): boolean {
   return kind === 'leaseLost' || work.lostInStore || (work.expiredHere && kind !== 'succeeded')

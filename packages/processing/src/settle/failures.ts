@@ -35,8 +35,8 @@ export interface Failures {
    */
   readonly succeeded: (work: HeldWork, step?: string) => void
   /**
-   * Whether a message or step whose last attempt has failed runs again, because `timeoutBudget` allows no more final
-   * failures.
+   * Called when the last attempt of a message or step has failed. True if it has to run again, because
+   * `timeoutBudget` allows no more final failures. False if the failure may be final.
    */
   readonly keepsAlive: (work: HeldWork, failure: Failure, step?: string) => boolean
   /** Passes an error to `onError`, and logs a retry. */
