@@ -79,7 +79,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     (by: Database): Run =>
     (text, values) =>
       by.read('read the schema', text, values)
-  // The next message of a key can be leased when the one before it has ended.
+  // Wakes the group's processors if the group uses ordering keys, because the end of this lease may allow the
+  // next message of its key to be leased.
   const wakeNextOfKey = (lease: Lease | undefined): void => {
     const group = groups.groupOf(lease)
     if (groups.of(group).usesKeys) signals.raise(group)
@@ -137,7 +138,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if ((delayMs ?? 0) === 0) {
         const group = groups.groupOf(leases[0])
         signals.raise(group)
-        // The released rows may have been claimed, in which case no other process has been notified of them.
+        // Notifies the other processes too. If the released rows were claimed at their commit, no
+        // notification has been sent for them yet.
         claims.get(group)?.notify()
       } else wakeNextOfKey(leases[0])
     },

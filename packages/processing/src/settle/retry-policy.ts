@@ -53,10 +53,10 @@ export interface DispatchPolicies {
    */
   readonly mostAttempts: number
   /**
-   * True if some `maxAttempts` is so low that crashes could use up all attempts of a prefetched message before
-   * it has ever run. That is so for a `maxAttempts` of 1, and for 2 if another `maxAttempts` of this processor
-   * is higher. With any other values, lost leases make the message a suspect before its last attempt, and
-   * suspects are not prefetched but leased one at a time.
+   * True if some `maxAttempts` is so low that crashes could use up all attempts of a prefetched message
+   * before it has ever run. That is the case if some `maxAttempts` is 1, or if one is 2 and another one of
+   * this processor is higher than 2. False for all other values, because lost leases then make the message a
+   * suspect before its last attempt, and suspects are leased one at a time instead of being prefetched.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */

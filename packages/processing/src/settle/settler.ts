@@ -25,8 +25,9 @@ export type SettleCallback = (work: HeldWork, outcome: SettleOutcome, answer: Se
 export type ReleaseCallback = (work: HeldWork, answer: 'released' | 'failed') => void
 
 /**
- * Persists outcomes. Successes, failures and releases use separate, concurrent statements, so that a failing write of
- * one kind does not block the others. The outcomes of an ordering key are stored in its order.
+ * Persists outcomes. Successes, failures and releases use separate, concurrent statements, so that a failing
+ * write of one kind does not block the others. The outcomes of messages with the same ordering key are stored
+ * in the order of those messages.
  */
 export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
@@ -44,7 +45,8 @@ export interface Settler {
    */
   release(work: HeldWork, delayMs: number | undefined, onAnswer: ReleaseCallback): void
   /**
-   * Counts a run that uses no attempt. Calls `onAnswer` with the number of such runs of the message, or with 1 if the
+   * Records in the store that the message had a run whose attempt is refunded, for example because a stop
+   * aborted the run. Calls `onAnswer` with the number of the message's runs of this `kind`, or with 1 if the
    * store cannot tell.
    */
   countRun(work: HeldWork, kind: RefundedRun, onAnswer: (runs: number) => void): void
@@ -254,8 +256,9 @@ interface GroupCommitOptions<T, A> {
    */
   readonly commit: (entries: readonly T[]) => Promise<readonly A[]>
   /**
-   * Called once per entry with its result; `failed`: the write was refused or given up. `isRepeated`: an earlier try
-   * got no answer, and may have been applied.
+   * Called once per entry with its result. The result is `failed` if the store has refused the write, or the
+   * retries have ended. `isRepeated` is true if an earlier try to write this entry got no response, and so
+   * may have been applied.
    */
   readonly onAnswer: (entry: T, answer: A | 'failed', isRepeated: boolean) => void
   readonly clock: Clock
@@ -325,7 +328,10 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     for (const entry of entries) left.push(...(await write([entry])))
     return left
   }
-  /** Returns the entries to retry, and fails the rest: their lease has expired, or retries were stopped. */
+  /**
+   * Returns the entries whose write is to be retried. An entry is answered with `failed` instead if its lease
+   * has expired, or if retries were stopped.
+   */
   const stillHeld = (entries: readonly T[]): readonly T[] => {
     const now = clock.monotonic()
     const isHeld = ({ work }: T): boolean => !ending.aborted && work.deadline > now

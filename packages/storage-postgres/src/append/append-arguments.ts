@@ -194,8 +194,8 @@ export function locksOf(message: NewMessage): number {
 }
 
 /**
- * Whether a message with this id may have been written before. That is impossible for a freshly generated id,
- * but possible for one that was derived or supplied by the caller, whatever its UUID version.
+ * Whether a message with this id may have been written before. True if the id was derived, or was supplied by
+ * the caller, whatever its UUID version. False if the id was freshly generated.
  */
 function idMayRepeat({ idIsNew }: NewMessage): boolean {
   return idIsNew !== true

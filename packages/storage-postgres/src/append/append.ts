@@ -76,9 +76,10 @@ export async function append(
 /**
  * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
  *
- * If the message sequence turns out to be behind its table, that is, to return numbers that are already in
- * use, the next call has to check the schema again. That check refuses later calls before their writes can
- * abort their callers' transactions, and lets calls pass again once the sequence is repaired.
+ * The message sequence can be behind its table, that is, return numbers that are already in use. If a write
+ * fails for that reason, `distrust` makes the next call check the schema again. That check refuses later
+ * calls before their writes can abort their callers' transactions, and lets calls pass again once the
+ * sequence is repaired.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -172,7 +173,8 @@ function wakeProcessors(
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
     // The SQL function sends no notification for a delayed message, so no other process learns when it is
-    // due. This process therefore polls, even if it normally leaves the group's new rows to another process.
+    // due. `raise` therefore makes this process poll, even if it normally leaves the group's new rows to
+    // another process.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true

@@ -103,8 +103,9 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // The insert has now twice skipped a message whose id and key are not taken. The remaining explanation is
-    // that its sequence number is already in use, so the sequence is checked.
+    // If a message is still open after a second round, the insert has skipped it although its id and key are
+    // not taken. Its sequence number may be in use already, so this checks whether the sequence is behind its
+    // table.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -119,8 +120,9 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
  * Splits a batch into parts that are written one after another. Nearly every batch has a single part.
  *
  * A new part begins at a message that has the id of an earlier message, but another idempotency key. If the
- * earlier message turns out to be a duplicate by its key, the id stays free. In that case, the later message
- * is inserted, and must get its sequence number before the messages that follow it.
+ * earlier message turns out to be a duplicate by its key, it is not inserted, so its id stays free for the
+ * later message. Beginning a new part ensures that the later message then gets its sequence number before the
+ * messages that follow it.
  */
 function independentParts(messages: readonly NewMessage[]): readonly (readonly number[])[] {
   let part: number[] = []

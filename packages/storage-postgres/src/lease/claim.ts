@@ -14,7 +14,8 @@
  *   that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
  *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the
- *   commit, and replaces the notification. Otherwise the claim follows a notification that names the row.
+ *   commit, and replaces the notification. For any other row, this process sends the claim when it receives a
+ *   notification that names the row.
  * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has
  *   other rows.
  * - To collect the claimed rows, the processor calls `MessageStore.lease` with a token that identifies the
@@ -59,8 +60,8 @@ const pauseAfterRefusalMs = 60_000
  */
 const pauseAfterFailureMs = 1000
 /**
- * How long a new process makes no claims, unless a poll finds work sooner. Otherwise a script that sends a
- * message and exits would leave that message leased.
+ * How long a new process makes no claims. Without this pause, a script that sends a message and exits would
+ * leave that message leased. The pause ends early as soon as a poll of the group finds work.
  */
 const initialPauseMs = 5000
 
@@ -72,8 +73,8 @@ interface ClaimAnswer {
   readonly generation?: number | null
   readonly rows: readonly Row[]
   /**
-   * Whether the claim has declined a row, that is, left it unleased, so that a poll has to find it. A row
-   * that another call has locked or leased does not count.
+   * True if the claim has declined a row, that is, left it unleased, so that a poll has to find it. A row
+   * that another call has locked or leased does not count as declined.
    */
   readonly hasDeclined: boolean
 }
@@ -197,10 +198,10 @@ export class GroupClaims {
   }
 
   /**
-   * Whether this many rows can be claimed now. A claim never takes the last free slot. That slot is left to a
-   * poll, because a poll that fills all slots, unlike a claim, makes this process tell the others that it is
-   * busy. Until they are told, the other processes may be ignoring notifications, and leaving all new rows to
-   * this process.
+   * Whether this many rows can be claimed now. A claim never takes the last free slot. Other processes may be
+   * ignoring notifications and leaving all new rows to this process, until this process tells them that it is
+   * busy. It tells them when a poll fills all slots, but not when a claim does. So the last slot is left to a
+   * poll.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts
@@ -228,8 +229,8 @@ export class GroupClaims {
 
   async #claimEach(named: string[]): Promise<void> {
     const { context, signal, budget } = this.#parts
-    // Waits for the other notifications of the same commit. If one of them names no row, a poll is due
-    // anyway, and takes these rows too.
+    // Waits for the other notifications of the same commit. If one of those notifications names no row, it
+    // causes a poll, which also leases the rows in `named`.
     await Promise.resolve()
     while (named.length > 0) {
       const sequences = named.splice(0)
@@ -245,7 +246,8 @@ export class GroupClaims {
       const isUseful = signal.state.activity !== 'signalled' && this.#hasRoom(sequences.length)
       const claim = isUseful ? this.#begin({ sequences }, onEnd) : undefined
       if (claim === undefined) signal.dispatch({ type: 'localWork' })
-      // A failure is ignored here. It leads to a poll, which reports a lasting error.
+      // A failure of the claim is ignored here, because a poll follows it. If the fault persists, that poll
+      // reports the error.
       else
         await runWithClaims(
           (...statement) => context.database.run('lease messages', ...statement),
@@ -299,8 +301,9 @@ export class GroupClaims {
   ): Promise<void> {
     const { context, signal } = this.#parts
     const track = signal.trackLeases()
-    // Only the outbox may delay storing its successes. After a crash, those messages are published again,
-    // which receivers deduplicate. In the inbox, handlers would repeat their effects.
+    // `settleBy` lets the processor collect successes and store them later. If the process crashes before it
+    // has stored them, the messages run again. So only the outbox gets `settleBy`: receivers deduplicate a
+    // repeated publish, whereas inbox handlers would repeat their effects.
     const window = context.axis.axis === 'outbox' && { settleBy: signal.settleBy() }
     const claim = {}
     this.#open.set(claim, async () => {

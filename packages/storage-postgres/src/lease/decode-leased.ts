@@ -57,8 +57,8 @@ interface LeaseHeader {
   readonly isFull: boolean
   readonly bytesLeft: number
   /**
-   * Whether the call leased nothing because some row has a priority other than `normal`. If this is true, the
-   * caller has to make a separate call for each priority.
+   * True if the call has found a row with a priority other than `normal`, and has therefore leased nothing.
+   * The caller then has to make a separate call for each priority.
    */
   readonly hasPriorities: boolean
   readonly visits: readonly TenantVisit[] | null

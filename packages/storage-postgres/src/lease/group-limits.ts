@@ -1,6 +1,7 @@
 /*
- * Applies `globalConcurrency` and `rateLimit` to the polls of a group. A group has a number of slots, of
- * which each leased row takes one, and a bucket of tokens, of which each lease of a row uses one.
+ * Applies `globalConcurrency` and `rateLimit` to the polls of a group. `globalConcurrency` gives the group a
+ * number of slots, and each leased row occupies one slot. `rateLimit` gives the group a bucket of tokens, and
+ * leasing a row uses up one token.
  */
 import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
 import { allowedCount, limitedBatch } from '@litebus/core/internal'

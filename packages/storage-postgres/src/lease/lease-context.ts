@@ -50,7 +50,7 @@ export interface LineRequest extends LeaseRequest {
   readonly passesSuspects?: boolean
   /**
    * For each priority that was read earlier for the same batch, the tenants that have due rows of that
-   * priority. A tenant whose rows are still waiting there is skipped for this priority.
+   * priority. This request skips each tenant that still has waiting rows of one of those priorities.
    */
   readonly ahead?: readonly TenantRotation[]
 }

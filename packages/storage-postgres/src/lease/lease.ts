@@ -109,8 +109,8 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
 
   /**
    * Polls a group, and reports the start and the result to the group's work signal. If the group's last wait
-   * for work has timed out, one cheap statement that checks all idle groups together may answer the poll, and
-   * if that statement does answer, the group's own lease call is skipped.
+   * for work has timed out, the poll first asks `idleGroups`, which checks all idle groups with one cheap
+   * statement. If that statement shows that the group has no work, the group's own lease call is skipped.
    */
   async function poll(group: string, request: LeaseRequest): Promise<LeaseBatch> {
     const signal = signals.of(group)
@@ -137,8 +137,8 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
     const guard = await ownerSession.guard()
     const batch = await (hasGroupLimit(request) ? leaseLimited(leasing, request, take) : take(request))
     leasing.usesKeys ||= batch.envelopes.some(({ message }) => message.orderingKey !== undefined)
-    // The guard tells the processor when other processes may have taken over the leases. A batch of claimed
-    // rows already has the guard from the time of its claim, which overrides this one.
+    // Adds the guard, which tells the processor when other processes may have taken over the leases. A batch
+    // of claimed rows keeps the guard that it got at the time of its claim, because `batch` is spread last.
     return batch.envelopes.length === 0 ? batch : { guard, ...batch }
   }
 
@@ -152,8 +152,9 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
 
   /**
    * Returns the claims of a group, or undefined if it makes none. The requests that the SQL function
-   * `enqueue` stores are never claimed, because a claim would bypass the rules in `sql-requests.ts`. Nor are
-   * the rows of tables that can move between servers, because only a poll notices a move.
+   * `enqueue` stores are never claimed, because a claim would bypass the rules in `sql-requests.ts`. Rows are
+   * not claimed either if the tables can move between servers, as on Citus, because only a poll notices a
+   * move.
    */
   function claimsOf(group: string): GroupClaims | undefined {
     if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined

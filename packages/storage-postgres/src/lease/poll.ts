@@ -23,15 +23,15 @@ import { sweepWhenDue } from './sweep.ts'
 import type { TenantRotation, Turn } from './tenant-rotation.ts'
 
 /**
- * After a row with a priority other than `normal` was found, how long each poll of the group searches every
- * priority separately. After that time, polls again try a single search for `normal` rows.
+ * Once a poll has found a row with a priority other than `normal`, the polls of the group search every
+ * priority separately for this long. After that time, polls again try a single search for `normal` rows.
  */
 const priorityMemoryMs = 10_000
 
 /**
- * After a lease call has met a row that waits for its ordering key, how long the group is assumed to have
- * such rows. Later calls cannot tell, because the first call hides such rows from scans until it is their
- * turn.
+ * Once a lease call has met a row that waits for its ordering key, the group is assumed to have such rows for
+ * this long. That call hides the waiting row from scans until the row's turn comes, so later calls cannot see
+ * whether the row is still waiting.
  */
 const waitingMemoryMs = 1000
 
@@ -68,8 +68,8 @@ async function leaseByPriority(leasing: Leasing, request: LeaseRequest): Promise
       maxBytes &&= leased.header.bytesLeft
     } catch (error) {
       if (lines.every(({ envelopes, header }) => envelopes.length + header.parked === 0)) throw error
-      // The caller must get the rows that were already leased for earlier priorities. If the fault lasts, its
-      // next call fails.
+      // Rows of the priorities before this one are already leased or dead-lettered, so they are reported
+      // instead of the error. If the fault persists, the caller's next poll fails.
       return { ...batchOf(leasing, request, lines), more: true }
     }
   }

@@ -22,11 +22,11 @@
  * 1. A scan reaches a place, which becomes the candidate.
  * 2. A later scan reports its own transaction id. Every transaction gets its id before its rows get their
  *    places, so each transaction that can still commit a row below the candidate has a smaller id than this
- *    one. (The `xmax` of a snapshot is no such bound: it follows the last transaction that ended, and younger
- *    ones may be running.)
- * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Of the
- *    transactions with smaller ids, this scan has seen the rows of those that had ended. The others become
- *    writers.
+ *    scan. (The `xmax` of a snapshot cannot serve as this bound. It is one more than the highest id that has
+ *    ended, and transactions with higher ids may be running.)
+ * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Each
+ *    transaction with a smaller id than the second scan has either ended, so that the third scan has seen its
+ *    rows, or is still open, and becomes a writer.
  *
  * Invariant. Each row below the position has been seen by a scan, belongs to a remembered writer, or is left
  * to the sweep.
@@ -192,8 +192,9 @@ export class ScanPositions {
   }
 
   /**
-   * Returns where a new scan starts. A writer is left out if scans have passed more than `rows` rows since
-   * the point to which the scan would have to go back for it.
+   * Returns where a new scan starts. The ticket lists the writers, each with the point to which the scan goes
+   * back once that writer has ended. A writer is left out if scans have passed more than `rows` rows since
+   * its point was recorded.
    */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()

@@ -45,8 +45,9 @@ export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): Le
   let served = new Set<string>()
   let searchAt = -Infinity
   /**
-   * Whether suspects are waiting, according to the last call that left out no contract. Other calls do not
-   * count, because suspects are leased with the filter that includes all contracts.
+   * Whether suspects are waiting, according to the last lease call that included all contracts. A call that
+   * leaves out contracts does not update this value, because suspects are leased with the filter that
+   * includes all contracts.
    */
   let suspectsWaiting = false
   return async (request) => {
@@ -128,8 +129,8 @@ function firstCall({ message, dead }: AxisNames): string {
 
 /**
  * Returns the ids of the requests in a batch that repeat the idempotency key of an earlier, unfinished
- * request. If the batch has the first request of a key, this also makes the repeats of that key, which
- * `setRepeatsAside` may have delayed, due again soon.
+ * request. The same statement also ends the delay that `setRepeatsAside` puts on repeats: if the batch has
+ * the first request of a key, the repeats of that key become due within `repeatDelayMs`.
  */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,

@@ -29,10 +29,10 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
 }
 
 /**
- * Whether this process can skip its sweep. The process can do so while it leaves the group to a leader:
- * another process with the same filter, which finds every row by its own scans and sweeps. With tenant
- * limits, the sweep is never skipped, because each process needs its own sweeps to keep its list of tenants
- * with due rows complete.
+ * Whether this process can skip its sweep. True while it leaves the group to a leader: another process with
+ * the same filter, which finds every row by its own scans and sweeps. Always false for a request with
+ * `except`. Also false with tenant limits, because each process needs its own sweeps to keep its list of
+ * tenants with due rows complete.
  */
 function isLeftToLeader(context: LeaseContext, { group, except, tenantLimits }: LeaseRequest): boolean {
   return except === undefined && tenantLimits === undefined && context.standsBy(group)

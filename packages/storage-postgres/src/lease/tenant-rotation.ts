@@ -26,8 +26,8 @@ const longestTurn = 5
 const leastBreadth = 16
 
 /**
- * A lease call skips the tenants that have used up their rate limits, except for this many. Visiting those
- * few lets it notice tenants whose rows are gone.
+ * The most tenants that a lease call visits although they have used up their rate limits. The call skips all
+ * further such tenants. It visits these few in order to notice tenants whose rows are gone.
  */
 const sampled = 4
 
@@ -72,8 +72,8 @@ export class TenantRotation {
 
   /**
    * The tenants whose rows may be searched. `ahead` has the rotations of the priorities that were read
-   * earlier for the same batch. A tenant with waiting rows in one of those is left out, so that those rows
-   * run first when the tenant's limits allow another one.
+   * earlier for the same batch. A tenant is left out if it has waiting rows of one of those priorities, so
+   * that the waiting rows run first when the tenant's limits allow another lease.
    */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
@@ -115,7 +115,8 @@ export class TenantRotation {
     const served = new Set(envelopes.map(({ message }) => message.tenantId ?? ''))
     for (const turn of turns) {
       const { tenant } = turn
-      // A concurrent call has updated this tenant, and may know of rows that this call has missed.
+      // Leaves the tenant unchanged if a concurrent call has updated it, because that call may know of rows
+      // that this call has missed.
       if (this.#turns.get(tenant) !== turn) continue
       const visit = visits.get(tenant)
       const [, start, state, waitMs] = visit ?? [tenant, turn.start, 'ready', null]

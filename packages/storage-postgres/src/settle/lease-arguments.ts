@@ -34,8 +34,8 @@ export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): re
 }
 
 /**
- * Whether a completion has an ending to record: the result of a job, or the id of another message as which
- * the job continues (`movedTo`).
+ * Whether a completion has an ending to record: the result of a job, or the id of the message that replaces
+ * the completed one (`movedTo`).
  */
 export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined
