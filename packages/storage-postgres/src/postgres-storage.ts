@@ -261,8 +261,9 @@ function openStorage(
     )
     if (watch.hasSeen()) await binding.refuseUnbound(run)
     if (row?.[0] !== 'read committed') database.expectOtherIsolation()
-    // This is not awaited, because `run` may be in a transaction of the application, which can hold locks or
-    // the last connection that the Citus check needs.
+    // If the server has Citus, the Citus check starts in the background. It is not awaited, because `run` may
+    // be in a transaction of the application, which can hold locks or the last connection that the check
+    // needs.
     if (row?.[2] === 'true') void citus.found()
     const server = await refuseSequenceBehind(run, [names.inbox, names.outbox])
     Object.assign(checkedServers, { inbox: server, outbox: server })

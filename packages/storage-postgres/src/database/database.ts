@@ -71,9 +71,9 @@ export interface Database {
    * timeout. If the signal aborts, the connection is closed, which rolls back, and the call rejects.
    *
    * The number of these transactions is limited so that one connection of the pool remains for the store's
-   * own statements. Otherwise leases could not be renewed while their handlers run. The work may append the
-   * SQL of `commitSql` to its last statement, and if it does, the work has to throw when that statement
-   * fails.
+   * own statements. Otherwise leases could not be renewed while their handlers run. To save a round trip, the
+   * work may commit the transaction itself, by appending the SQL of `commitSql` to its last statement. The
+   * work then has to throw if that statement fails.
    */
   transactionOf<T>(
     doing: string,
@@ -118,8 +118,8 @@ export interface Database {
 
 const begin = 'begin isolation level read committed'
 /**
- * The idle timeout of the store's own transactions. The store waits for nothing else between their
- * statements, so a client that is idle for longer is presumed dead.
+ * The idle timeout of the store's own transactions. The store sends the statements of such a transaction
+ * without waiting for anything in between, so a client that is idle for longer is presumed dead.
  */
 const longestIdleMs = 10_000
 
@@ -225,9 +225,10 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // The commit does not begin the next transaction if the handler has tried to send a statement after
-          // it ended. To decide what becomes of that statement, the outcome of this transaction is read in
-          // the same session, and that query must not run inside the next transaction.
+          // A chained commit also begins the next transaction on this connection. A plain commit is sent
+          // instead if a statement was refused because the handler had already ended. To decide what becomes
+          // of that statement, the outcome of this transaction is later read in the same session, and that
+          // query must not run inside the next transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans

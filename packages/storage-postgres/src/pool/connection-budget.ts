@@ -83,7 +83,8 @@ const budgets = processWide('connectionBudgets', () => new WeakMap<PostgresPool,
  * Divides the connections of a pool among all work whose duration depends on the application: its
  * transactions, and calls that wait for its locks. Such work needs a permit, and there is one permit less
  * than there are connections. The callers are divided into shares, such as one for each handler group. A
- * released permit goes to the share that holds the fewest, and within that share to the longest waiter.
+ * released permit goes to the waiting share that holds the fewest permits, and within that share to the
+ * caller that has waited longest.
  *
  * Other versions of this package in the same process call the public members of this class and of
  * {@link PoolGate}, so those members must stay compatible.
@@ -203,8 +204,8 @@ export class ConnectionBudget {
    * Returns the function that decides whether a `bus.transaction` that has reached its time limit waits for
    * the same time again. A server at its connection limit may grant a pool of 10 only a single connection, so
    * that the waiting callers advance 10 times more slowly. While the server limits the pool in this way, a
-   * caller therefore waits for up to 10 such periods (the size of the pool), provided that another caller got
-   * a permit in each.
+   * caller therefore waits for up to 10 such periods (the size of the pool), provided that in every period at
+   * least one other such caller got a permit.
    */
   #whileSlowed(share: Share): () => boolean {
     let { turns } = share
@@ -239,8 +240,8 @@ export class ConnectionBudget {
     // The reserve for inner transactions is capped, so that a pool that is too small for every depth still
     // serves the outer transactions.
     const forInner = Math.min(idleDepths, Math.max(0, this.#permits - 1 - depth))
-    // Handler groups leave one permit free for requests, unless that would leave only one permit for all
-    // groups.
+    // While no request (a `bus.transaction` outside handlers) holds a permit, one permit is reserved for
+    // requests. It is reserved only if at least two permits then remain for the handler groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
     // A group without any permit may use those that are reserved for idle groups, so that it does not wait
@@ -271,8 +272,8 @@ export class ConnectionBudget {
 
   /**
    * Whether a `bus.transaction` outside handlers may borrow the connection that is kept free for the store.
-   * All permits have to be taken. In addition, either such a call has almost timed out while waiting, or an
-   * inner transaction (one that another transaction waits for) holds a permit.
+   * True if all permits are taken and one of two conditions holds: a `bus.transaction` has almost timed out
+   * while waiting, or an inner transaction (one that another transaction waits for) holds a permit.
    */
   get #lendsToRequests(): boolean {
     return (

@@ -32,7 +32,10 @@ export interface ConnectionSource {
   readonly connectTimeoutMs: number
   /** Milliseconds to wait for the answer to one statement of the store's own. */
   readonly statementTimeoutMs: number
-  /** Logs slow connections, and connections that the application released in an unusable state. */
+  /**
+   * Receives a warning when the first connection is slow to open, or when the application has released a
+   * connection to the pool within a transaction.
+   */
   readonly logger: Logger
   /**
    * Whether the caller itself tries again if the server refuses a connection because of its connection limit.
@@ -109,8 +112,8 @@ export async function withConnection<T>(
       client.off('error', onError)
       PoolGate.of(pool).giveBack(client)
     } else if (isCommitting) {
-      // A commit may be waiting for a synchronous standby, which can be absent for any time. So the caller
-      // does not wait until this connection is closed.
+      // Closes the connection in the background, without making the caller wait. The commit may be waiting
+      // for a synchronous standby, which can be absent for any length of time.
       const { waitsForStandby = () => Promise.resolve(undefined) } = source
       void discard(client, { pool, reason, onError, waitsForStandby })
     } else closing = discard(client, { pool, reason, onError })
@@ -185,8 +188,8 @@ interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
 
 /**
  * Closes a client of a pool. If the client is running a statement, the client stays checked out until the
- * statement has been cancelled. Otherwise the pool would open another session while the server still has this
- * one.
+ * statement has been cancelled. If the client were released sooner, the pool would open another session while
+ * the server still has this client's session.
  */
 function discard(
   client: PostgresPoolClient,
@@ -197,7 +200,8 @@ function discard(
     PoolGate.of(pool).giveBack(client, reason)
   }
   const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
-  // If the server has sent an error, the statement has already ended, and nothing has to be cancelled.
+  // `abandonStatement` cancels the running statement. It is skipped if `reason` is an error from the server,
+  // because the statement has then already ended.
   const abandoning =
     sqlStateOf(reason) === undefined ? abandonStatement(client, { createStream, waitsForStandby }) : undefined
   if (abandoning === undefined) release()
@@ -206,8 +210,8 @@ function discard(
 
 /**
  * Checks out a client that is not in a transaction. If the application has left a transaction open on a
- * client, that transaction is rolled back by closing the connection. Otherwise it would absorb the store's
- * writes, or be committed half done.
+ * client, that transaction is rolled back by closing the connection. If that transaction stayed open, the
+ * store's writes would become part of it, or the store would commit the application's unfinished work.
  */
 async function checkOutIdle(
   source: ConnectionSource,

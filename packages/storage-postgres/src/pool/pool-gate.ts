@@ -157,9 +157,9 @@ export class PoolGate {
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
-    // After this pool has given up a connection, it gets time to reopen that one before it gives up another.
-    // The other pool may be refused because of a limit on its own role or database, and in that case giving
-    // up more connections would not help the other pool.
+    // Gives up no further connection until this pool has had time to reopen the last one that it gave up. The
+    // server may be refusing the other pool because of a limit on that pool's role or database, and then
+    // giving up more connections would not help.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined
@@ -251,8 +251,9 @@ export class PoolGate {
    */
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return
-    // The application may have returned connections that it held when the server refused, and which the limit
-    // therefore did not count.
+    // Raises `limit` to the number of connections that the pool has now. The limit did not count the
+    // connections that the application held when the server refused, and the application may have returned
+    // them since.
     if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
     if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
     else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))

@@ -81,17 +81,17 @@ const echoPrefix = 'echo:'
 /**
  * Payload prefix of announcements, by which a process tells the others whether they can leave a group's new
  * rows to it (`wake-state.ts`). The prefix begins with `echoPrefix`, so that older versions of this package
- * ignore an announcement as another listener's test notification. The package for schema version 2 would poll
- * on any other payload.
+ * ignore an announcement as another listener's test notification. Without `echoPrefix`, the version of this
+ * package that uses schema version 2 would poll after every announcement.
  */
 export const announcementPrefix: string = `${echoPrefix}lead:`
 
 const heartbeatMs = 15_000
 const answerMs = 5_000
 /**
- * The most test notifications that one check sends. A test is repeated if its notification has arrived
- * through a pooler while the connection was running a statement. At such a time, even a pooler in transaction
- * mode passes notifications on, although such a pooler loses them at other times.
+ * The most test notifications that one check sends. A pooler in transaction mode passes notifications on
+ * while the connection is running a statement, and loses them at other times. So a test notification that
+ * arrives through a pooler during a statement proves nothing, and the test is repeated.
  */
 const maxEchoes = 5
 const firstRetryMs = 250
@@ -116,8 +116,9 @@ export class Listener {
   #failures = 0
   /**
    * Whether the last test notification has shown the connection to be direct, that is, not to pass through a
-   * pooler in transaction mode. If the next connection has no pooler at all, it is assumed to be direct too,
-   * and need not wait for a test notification, which has to be sent through the pool.
+   * pooler in transaction mode. The value outlasts the connection. If it is true and the replacement
+   * connection has no pooler at all, the replacement counts as direct at once, without waiting for a test
+   * notification to be sent through the pool.
    */
   #isDirect = false
 

@@ -88,9 +88,10 @@ const statesForPool = new Set<string | undefined>(['42501', '40001'])
  * another process can only have begun after the statement was sent. So this process trusts its leases for
  * most of `timeoutMs`, measured from the time of sending.
  *
- * When that trust expires, no more work starts. Running work is aborted too, unless the connection is still
- * open, as after a blocked event loop. If the connection is still open, its next response proves that the
- * lock was never missing.
+ * When that trust expires, no more work starts. The trust can expire while the connection that holds the lock
+ * is still open, for example because the event loop was blocked. Running work then continues, because the
+ * connection's next response proves that the lock was never missing. If that connection is lost, running work
+ * is aborted.
  */
 export class OwnerSession {
   readonly #options: OwnerSessionOptions
@@ -123,8 +124,9 @@ export class OwnerSession {
 
   /**
    * Returns the guard for the leases of a call that starts now. The guard tells the processor when other
-   * processes may have taken this one for dead, and ended those leases. If this process has not shown for 80%
-   * of `timeoutMs` that it is alive, it first sends a statement to do so (a sign of life).
+   * processes may have taken this one for dead, and ended those leases. This process shows that it is alive
+   * by sending a statement (a sign of life). If the last successful one is older than 80% of `timeoutMs`,
+   * this method first sends another.
    *
    * @throws StoreUnavailableError if the sign of life cannot be sent.
    */

@@ -30,8 +30,8 @@ interface GroupSignalParts {
 }
 
 /**
- * If polls of the group come from different owners, this process is assumed to have several processors for
- * the group for this long.
+ * Each processor polls under its own owner name. After two consecutive polls of the group had different
+ * owners, this process is assumed, for this long, to have several processors for the group.
  */
 const sharedMs = 60_000
 /**
@@ -74,8 +74,9 @@ export class GroupSignal {
 
   /**
    * Whether the last poll has leased all ready rows, and every new row will cause a notification that some
-   * process acts on. That is either this process, if it has asked for notifications, or its leader: another
-   * process with the same filter, to which this one currently leaves the group's new rows.
+   * process acts on. This process acts on the notification if it has asked for notifications. If it has a
+   * leader, the leader acts: that is another process with the same filter, to which this process currently
+   * leaves the group's new rows.
    */
   isWatched(): boolean {
     const { listener, sleeper } = this.#parts
@@ -123,8 +124,8 @@ export class GroupSignal {
     return (envelopes) => {
       if (envelopes.length === 0 || !this.isWatched()) return
       for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
-      // Renews the request for notifications. That normally happens when a wait for work starts, but claims
-      // do not interrupt that wait.
+      // Renews the request for notifications. The request is normally renewed when a wait for work starts,
+      // but claims lease rows without ending the current wait, so no new wait starts.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
   }

@@ -114,8 +114,8 @@ export interface Names {
   readonly lineage: string
   /**
    * Named integers that the service records about its streams and queues, such as a stream's number of
-   * subscribers, or that a queue has existed. They outlive the instances, which can thus notice that the
-   * broker has lost something.
+   * subscribers, or that a queue has existed. These records outlive the running instances, so an instance can
+   * compare them with the broker, and notice that the broker has lost a queue or a subscriber.
    */
   readonly streamNote: string
   /** Running buses. */

@@ -76,7 +76,7 @@ const maxOrphans = 1000
 const sessionStart = 'extract(epoch from backend_start)::text'
 /**
  * For each client, the process id and start time of its session. The entry is undefined behind a pooler,
- * which reports a made-up process id, and gives the session to other clients.
+ * because a pooler reports a made-up process id, and shares each session among its clients.
  */
 const sessions = new WeakMap<object, Row | undefined>()
 
@@ -162,8 +162,8 @@ const digestOf = (text: string): string =>
 
 const transactionStart = 'extract(epoch from a.xact_start)::text'
 /**
- * True for a session that waits for its client or for a lock. This excludes a transaction that is committing,
- * whose lease is rightly gone already.
+ * True for a session that waits for its client or for a lock. False for a session that is committing: its
+ * transaction is not stale, although its lease is already gone.
  */
 const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 

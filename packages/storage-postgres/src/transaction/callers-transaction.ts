@@ -178,9 +178,10 @@ export function holdTransaction(
   const watch = library?.watchSavepoints()
   const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
   /**
-   * Builds the error for a write that came after the end of its transaction. The error names that transaction
-   * only if its commit would prove that the caller's work has committed (step 3 at the top of this file).
-   * `refusal` is the error with which the database library has refused a statement, if it has.
+   * Builds the error for a write that came after the end of its transaction. The error names the marked
+   * transaction as `deciding` only if a commit of the marked transaction would prove that the caller's work
+   * has committed (step 3 at the top of this file). `refusal` is the error with which the database library
+   * has refused a statement, if it has.
    */
   const ended = ({ transactionId, wasInTransaction }: Marked, refusal?: LibraryTransactionOver): Error => {
     const isOwn = wasInTransaction || watch?.isCommitted?.(refusal?.cause) === true
@@ -193,7 +194,8 @@ export function holdTransaction(
   let marked = mark && markTransaction(client, mark, { doing, isWhole })
   // Avoids an unhandled rejection if the call fails before it awaits the mark.
   marked?.catch(() => undefined)
-  // True while nothing else was sent since the call began, as shown by the client being idle right after each response.
+  // True while there is no sign that other code has used the client since this call began. `look` sets it to
+  // false if, before a statement of this call, the client is busy or is not in an open transaction.
   let isAlone = true
   const look = (): void => {
     isAlone &&= statusOf(client) === 'T'
@@ -221,8 +223,9 @@ export function holdTransaction(
         return (await first)[0]?.[0] ?? ''
       }
       const known = await marked
-      // If the caller's savepoint was rolled back before the statement that identifies the transaction ran,
-      // the server cannot notice that rollback in `condition`. So it is checked here.
+      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The SQL
+      // `condition` is not enough, because it cannot detect a savepoint that was rolled back before the
+      // transaction was marked.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
@@ -292,8 +295,8 @@ async function markTransaction(
   // The statement that marks the transaction has to find out whether it runs inside the caller's transaction.
   // On a plain client, it sets a savepoint, which the server refuses outside a transaction. Through a
   // database library, that test would take two more round trips, so a column of the result answers instead.
-  // The column is left out if the answer cannot matter: without `isWhole`, not even a commit would prove that
-  // the caller's writes were kept.
+  // If `isWhole` is false, not even a commit would prove that the caller's writes were kept. The answer then
+  // cannot matter, so the column is a constant.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

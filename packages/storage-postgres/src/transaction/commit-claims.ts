@@ -93,8 +93,9 @@ export function runWithClaims(
   const all = [...values]
   const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
   return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
-    // If the error comes from the append and not from a claim, the `select` is not repeated. A repeat would
-    // double a timeout, or defeat a cancellation.
+    // Repeats the `select` without the claims, since a claim may have caused the error. If the error was
+    // raised in an append function, it is rethrown instead, because a repeat would double a timeout, or
+    // defeat a cancellation.
     const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
     if (where.includes('box_append')) throw error
     return run(text, values)

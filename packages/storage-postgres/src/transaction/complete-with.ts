@@ -36,8 +36,8 @@ export interface CompletedWork extends WorkOptions {
    */
   readonly complete: (run: Run, commit: Commit, resetSql: string) => Promise<'applied' | 'lost' | 'ended'>
   /**
-   * Whether the work handles several messages in this one transaction. If it fails, the messages run again
-   * separately.
+   * Whether the work handles several messages in this one transaction. If the transaction fails, the messages
+   * run again separately.
    */
   readonly isShared?: boolean
 }
@@ -81,8 +81,8 @@ export async function completeWith(
           throw error
         }
         const commit: Commit = (before, how) => {
-          // The handler has returned, so an idle timeout from now on is not its fault, and is not reported as
-          // such.
+          // The handler has returned. If no idle timeout has occurred so far, this turns the check off, so
+          // that a later idle timeout is not blamed on the handler.
           if (!wasLeftIdle()) wasLeftIdle = () => false
           return commitWithClaims(run, lent.written.claim(), { before, commit: commitSql(how) })
         }
@@ -144,8 +144,9 @@ async function checkAndCommit(commit: Commit): Promise<'applied' | 'ended'> {
 }
 
 /**
- * Whether the transaction that the handler was given is still open, that is, the handler has not committed it
- * or rolled it back. An aborted transaction rejects the query, but counts as open.
+ * True if the transaction that the handler was given is still open. Also true if the query fails, as it does
+ * in a transaction that an error has aborted. False if the handler has committed the transaction or rolled it
+ * back.
  */
 async function isOpen(run: Run): Promise<boolean> {
   try {
