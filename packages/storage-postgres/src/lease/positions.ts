@@ -151,8 +151,8 @@ interface Position extends Point {
 
 /**
  * How far a scan goes back for rows that were committed after earlier scans had passed them. It goes back
- * over at most `rows` rows, and over the progress of at most `scans` scans. Rows that lie further back are
- * left to the sweep.
+ * at most `rows` rows, and no further than where scans started `scans` scans ago. Rows that lie further back
+ * are left to the sweep.
  */
 export interface Lookback {
   readonly rows: number

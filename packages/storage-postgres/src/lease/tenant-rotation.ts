@@ -83,8 +83,8 @@ export class TenantRotation {
   /**
    * Chooses the tenants whose rows the next lease call searches. It takes tenants in the order of their
    * turns, until it has enough tenants with ready rows to fill a batch of `limit` rows. Tenants that wait for
-   * one of their leases to end are included without being counted, since there cannot be more such tenants
-   * than leases.
+   * one of their leases to end are included too, but do not count towards filling the batch. The list stays
+   * short, because each such tenant holds at least one lease.
    */
   next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []

@@ -63,7 +63,7 @@ export interface HeldTransaction {
    * of this call, busy or not in an open transaction; nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
-  /** The transaction id, or undefined if the call has not had to read it. */
+  /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
   id(): Promise<string | undefined>
   /** Has to be called at the end of the call. */
   release(): void

@@ -85,7 +85,8 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
     for (const contract of versions) if (contract.version >= version) return contract
     const known = versions.map((candidate) => String(candidate.version)).join(', ')
     if (known === '') {
-      // Logs must not show the received name, so list the registered names instead.
+      // `deliveryFault` is written to the log, so it must not contain the received name. It lists the registered
+      // names instead.
       const registered = `a registered contract: ${[...versionsByName.keys()].join(', ')}`
       throw new MessageContractNotRegisteredError(
         `expected a registered contract, found ${printable(name)} version ${String(version)}; register it before use`,

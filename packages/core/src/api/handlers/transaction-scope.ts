@@ -16,7 +16,8 @@ export interface ScopedTransaction<TValue> {
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that writes pass as their `transaction`. If it is set, such writes are told when they are rolled back.
+   * The object that callers pass as the option `transaction` of a write. If it is set, the scope reports a rollback
+   * to each write that was made with this object.
    */
   readonly handle?: unknown
 }

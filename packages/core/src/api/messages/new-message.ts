@@ -84,7 +84,10 @@ export interface MessageMetadata {
      * broker, the entry that the follow-up adds to `sagaRequests` begins with this value.
      */
     readonly step?: string
-    /** Set if a handler has sent this message: the id of the message with which the saga's step started the chain. */
+    /**
+     * Set if a handler, rather than the saga itself, has sent this message. It is the id of the first message of
+     * the chain, which the saga's step sent.
+     */
     readonly via?: string
   }
   /**

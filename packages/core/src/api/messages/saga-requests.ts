@@ -13,7 +13,7 @@ type Sender = NonNullable<MessageMetadata['sagaInstance']>
 export interface SagaRequest {
   /** 16 hexadecimal digits that identify service, saga, tenant and business key. */
   readonly scope: string
-  /** The id of the message for which the saga ran the step that has caused this request. */
+  /** Identifies the saga step that caused this request. It is the id of the message that the step handled. */
   readonly stepId: string
   /** The time of that step, in milliseconds since the epoch. */
   readonly at: number
