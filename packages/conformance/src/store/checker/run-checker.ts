@@ -208,7 +208,11 @@ function limitsOf(
 }
 
 /** Holds a run until another worker has repeated its first message, for at most ten seconds. */
-async function interrupt({ fixture, ledger, network }: Checker, run: RunRecord, firstId: string): Promise<void> {
+async function interrupt(
+  { fixture, ledger, network }: Checker,
+  run: RunRecord,
+  firstId: string,
+): Promise<void> {
   network?.disconnect()
   const untilMs = fixture.now() + 10_000
   while (!ledger.isTakenOver(firstId, run) && fixture.now() < untilMs) await fixture.pass(1)
