@@ -30,7 +30,7 @@ import { digestOf } from './keys.ts'
 import type { Definition } from './options.ts'
 import { asReplaced, blankOf, idAfter, viaOf } from './records.ts'
 import { outsideRole, type InRole } from './role.ts'
-import { withStep } from './sent-requests.ts'
+import { timeOfStep, withStep } from './sent-requests.ts'
 import type { StateCodec } from './state.ts'
 import type { SagaContext, StepMethods } from './types.ts'
 
@@ -146,7 +146,7 @@ export class Turn {
     const { runtime, record } = this
     const { messageId, tenantId, correlationId, replayId, headers, attempt, signal, now, transaction } =
       this.#context
-    const at = Math.floor(runtime.clock.now())
+    const at = timeOfStep(runtime.clock.now(), this.#requests, this.#replaced?.progress)
     const origin = runtime.outbox && {
       step: encodeStep({ scope: this.scope, stepId: messageId, at }),
     }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, silentLogger, systemClock } from '@litebus/core'
 import { defineSaga, type LateContext } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -20,7 +20,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   /** Each month asks once. */
   async function arrange(
     way: keyof typeof questions,
-    { hasLate = true, isChained = false, choice = {} } = {},
+    { hasLate = true, isChained = false, choice = {}, clock = systemClock } = {},
   ) {
     const scope = new AsyncDisposableStack()
     const broker = memoryBroker()
@@ -67,7 +67,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       ...(way === 'job' ? [] : [defineHandler({ contract: job, handle: () => undefined })]),
     ]
     const shop = scope.use(
-      open('shop', { sagas: [saga], sends: way === 'remote' ? [question] : [], handlers }),
+      open('shop', { sagas: [saga], sends: way === 'remote' ? [question] : [], handlers, clock }),
     )
     return {
       warnings,
@@ -112,8 +112,11 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
     expect(f.warnings.join().includes('set instance to')).toBe(warns)
   })
 
-  it('find an instance that has asked more often than it records', async () => {
-    await using f = await arrange('remote')
+  it.each([
+    ['the system clock', () => systemClock],
+    ['both instances in one millisecond', (now = Date.now()) => ({ ...systemClock, now: () => now })],
+  ])('find an instance that has asked more often than it records: %s', async (_, createClock) => {
+    await using f = await arrange('remote', { clock: createClock() })
     const found = await f.run('May', 'expired', 'June', ...Array.from({ length: 55 }, () => 'tick'))
     expect([...new Set(found)]).toEqual(['June got June', 'June got tick', 'May got May'])
   })
