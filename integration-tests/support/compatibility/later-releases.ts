@@ -30,7 +30,10 @@ export async function examplesOfRelease(name: LaterRelease) {
   const [withoutServices, withServices] =
     name === 'second'
       ? ['how-to/!(your-transaction|bring-your-own-broker)', 'how-to/your-transaction']
-      : ['*/!(transactions|components|nestjs|custom-adapters)', 'guides/{transactions,components}']
+      : [
+          '*/!(transactions|components|orms|nestjs|custom-adapters)',
+          '{guides/{transactions,components},reference/orms}',
+        ]
   return {
     withoutServices: await releasedExamples(release, `{packages/*/README,docs/${withoutServices}}.md`),
     withServices: await releasedExamples(release, `{README,docs/${withServices}}.md`),
