@@ -20,8 +20,9 @@ const sharedKeys = {
 }
 
 /**
- * Packages up to 1.2 read and write some members of an `Execution` as properties of a context's `sent`. This class
- * stores those members in the same place.
+ * The members of an `Execution` that are shared with LiteBus packages up to version 1.2. Those packages keep each
+ * of these members under a symbol, as a property of the map `context.sent`. The getters and setters of this class
+ * use the same properties, so that old and new packages see the same values.
  */
 export class SharedMembers {
   readonly sent: object
@@ -31,9 +32,9 @@ export class SharedMembers {
   }
 
   /**
-   * True if this record belongs to the given `sent` map of a context. False if the record was copied from another
-   * map: a bus of version 1.2 or earlier copies all properties of a handler's `sent`, including this record, to the
-   * `sent` of each step.
+   * Whether this object was created for the given `context.sent` map. It can also be found on another map: a bus of
+   * version 1.2 or earlier copies all properties of a handler's `sent`, including this object, to the `sent` of
+   * each step. For such a step's map, the result is false.
    */
   isOf(sent: object): boolean {
     return this.sent === sent

@@ -33,8 +33,9 @@ export interface Execution {
   /** Set if this attempt belongs to an operator's rerun. Says which contracts the attempt may send. */
   rerun?: RerunScope | undefined
   /**
-   * The failed steps of a resumable handler. Those steps can run again, so a `cancel` or `postpone` in the handler also
-   * applies to their timer calls.
+   * Lists the failed steps of a resumable handler. These steps can run again, and would then repeat their calls of
+   * `schedule`, which the store normally ignores as repeats. So when the handler cancels a timer or returns
+   * `postpone`, the store has to forget the timer calls of these steps as well as the handler's own.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
@@ -50,13 +51,16 @@ export type SagaCause = {
   readonly [Name in 'sagaInstance' | 'sagaRequests']?: MessageMetadata[Name] | undefined
 }
 
-/** One attempt of a rerun that sends only some contracts. */
+/** The state of one attempt in a rerun that allows the handler to send only certain contracts. */
 export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
   /** The id of the inbox row that the rerun has created. */
   readonly id: string
   /** The id of the rerun. */
   readonly rerunId: string
-  /** For each handler or step, how many sends of each contract its last attempt has withheld. */
+  /**
+   * For each handler or step: the number of messages per contract that its last attempt sent, and that were
+   * withheld.
+   */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */
   isRunning: boolean

@@ -44,7 +44,11 @@ type LiteralHint<TReturned> =
   | readonly MemberHint<TReturned>[]
   | { readonly [key: string]: MemberHint<TReturned> }
 
-/** Resolves to `any`, so that a generic call inside a result, as in `{ row: await load() }`, does not infer the hint as its type. */
+/**
+ * The type of a property or array element within {@link LiteralHint}. It resolves to `any`. Without that, a generic
+ * call inside a handler's result, such as `load()` in `{ row: await load() }`, would infer `LiteralHint` as its
+ * return type.
+ */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- With `unknown`, the compiler would ignore the other branch.
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 

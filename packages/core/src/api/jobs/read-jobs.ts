@@ -30,8 +30,9 @@ export async function readJobs(
 }
 
 /**
- * Chooses between a job's row and the row that has replaced it. After a rerun, the original row is used if it
- * still has its result while the copy has no result yet. In all other cases, the newer row is used.
+ * Chooses which row represents a job: `row`, or the row `next` that has replaced it. The answer is normally `next`.
+ * The exception is a rerun: if `row` still has its result and the rerun's copy has no result yet, `row` is
+ * returned.
  */
 function successorOf(row: JobRecord, next: JobRecord | undefined): JobRecord | undefined {
   if (row.wasRerun !== true) return next
@@ -61,8 +62,8 @@ export type ChildEnd =
       readonly text: string
       readonly version: number | undefined
       /**
-       * What the schema returned for the result when the parent first read it, and the version of the
-       * contract at that time.
+       * The output of the contract's `result` schema, recorded when the parent first read this result. `version` is
+       * the version that the contract had at that time.
        */
       readonly accepted?: Accepted & { readonly version: number }
     }

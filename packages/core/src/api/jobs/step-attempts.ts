@@ -16,8 +16,8 @@ export interface FailedAttempt {
   /** The number of the attempt, starting at 1. */
   readonly attempt: number
   /**
-   * The step's own limit on attempts, which replaces that of the handler. It is strict: `timeoutBudget` adds
-   * no further attempts during an outage.
+   * The step's own limit on attempts, which replaces the handler's limit. The step never exceeds this limit, not
+   * even during an outage of a dependency, when `timeoutBudget` would normally allow further attempts.
    */
   readonly maxAttempts?: number
   /** The step's own backoff. Each member that is set replaces the same member of the handler's backoff. */
@@ -29,8 +29,11 @@ export interface FailedAttempt {
 }
 
 /**
- * What follows a failed attempt of a step. `delayMs` is the time until the next attempt; without it, the
- * failure is final. Without `failure`, the step is only postponed, and no attempt is used.
+ * What happens after an attempt of a step has not succeeded:
+ *
+ * - Only `delayMs` is set: the step is postponed by that time, and no attempt is used.
+ * - `failure` and `delayMs` are set: the attempt has failed, and the step is retried after `delayMs`.
+ * - Only `failure` is set: the failure is final.
  */
 export type AttemptDecision =
   | { readonly failure?: undefined; readonly delayMs: number }
@@ -47,14 +50,15 @@ export interface StepAttempts {
   decide(attempt: FailedAttempt): AttemptDecision
   /**
    * Records that a step has succeeded, which refills the `timeoutBudget` of that step.
-   * @defaultValue none: an older processor has a single budget, which only successful messages refill
+   * @defaultValue none: a processor of an older version lacks this method. It has one budget for all handlers and
+   * steps, and the success of a step does not refill that budget.
    */
   succeeded?(step: string): void
   /** With true, starts the handler's timeout again from zero. With false, suspends that timeout. */
   setTimed(isTimed: boolean): void
   /**
-   * Makes the running attempt count as the message's first. Called when a step has finished, because the
-   * store then resets the attempts of the message.
+   * Makes the processor count the running attempt as attempt 1 of the message. This is called whenever a step has
+   * finished. The store resets the message's attempt count at that point, and the processor's count has to match.
    */
   restart(): void
 }

@@ -36,8 +36,9 @@ export function keyOfGroupCopy(given: string, lineage: string): string {
 }
 
 /**
- * The idempotency key of a row for display, without the prefix of its group. Undefined if LiteBus has generated the key, as it
- * does for a timer and for a delivery that had none.
+ * Returns the idempotency key that the sender gave, for display. That is the row's stored key without the prefix of
+ * its group. Returns undefined if LiteBus has generated the key, which it does for the message of a timer, and for
+ * a delivery that arrived without a key.
  */
 export function sendersKeyOf({
   idempotencyKey: stored,
@@ -75,8 +76,9 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // The stored row keeps its id and idempotency key, so that a repeated send is still recognized as a
-  // duplicate. The new row needs another id.
+  // If the lineage stays the same, `copyForGroup` would derive the id and idempotency key of the old row again. The
+  // old row has to keep both, so that a repeated send is still recognized as a duplicate. The new row therefore
+  // gets a different id, and no idempotency key.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message. So that the store recognizes that duplicate, recover

@@ -57,12 +57,12 @@ export interface MessageMetadata {
    */
   readonly timerId?: string
   /**
-   * Allows the store to mark the message's timer as started when the store leases the message as the first of
-   * its ordering key. A started timer can no longer be cancelled, so a store that marks the timer omits
-   * `timerId` from the leased message.
+   * For a message that a timer has created: allows the store to mark the timer as started at the moment it leases
+   * the message. Among the leased messages of one ordering key, the store does this only for the first. A started
+   * timer can no longer be cancelled, so the store then omits `timerId` from the leased message.
    */
   readonly startsWithLease?: true
-  /** Set if the message's group is a saga, and its ordering key is the business key in that saga. */
+  /** Set if a saga handles this message, and the message's ordering key is the business key of the saga instance. */
   readonly hasSagaKey?: true
   /**
    * In the outbox: set if a `sendKey` has determined the message's id. After a database restore, the sender
@@ -80,19 +80,19 @@ export interface MessageMetadata {
     readonly saga: string
     readonly key: string
     /**
-     * Identifies the saga step that has caused this message. If a follow-up of this message is sent through a
-     * broker, the entry that the follow-up adds to `sagaRequests` begins with this value.
+     * Identifies the saga step that has caused this message. If this message's handler sends a follow-up through a
+     * broker, the follow-up gets a new entry in its `sagaRequests`. This value is the first part of that entry.
      */
     readonly step?: string
     /**
-     * Set if a handler, rather than the saga itself, has sent this message. It is the id of the first message of
-     * the chain, which the saga's step sent.
+     * Set if a handler, rather than the saga itself, has sent this message. For example, the saga sends message A,
+     * the handler of A sends B, and the handler of B sends C. In both B and C, `via` is the id of A.
      */
     readonly via?: string
   }
   /**
-   * Set by LiteBus: identifies the requests that sagas have sent through a broker, in the chain that led to this
-   * message.
+   * Set by LiteBus. This message may be the last of a chain in which each message has caused the next. The value
+   * lists the messages of that chain that were sent through a broker on behalf of a saga instance.
    */
   readonly sagaRequests?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
@@ -122,8 +122,9 @@ export interface NewMessage extends MessageMetadata {
    */
   readonly idIsNew?: boolean
   /**
-   * True if the id identifies one send of a handler, regardless of its body. If a later attempt sends another body
-   * under this id, the message that was stored first is kept.
+   * True if the id is independent of the body, as when it is derived from a handler's `sendKey`. If a later attempt
+   * of the handler sends a different body under this id, the store treats that send as a repeat, and keeps the
+   * message that was stored first.
    * @defaultValue false
    */
   readonly idNamesSend?: boolean

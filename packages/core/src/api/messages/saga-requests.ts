@@ -1,8 +1,10 @@
 /*
- * The format of `sagaRequests`, which lists the requests that sagas have sent through a broker in the chain
- * that led to a message. Its entries have the form `scope.stepId.at.messageId` (see `SagaRequest`), and are
- * separated by commas, newest first. If the ordering key of the newest request is the business key of its
- * saga instance, its entry ends with `.instanceId.keyDigest`. The SQL function `lease` reads that part too.
+ * The format of the message field `sagaRequests`. A request is a message that a saga instance has sent through a
+ * broker. Follow-ups inherit the field, so it lists the requests that have led to a message.
+ *
+ * Each entry has the form `scope.stepId.at.messageId` (see `SagaRequest`). Entries are separated by commas, newest
+ * first. The newest entry has the suffix `.instanceId.keyDigest` if that request's ordering key is the business key
+ * of its saga instance. The SQL function `lease` also parses this suffix.
  */
 import { createHash } from 'node:crypto'
 import type { MessageMetadata } from './new-message.ts'

@@ -7,8 +7,9 @@ export const sqlRequests: {
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
 /**
- * The names of two facts that a service records in its storage for each contract in `fromSql`, under the
- * prefixed contract name. The value of both facts is the current version of the contract.
+ * The names of two records that a service keeps in its storage for each contract in its option `fromSql`. They
+ * serve to warn about calls of the SQL function `enqueue` that omit the version. Both records are stored under
+ * `sqlRequests.prefix` plus the contract name, and both hold the current version of the contract.
  */
 export const sqlRequestFacts: {
   /** Recorded at each start of the service. */

@@ -1,7 +1,7 @@
 /**
- * The inbox rows in which the home partition keeps a delivery if its tenant is unknown, or if its tenant's
- * partition is unavailable. Such a row does not count as a sign that its tenant belongs to the home
- * partition.
+ * The contract and handler group of deliveries that cannot be stored in their tenant's partition yet, because the
+ * tenant is unknown or its partition is unavailable. The home partition keeps these deliveries in its own inbox.
+ * When LiteBus determines which tenants have data in a partition, it ignores these rows.
  */
 export const unplacedMessages: {
   /** The name of their contract. */
