@@ -25,14 +25,17 @@ import { createKeyCache, type KeyCache, type KeyWait } from './key-cache.ts'
 import type { JobReport } from '../../api/sagas/saga-rules.ts'
 
 /**
- * Like the method `then` of a promise, but synchronous if the value is not a promise. A write has to reach
- * its store before the caller can end the transaction.
+ * Like `value.then(next)`, but calls `next` synchronously if `value` is not a promise. Writers use this instead of
+ * `await`, so that a write reaches the store before the application gets a chance to end its transaction.
  */
 export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
   return value instanceof Promise ? value.then(next) : next(value)
 }
 
-/** Returns the cipher for validated options. Without options, the cipher has no keys, so encrypted messages wait. */
+/**
+ * Returns the cipher for validated options. Without options, the cipher has no keys and cannot decrypt. Encrypted
+ * messages then wait in the store until their key is configured.
+ */
 export function cipherOf(
   options: EncryptionOptions = { keys: {} },
   clock: Clock = systemClock,
@@ -51,7 +54,10 @@ interface Decrypted {
   readonly key?: DataKey | undefined
 }
 
-/** Encrypts and decrypts for one service. It can be passed on in place of its options. */
+/**
+ * Encrypts and decrypts for one service. A cipher is itself a valid `EncryptionOptions` object, so components can
+ * share a cipher by passing it as their option `encryption`.
+ */
 export class Cipher implements EncryptionOptions {
   /** Empty, so that printed options show no keys. */
   readonly keys: EncryptionOptions['keys'] = {}
@@ -116,11 +122,13 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts the body of a message, which must already have its id. `wait` says how long to wait for the
-   * tenant's key, and should be `'brief'` for a message that was received from a broker. With that value, the
-   * message can be stored even if the key provider lacks the tenant's key, or has failed to return it for ten
-   * seconds. In those two cases, the body is encrypted with a substitute key, which is derived from the key
-   * that the option `identityKey` names.
+   * Encrypts the body of a message, which must already have its id. `wait` says how long to wait for the tenant's
+   * key.
+   *
+   * Pass `'brief'` for a message that was received from a broker. Such a message has to be stored even if the key
+   * provider lacks the tenant's key, or has been failing to return it for ten seconds. In those two cases,
+   * `'brief'` makes this method encrypt the body with a substitute key. The substitute is derived from the key that
+   * the option `identityKey` names.
    */
   encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
     let fetching = this.keyFor(message.tenantId, wait)
@@ -219,9 +227,11 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Returns a substitute key if `error` is about a key that the provider lacks, or has failed to return for
-   * ten seconds. Rethrows any other error. Without a substitute key, the deliveries of one tenant would be
-   * held until they fill the prefetch window of their source, which would stop the other tenants.
+   * Handles a failure to fetch a tenant's key. Returns a substitute key if the provider lacks the tenant's key, or
+   * has been failing to return it for ten seconds. Rethrows any other error.
+   *
+   * Without a substitute, that tenant's deliveries could not be stored, and would stay unacked. Once they filled
+   * the broker's prefetch window, the deliveries of all other tenants would stop too.
    */
   async #substituteIfLost(error: unknown): Promise<DataKey> {
     const id = missingKeyOf(error)
@@ -267,7 +277,8 @@ function atHand<T>(work: () => T | Promise<T>): T | undefined {
     if (!(result instanceof Promise)) return result
     result.catch(() => undefined)
   } catch {
-    // The dispatch of the message has already reported this error.
+    // Ignore the error. It means that a key or the decryption has failed, which was already reported when the
+    // message was dispatched to its handler.
   }
   return undefined
 }

@@ -47,15 +47,17 @@ export function keyIdOf(content: Content): string | undefined {
 }
 
 /**
- * Matches the contract names of `failureOf` reactions, and of the reports of jobs to sagas. A store builds the body
- * of both kinds from one line of JSON, followed by the stored body of the message that is reported on.
+ * Matches the contract names of the two kinds of message that report on another message: a `failureOf` reaction,
+ * and the report that tells a saga how its job has ended. In both kinds, the body is one line of JSON, followed by
+ * the stored body of the other message.
  */
 export const reportPattern: string = `^(?:${failurePrefix}|${sagaPrefix}[^:]+:)`.replaceAll('.', '[.]')
 const reportPrefix = new RegExp(reportPattern, 'u')
 
 /**
- * If a message is a `failureOf` reaction or the report of a job to a saga, returns the reported message that
- * its body contains.
+ * Extracts the message that is embedded in the body of a report: the failed message from a `failureOf` reaction, or
+ * the job from a report to a saga. Returns undefined for other messages, and for a report whose whole body is
+ * encrypted.
  */
 export function reportedIn(message: MessageContent): MessageContent | undefined {
   if (!reportPrefix.test(message.contractName) || isEncrypted(message.body)) return undefined
@@ -72,13 +74,17 @@ export const outcomeKeyPattern: string = `"(?:text|result)": ?"${envelopePrefix}
 const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
 
 /**
- * The start of the body in which the home partition wraps a delivery that it cannot pass to its tenant's
- * partition yet (`unplacedMessages`). If the wrapped payload is encrypted, the header of the encrypted
- * content follows, with its key id.
+ * The first characters of the body of an `unplacedMessages` row. Such a row is a JSON wrapper, in which the home
+ * partition keeps a delivery until the tenant's own partition can take it. If the wrapped payload is encrypted,
+ * these characters are followed by the payload's encryption header, so its key id can be read without parsing the
+ * JSON.
  */
 export const wrapperStart = '{"key":"'
 
-/** The distinct keys that a body needs; undefined stands for a payload in clear text. */
+/**
+ * The distinct ids of the keys that are needed to decrypt a body. The list contains `undefined` if the payload is
+ * not encrypted.
+ */
 export function keyIdsOf(message: MessageContent): (string | undefined)[] {
   const payload = payloadOf(message)
   if (

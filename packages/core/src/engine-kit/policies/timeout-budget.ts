@@ -93,8 +93,9 @@ export interface TimeoutBudgets {
 }
 
 /**
- * The most steps of one contract that have their own budget. The name of a step can contain an id, so the number of
- * names is unbounded. Further steps share one budget, which time refills, but successes do not.
+ * The maximum number of steps per contract that get a budget of their own. A limit is needed because the name of a
+ * step can contain an id, so the number of names is unbounded. All further steps share one budget. That shared
+ * budget is refilled only as time passes, and not when a step succeeds.
  */
 const maxStepBudgets = 10
 const [ofHandler, ofFurtherSteps] = [Symbol('handler'), Symbol('further steps')]

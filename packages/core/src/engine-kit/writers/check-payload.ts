@@ -81,8 +81,8 @@ function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, 
   try {
     const sent = JSON.stringify(message)
     const answer = schema['~standard'].validate(JSON.parse(sent))
-    // Ignore the result of an asynchronous schema. To use that result, the write would have to await the
-    // schema twice.
+    // If the schema is asynchronous, `answer` is a promise. It is not awaited, and the dates count as not restored.
+    // Awaiting it would make the write wait for the schema a second time, after the regular validation.
     ignoreRejection(answer)
     if (!('value' in answer)) return false
     return JSON.stringify(answer.value) === sent && haveSameDates(answer.value, message)
@@ -92,9 +92,10 @@ function restoresDates(schema: NonNullable<MessageContract<unknown>['schema']>, 
 }
 
 /**
- * Reads a serialized message as its receiver will. Returns a promise only if the write has to wait for the result.
+ * Deserializes and validates a serialized message in the same way as its receiver will. Returns a promise only if
+ * the write has to wait for the result.
  *
- * @throws PayloadError in strict mode, if the contract's own schema rejects it.
+ * @throws PayloadError in strict mode, if the contract's own schema rejects the deserialized message.
  */
 export type RoundTripCheck = (
   contract: MessageContract<unknown>,
@@ -181,8 +182,9 @@ function assertAccepted(contract: MessageContract<unknown>, body: Uint8Array): P
 }
 
 /**
- * Warns of fields that the schema strips, and of values that it generates. LiteBus stores the input of a schema, not
- * its output, so stripped fields are still sent, and generated values differ in each attempt.
+ * Warns if the schema strips fields from the message, or generates values such as a random default. Both matter
+ * because LiteBus stores the message as it was passed to the schema, and not the schema's output. So the stripped
+ * fields are still sent, and the generated values differ in each attempt of the handler.
  */
 async function reviewOutput(
   contract: MessageContract<unknown>,

@@ -278,9 +278,11 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
 }
 
 /**
- * Warns that a follow-up was dropped as a repeat only because its payload equals that of an earlier follow-up.
- * Dropping it is right for a retry that starts over. But a message is lost if a job resumes at a checkpoint and
- * sends an equal payload, and LiteBus cannot tell the two cases apart.
+ * Warns that a handler's follow-up was not stored, because an earlier run of the handler has sent an equal payload.
+ * Without a `sendKey` or an explicit id, LiteBus takes such a follow-up for a repeat.
+ *
+ * That is correct if the handler has started over. But if the handler has resumed at a checkpoint, the equal
+ * payload may be a new message, which is then lost. LiteBus cannot tell the two cases apart.
  */
 export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
   const { from, sendKey, messageId, idempotency } = options

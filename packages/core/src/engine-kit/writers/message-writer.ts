@@ -67,7 +67,10 @@ export interface WriterOptions<TTransaction> {
    * @defaultValue the name of the group
    */
   readonly lineageOf?: (contractName: string, group: string) => string
-  /** Called before each write with its transaction, to refresh the data behind `groupsOf`. The write waits for a returned promise. */
+  /**
+   * Called before each write, to refresh the data that `groupsOf` reads. It receives the transaction of the write.
+   * If it returns a promise, the write waits for that promise.
+   */
   readonly refresh?: (transaction: unknown) => Promise<void> | undefined
   /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
   readonly maxMessageBytes?: number
@@ -173,7 +176,10 @@ export function createMessageWriter<TTransaction>(
     checkRoundTrip: createRoundTripCheck(strictPayloads, warn),
   }
 
-  /** The transaction of the handler that sends, if the write can join it. */
+  /**
+   * Returns the transaction of the handler that sends these items, if that transaction belongs to this writer's
+   * store.
+   */
   const transactionOfHandler = (items: readonly WriteItem[]): TTransaction | undefined => {
     for (const { contract, options } of items) {
       const transaction = (options?.from as Partial<HandlerContext<TTransaction & object>> | undefined)
@@ -289,8 +295,9 @@ function fanOut<TTransaction>(
 }
 
 /**
- * Reduces the results of all rows to one result per message. A message is a repeat if any of its rows
- * existed; any new rows of such a message belong to groups that have subscribed since the first send.
+ * Reduces the results of all rows to one result per message. A message has one row per handler group, and counts as
+ * a repeat if any of its rows already existed. A repeat can still add rows, for groups that have subscribed since
+ * the message was first sent.
  */
 function resultsOf(
   copies: readonly (readonly NewMessage[])[],
@@ -304,8 +311,8 @@ function resultsOf(
 }
 
 /**
- * Adds the transaction to the options of a handler's send. The id of such a send depends on which earlier sends were
- * rolled back, so `idOfSend` needs the transaction.
+ * Adds the transaction to the options of a message that a handler sends, because `idOfSend` needs it. That function
+ * numbers a handler's equal messages to derive their ids, and reuses a number if its transaction has rolled back.
  */
 function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
   if (transaction === undefined || item.options?.from === undefined) return item
@@ -336,11 +343,12 @@ function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessa
 }
 
 /**
- * Returns the result of a write to its caller, and marks a `TransactionEndedError` as handled.
+ * Returns a promise with the same outcome as `writing`, except that a `TransactionEndedError` never causes an
+ * unhandled rejection. A caller that awaits the promise still gets the error.
  *
- * If the transaction of a write has already rolled back, the store refuses and logs the write, and nothing is
- * lost. If the error were not marked and the caller had not awaited that write, the unhandled rejection would
- * by default end the Node.js process.
+ * The store throws and logs this error if the transaction of a write has already rolled back, in which case nothing
+ * is lost. If the caller has not awaited the write, an unhandled rejection would by default end the Node.js
+ * process.
  */
 export function toCaller<T>(writing: Promise<T>): Promise<T> {
   const answer = writing.catch((error: unknown) => {

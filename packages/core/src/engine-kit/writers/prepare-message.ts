@@ -100,8 +100,8 @@ function prepareClear(item: WriteItem, settings: WriterSettings): NewMessage | P
     return encoded instanceof Promise ? encoded.then(finish) : finish(encoded)
   }
   refuseTooLarge(body, settings)
-  // Decode the body now. Otherwise a body that the receiver cannot read would be lost after the sender was
-  // told that the write succeeded.
+  // The caller has supplied a serialized body. Decode it now, so that an invalid body makes the write fail. Without
+  // this check, the write would succeed, although the receiver could never handle the message.
   const decoded = settings.registry.decodeNow(contract.name, contract.version, body)
   return decoded instanceof Promise ? decoded.then(() => finish(body)) : finish(body)
 }
@@ -120,7 +120,8 @@ function isValidated(item: WriteItem): item is ValidatedItem {
 function prepareValidated({ contract, options }: ValidatedItem, settings: WriterSettings): NewMessage {
   const { body } = options
   refuseFaults(options)
-  // No size check: the caller has applied its own limit, and rejecting the body here would lose an admitted delivery.
+  // The size is not checked here. The caller, such as an ingress, has already checked the body against its own
+  // limit. Rejecting the body now would lose a delivery that the caller has allowed.
   if (settings.allowUnknownContracts !== true) settings.registry.resolve(contract.name, contract.version)
   return newMessage(contract, { options, body, settings })
 }
@@ -177,11 +178,12 @@ function newMessage(
   })
   if (given === undefined) message.idIsNew = true
   else if (
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- like bodyIsValidated
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- LiteBus itself still sets keepsFirstBody
     options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
-  // Only an outbox stores this flag, because it matters only when the message is published to a broker.
+  // `storesContentType` is true only for an outbox. An inbox does not need `hasSendKey`, because that flag matters
+  // only when the message is published to a broker.
   if (message.idNamesSend === true && settings.storesContentType === true) message.hasSendKey = true
   if (tenantId !== undefined && tenantId !== '') message.tenantId = tenantId
   if (orderingKey !== undefined) message.orderingKey = orderingKey
@@ -228,9 +230,11 @@ function serialize(
 }
 
 /**
- * True if a handler uses a send key for the first time in this run, or again with the same body and topic. False if
- * it reuses the key for another body or topic. That is a handler bug: the second message would be dropped as a
- * duplicate.
+ * True if a handler uses a send key for the first time in this run, or repeats it with the same body and topic.
+ * False if there is no send key, or if the handler reuses the key for another body or topic.
+ *
+ * Such reuse is a bug in the handler. Because this function returns false, the store reports a conflict for the
+ * second message, instead of silently dropping it as a repeat.
  */
 function isFirstOfItsKey(
   contractName: string,

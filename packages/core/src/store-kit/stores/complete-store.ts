@@ -1,4 +1,7 @@
-/* A message store of an earlier release or of a third party lacks optional members. This file has the fallback for each. */
+/*
+ * A message store from an earlier release or from a third party may lack optional members of `MessageStore`. This
+ * file adds fallbacks for them.
+ */
 import type { MessageStore } from '../../ports/message-store.ts'
 
 type AppenderMember =
@@ -7,7 +10,9 @@ type AppenderMember =
 /** The part of a store that writers use, with a fallback for each optional member. */
 export type CompleteAppender<TTransaction> = Required<Pick<MessageStore<TTransaction>, AppenderMember>>
 
-/** The methods that have no fallback. A complete store has them only if the given store does. */
+/**
+ * The optional methods that have no fallback. A `CompleteStore` has them only if the store that it wraps has them.
+ */
 type WithoutFallback = 'completeIn' | 'completeBatchInTransaction' | 'runGroupRetention'
 
 /** The parts that a store may lack. */
@@ -21,9 +26,9 @@ export interface StoreCapabilities {
   readonly batches: boolean
   /** `runGroupRetention`: handler groups can have their own retention. */
   readonly groupRetention: boolean
-  /** `forward` is atomic. */
+  /** The store has its own `forward`, which is atomic. The fallback appends and settles in two separate calls. */
   readonly forwarding: boolean
-  /** `startTimers` finds the timers that were cancelled after they had fired. */
+  /** The store has `startTimers`, which tells whether a timer was cancelled after it had created its message. */
   readonly timerStarts: boolean
   /** The store remembers the timer calls of handlers, and has `forgetTimerCalls`. */
   readonly timerCalls: boolean
@@ -35,9 +40,9 @@ export interface CompleteStore<TTransaction = unknown>
     Required<Omit<MessageStore<TTransaction>, WithoutFallback | OptionalPart>>,
     Pick<MessageStore<TTransaction>, WithoutFallback | OptionalPart> {
   /**
-   * The original store, without fallbacks. Use this object as the key of state that belongs to the store.
-   * Also pass this object to other packages, because they would mistake a fallback of the completed store for
-   * a real capability.
+   * The original store, without fallbacks. Use it as the key in maps that hold state per store, because each call
+   * of `completeStore` returns a new wrapper. Also pass the original to other packages: given the wrapper, they
+   * would mistake its fallbacks for real capabilities of the store.
    */
   readonly given: MessageStore<TTransaction>
   /** The capabilities of the store, as they were when `completeStore` was called. */
@@ -86,8 +91,8 @@ export function completeStore<TTransaction>(store: MessageStore<TTransaction>): 
 
     recordedBy: (telemetry) => store.recordedBy?.(telemetry),
     queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
-    // Without `checkLeases`, report that no lease is known to be still held. That answer makes the caller
-    // renew the leases, and the renewal shows which of them are still held.
+    // If the store lacks `checkLeases`, answer false (not known to be held) for every lease. The caller then tries
+    // to renew those leases, and learns from the renewal which of them are still held.
     checkLeases: (leases) => store.checkLeases?.(leases) ?? Promise.resolve(leases.map(() => false)),
     countRefundedRuns: (leases, kind) =>
       store.countRefundedRuns?.(leases, kind) ?? Promise.resolve(leases.map(() => 1)),

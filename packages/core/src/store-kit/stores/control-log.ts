@@ -10,7 +10,10 @@ export function pauseOf(pauses: readonly ControlChange[], group: string): Contro
   return pauses.find((pause) => pause.group === group) ?? pauses.find((pause) => pause.group === undefined)
 }
 
-/** The pause of a contract is stored like that of a group with this prefix, which no group name can have. */
+/**
+ * The pause of a contract is stored like the pause of a group. In place of the group name, it has this prefix and
+ * the contract name, as in `contract:order.placed`. No real group name can start with this prefix.
+ */
 export const contractScope = 'contract:'
 
 /** The contract that a pause applies to, if any. */
@@ -18,14 +21,20 @@ export function contractOfScope(scope: string | undefined): string | undefined {
   return scope?.startsWith(contractScope) === true ? scope.slice(contractScope.length) : undefined
 }
 
-/** The contracts that some pauses hold in a store. */
+/**
+ * The names of the contracts that are paused in the inbox or the outbox, according to the given pauses. A pause
+ * with `publishing: 'continue'` applies only to the inbox.
+ */
 export function pausedContractsOf(pauses: readonly ControlChange[], axis: Axis = 'inbox'): string[] {
   return pauses
     .filter(({ publishing }) => axis === 'inbox' || publishing !== 'continue')
     .flatMap(({ group }) => contractOfScope(group) ?? [])
 }
 
-/** What the pause of a contract stops, in parentheses after a space. Empty for other pauses. */
+/**
+ * Text to append to the description of a contract's pause. It says whether only handling is paused, or publishing
+ * too. Empty for the pause of a group or service.
+ */
 export function describeReach(scope: string | undefined, publishing: ControlChange['publishing']): string {
   if (contractOfScope(scope) === undefined) return ''
   return publishing === 'continue' ? ' (handling only)' : ' (handling and publishing)'
@@ -50,7 +59,10 @@ export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): C
   }
 }
 
-/** The pauses and limits in effect, as a text that is equal for stores that agree. */
+/**
+ * Serializes the current pauses and limits, for comparison: two stores with the same pauses and limits give the
+ * same text.
+ */
 export async function controlsOf(control: ControlLog): Promise<string> {
   const pauses = (await control.pauses()).map(({ group, publishing = 'pause' }) => [group, publishing])
   const limits = ((await control.limits?.current()) ?? []).map(({ group, override }) => [group, override])

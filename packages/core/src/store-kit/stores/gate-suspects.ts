@@ -38,8 +38,9 @@ export interface SuspectGating {
 const nothing: LeaseBatch = Object.freeze({ envelopes: [], parked: 0, more: false })
 
 /**
- * The most store calls in one `lease`. The worst case is a call for a suspect that is gone, a call for ordinary
- * messages, and a call for a newly found suspect.
+ * The maximum number of store calls in one `lease`. The worst case is this sequence: `leaseSuspect` finds that the
+ * expected suspect is gone, `leaseOrdinary` leases nothing but sees another suspect, and `leaseSuspect` is called
+ * again.
  */
 const mostCalls = 3
 
@@ -92,9 +93,9 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // `next` is undefined if this store call has failed after an earlier call of this `lease` made dead
-        // letters. The caller has to learn of those dead letters, so the earlier batch is returned and the error is
-        // dropped. If the fault persists, the caller's next lease fails.
+        // `next` is undefined if this store call has failed, and an earlier store call in this `lease` has turned
+        // messages into dead letters (`parked > 0`). The caller has to learn of those dead letters, so return the
+        // earlier batch and drop the error. If the fault persists, the caller's next `lease` fails.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -25,9 +25,9 @@ export const leaseRequestDefaults: {
 } = Object.freeze({ maxPerKey: 100, onKeyDeadLetter: 'block' })
 
 /**
- * The most rows of one ordering key in one lease. Under tenant limits it is 1, because otherwise the later
- * rows of a key would count against the tenant's concurrency and rate limit while they only wait for the
- * first.
+ * The maximum number of rows of one ordering key that one lease call returns. With tenant limits, it is 1. The rows
+ * of a key run one at a time, so any further row would only wait for the first, and would still count against the
+ * tenant's concurrency and rate limit.
  */
 export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
@@ -192,9 +192,7 @@ export function claimantOf(axis: string, request: LeaseRequest): string {
 export interface Allowance {
   /** Free slots of `globalConcurrency`. */
   readonly slots: number
-  /**
-   * How many messages `rateLimit` allows now, as tokens of which each message takes one. May be a fraction.
-   */
+  /** The tokens left in the token bucket of `rateLimit`. Each message takes one token. May be a fraction. */
   readonly tokens: number
 }
 
@@ -225,7 +223,7 @@ export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number
   return Math.ceil(((1 - tokens) * perMs) / max)
 }
 
-/** The result of a request that may lease nothing. */
+/** The empty batch for a request that the group's concurrency or rate limit does not allow to lease any message. */
 export function limitedBatch(
   { rateLimit }: LeaseRequest,
   { tokens }: Allowance,

@@ -3,7 +3,13 @@ import { optional, type DefaultedRule, type OptionShape } from '../../util/optio
 import { withDefaults } from '../../util/options/read-options.ts'
 import type { Lease } from '../../ports/lease.ts'
 
-/** What a store may lease now: ordinary messages, exactly one suspect, or nothing because it is the turn of a suspect. */
+/**
+ * What a store may lease now:
+ *
+ * - `shared`: ordinary messages, that is, messages that are not suspects.
+ * - `suspect`: exactly one suspect.
+ * - `closed`: nothing, because a suspect is running or waiting to run.
+ */
 export type GateDecision = 'shared' | 'suspect' | 'closed'
 
 /** Options of a {@link SuspectGate}. */
@@ -15,7 +21,10 @@ export interface SuspectGateOptions {
    * @defaultValue 5000
    */
   readonly patienceMs?: number
-  /** Called when processors that were refused should ask again. */
+  /**
+   * Called when the gate's state has changed, so that processors that got the answer `closed` should try to lease
+   * again.
+   */
   readonly onChange?: () => void
 }
 
@@ -51,37 +60,48 @@ interface Suspect {
   readonly sequence: string
 }
 
-/** Generation and local expiry of a lease. Leases of one call with the same generation share one object. */
+/**
+ * The generation of a held lease, and the monotonic time at which it expires. Leases share one such object if they
+ * come from the same store call and have the same generation.
+ */
 interface Held {
   readonly generation: string
   readonly untilMs: number
 }
 
 /**
- * If a call for a suspect returns nothing, for example because its row was locked, no suspect is leased for this long.
+ * How long the gate waits before it allows another attempt to lease a suspect, after such an attempt has returned
+ * nothing. That can happen if the suspect's row was locked, for example.
  */
 const restMs = 1000
 
-/** Limit on tracked processors, since stopped ones are not removed. */
+/**
+ * The maximum number of processors in `#claims`. A limit is needed because a processor that stops is never removed.
+ */
 const mostClaims = 100
 
 /** Interval between scans for expired leases while no suspect is waiting or running. */
 const pruneMs = 10_000
 
 /**
- * Isolates suspects. A suspect is a message that has lost two leases in a row, and so may be crashing its process. The
- * messages that were leased with it become suspects too. Processors that share a storage therefore run one suspect at a
- * time, so that the faulty message cannot make the others lose their leases again.
+ * Isolates suspects. A suspect is a message that has lost two leases in a row, and so may be crashing its process.
+ * A crash also ends the leases of the healthy messages in that process, so they can become suspects too. Processors
+ * that share a storage therefore run one suspect at a time, so that the faulty message cannot make the others lose
+ * their leases again.
  *
- * Ordinary messages wait while a suspect runs, and a suspect waits for held leases to end. Both waits are bounded, so
- * that neither a handler that runs for hours nor a thousand suspects can starve other work.
+ * Ordinary messages wait while a suspect runs. Before a suspect starts, it waits for the messages that are already
+ * leased to finish. `patienceMs` limits both waits, so that neither a handler that runs for hours nor a thousand
+ * suspects can starve other work.
  *
  * The gate has no clock and does no I/O: times are passed in.
  */
 export class SuspectGate {
   readonly #patienceMs: number
   readonly #onChange: () => void
-  /** Processors whose last poll saw suspects, and when each began to wait for held leases to end. */
+  /**
+   * The processors that want to lease a suspect, because their last lease call saw one. The value is the time at
+   * which the processor began to wait for the held leases to end, or undefined if it has not begun to wait.
+   */
   readonly #claims = new Map<string, number | undefined>()
   /**
    * Processors that may have ordinary messages waiting. A processor is added when the gate refuses its lease call,
@@ -100,11 +120,14 @@ export class SuspectGate {
   /** No suspect is leased before this time, because the last call for a suspect returned nothing. */
   #restsUntilMs = Number.NEGATIVE_INFINITY
   /**
-   * Processors that saw suspects but were not allowed to lease one. The processor that had the last suspect lets them
-   * go first.
+   * Processors that saw suspects but were not allowed to lease one. If this set has other processors in it, the
+   * processor that leased the last suspect skips one turn, so that they can lease the next suspect.
    */
   readonly #waiting = new Set<string>()
-  /** The processor that leased the last suspect, until it has yielded to others. */
+  /**
+   * The processor that leased the last suspect. It is cleared when that processor is next eligible to lease a
+   * suspect, at which point the processors in `#waiting` get to go first.
+   */
   #last: string | undefined
   #nextPruneMs = 0
 
@@ -216,14 +239,16 @@ export class SuspectGate {
     }
     const sinceMs = this.#claims.get(claimant) ?? nowMs
     this.#claims.set(claimant, sinceMs)
-    // A processor that polls rarely may have started waiting in an earlier turn.
+    // Count from the earlier of two times: when this processor began to wait, and when the gate closed. If the
+    // processor polls rarely, the gate may have reopened and closed again since the processor began to wait.
     const waitedMs = nowMs - Math.min(sinceMs, this.#closedSinceMs)
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }
 
   /**
-   * True if `claimant` leased the last suspect, and other processors are waiting to lease one, so that they go
-   * first. `claimant` yields only once, because the waiting processors may have stopped.
+   * True if `claimant` has to let another processor lease the next suspect. That is the case if `claimant` leased
+   * the last suspect, and other processors are waiting to lease one. `claimant` gives way only once, because the
+   * waiting processors may have stopped.
    */
   #letsOthersGoFirst(claimant: string): boolean {
     if (this.#last !== claimant) return false
