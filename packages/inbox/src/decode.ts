@@ -67,8 +67,9 @@ export function decodeStored(
 }
 
 /**
- * Returns the payload that a workflow accepted in an earlier run, for a message that the schema refuses now. Returns
- * undefined if no such payload is stored.
+ * Recovers the payload of a workflow's message that no longer passes its schema. An earlier run of the workflow may
+ * have stored what the schema returned at that time, and this function rebuilds the payload from that record.
+ * Returns undefined if there is no usable record.
  */
 export async function decodeAccepted(
   message: StoredMessage,
@@ -91,11 +92,12 @@ export async function decodeAccepted(
 }
 
 /**
- * Decrypts the body of a `litebus.unreadable` message, and returns undefined if its authentication fails.
+ * Decrypts the body of a `litebus.unreadable` message, which holds a delivery that could not be converted to a
+ * message. Returns undefined if the ciphertext fails authentication.
  *
- * That is expected for a delivery that arrived encrypted, because the authentication covers the name of the
- * sender's contract, and the row now has another contract name. Such a body stays encrypted, and is
- * authenticated when a redrive stores it under the sender's contract again.
+ * That failure is expected if the delivery arrived encrypted. The sender has bound the ciphertext to the name of
+ * its own contract, whereas the row has the contract name `litebus.unreadable`. Such a body stays encrypted. It is
+ * authenticated later, when a redrive stores it under the sender's contract again.
  */
 async function decryptUnreadable(
   message: StoredMessage,

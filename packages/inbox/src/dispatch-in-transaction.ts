@@ -108,8 +108,9 @@ export async function dispatchInTransaction<TTransaction>({
 }
 
 /**
- * Creates the function that logs a message for which no transaction could be opened. Leasing still works while other
- * handlers hold all connections, so without this log line nothing would show the shortage.
+ * Creates the function that logs that no transaction could be opened for a message. That happens if other handlers
+ * hold all connections of the pool. Messages can still be leased in that state, so this log line is the only sign
+ * that connections have run out.
  */
 export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error: unknown) => void {
   return ({ id: messageId }, error) => {

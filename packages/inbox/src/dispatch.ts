@@ -57,7 +57,10 @@ export interface DispatcherOptions<TTransaction> {
   /** Decides what happens to a message whose contract has no handler. */
   readonly onUnknownContract: UnknownContractPolicy
   readonly ignoredVersions?: IgnoredVersions | undefined
-  /** Measures how long a message has waited because another transaction is writing one of its follow-ups. */
+  /**
+   * Measures how long a message has been postponed by a conflict: its handler sends a follow-up that another, still
+   * open transaction is writing too.
+   */
   readonly waited: WaitedMs
   readonly clock: Clock
   /** Random number source, uniform in [0, 1). @defaultValue Math.random */
@@ -65,8 +68,10 @@ export interface DispatcherOptions<TTransaction> {
   /** Receives a report of each message that is skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
   /**
-   * Receives the errors that occur after a handler has called `completeIn`. Also receives a log line when a handler
-   * with `maxPerCommit` temporarily stops sharing one commit among several messages.
+   * Logs two kinds of event:
+   *
+   * - An error that occurs after a handler has called `completeIn`.
+   * - A handler with `maxPerCommit` temporarily stops committing several messages in one transaction.
    */
   readonly logger: Logger
   readonly telemetry: Telemetry
@@ -175,9 +180,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * 5b. A handler without a transaction has returned. Its outcome is normally stored by the processor. If the handler
-   * has called `completeIn`, the outcome instead depends on whether the transaction that was passed to
-   * `completeIn` has committed.
+   * 5b. A handler that is not transactional has returned. Normally this function returns the handler's outcome, for
+   * the processor to store. But the handler may have called `completeIn` to complete the message in a transaction
+   * of its own. In that case, the outcome depends on whether that transaction has committed.
    */
   function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
     const { completion, messageId, handler } = context
@@ -230,9 +235,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
     const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
     if (calls.length === 0) return outcome
-    // If the store is unavailable, the message must not lose an attempt, so the error is ignored. After such
-    // an error, the store takes the timer calls of the next run for repeats, and ignores them, as it does
-    // after a crash.
+    // Ignore a failure of `forgetTimerCalls`, so that an outage of the store does not cost the message an attempt.
+    // The store then still remembers the timer calls, so it ignores them as repeats when the next run makes them
+    // again. The same happens after a crash.
     return store
       .forgetTimerCalls(calls)
       .catch(() => undefined)

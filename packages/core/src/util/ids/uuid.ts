@@ -34,7 +34,7 @@ export function uuidV7(nowMs: number = Date.now()): string {
   return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`
 }
 
-/** Hex digits that start with the two variant bits. */
+/** The four hex digits whose two high bits are `10`, the variant of an RFC 9562 UUID. */
 const variants = '89ab'
 const shortNameBytes = 1536
 /** Maximum UTF-8 bytes per UTF-16 code unit. */
@@ -64,7 +64,10 @@ export function nameUuids(namespace: string): (name: string) => string {
 
 const digitPlaces = Array.from(form.matchAll(/x/g), ({ index }) => index)
 const [versionPlace, variantPlace] = [14, 19]
-/** Reused for each id: joining slices of the digest is slower, and an ingress derives an id for each message. */
+/**
+ * The character codes of a UUID, overwritten for each new id. This is faster than joining slices of the digest,
+ * which matters because an ingress derives an id for each message.
+ */
 const characters = Array.from(form, (character) => character.charCodeAt(0))
 
 function versionFiveOf(hex: string): string {

@@ -8,7 +8,10 @@ import { noTelemetry } from '../telemetry/no-telemetry.ts'
 /** Runs application code whose failure must not affect the caller: a throw or rejection is reported once. */
 type Guard = <T>(call: () => T) => T | undefined
 
-/** A port as untyped code may implement it: a void method may return a promise. */
+/**
+ * The interface `T` as JavaScript code may implement it: a method that is declared `void` may in fact return a
+ * promise.
+ */
 type Answering<T> = {
   readonly [K in keyof T]: T[K] extends (...args: infer A) => infer R
     ? (...args: A) => [R] extends [void] ? unknown : R
@@ -71,8 +74,9 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
       return span === undefined ? noTelemetry.startSpan(...start) : isolateSpan(span, guarded)
     },
     currentTrace: () => guarded(() => telemetry.currentTrace?.()),
-    // Define `unrecorded` only if the wrapped telemetry has it: callers check for it, and without it other
-    // instrumentations do the recording.
+    // `unrecorded` hides LiteBus's calls to a broker or store from other instrumentations, such as that of a
+    // database driver. Define it only if the wrapped telemetry has it, because callers test for its presence. If it
+    // is absent, those instrumentations record the calls.
     ...(telemetry.unrecorded === undefined
       ? {}
       : {
@@ -82,7 +86,10 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
   })
 }
 
-/** Marks isolated ports, so that a component that receives them from its parent does not wrap them again. */
+/**
+ * Marks a logger or telemetry that this file has already wrapped, so that it is not wrapped again when one
+ * component passes it to another.
+ */
 const isolated = Symbol.for('litebus.isolated')
 
 function branded<T extends object>(port: T): T {

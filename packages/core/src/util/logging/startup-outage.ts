@@ -8,33 +8,43 @@ import { silentLogger } from './loggers.ts'
 import { processWide } from '../process/process-wide.ts'
 
 /**
- * One component's handle for reporting that a storage or transport is unavailable at startup. All its users hit the
- * same cause, and only the first logs it. After its first success, a component logs its own failures.
+ * Keeps several components from logging the same outage at startup. If a storage or transport (the resource) is
+ * unavailable, every component that uses it gets the same error, and only the first component logs that error. Each
+ * component has its own `Absence`. Once a component has used the resource successfully, it logs all its later
+ * failures itself.
  */
 export interface Absence {
-  /** Whether this component should log the error; if so, its cause counts as logged for a minute. */
+  /**
+   * Whether this component should log the error. If it is told to log an outage at startup, no component logs the
+   * same cause again for a minute.
+   */
   isNews(error: unknown): boolean
   /**
-   * Whether the outage was logged in the last minute and no component has succeeded since; resulting errors then need
-   * no warning.
+   * True if some component has logged the outage in the last minute, and no component has used the resource
+   * successfully since. The caller then need not warn about errors that result from the outage.
    */
   isReported(): boolean
   /** Records that this component has used the resource successfully. */
   end(): void
-  /** Logs the warning unless the timer is cancelled in time: connecting to a firewalled host hangs instead of failing. */
+  /**
+   * Starts a timer that logs `message` as a warning after `warnAfterMs`. The caller cancels the timer when the
+   * resource responds. This is needed because a connection to a host behind a firewall hangs, and so gives no error
+   * to log.
+   */
   warnOfSilence(message: string, fields: LogFields): Timer
   /**
-   * Retries an attempt while the resource is unavailable, and meanwhile reports on behalf of all components: the
-   * attempt may be about to create what they are missing.
+   * Calls `attempt` again and again for as long as it fails because the resource is unavailable. During that time,
+   * this method logs the outage, and the other components do not. Their errors may be only temporary, because
+   * `attempt` may be about to create something that they need, such as a schema.
    *
-   * @throws any other error of the attempt, and the last one when the signal has aborted.
+   * @throws any other error of `attempt`. If the signal aborts, throws the most recent error of `attempt`.
    */
   retry<T>(attempt: () => Promise<T>, options: AbsenceRetry): Promise<T>
 }
 
 /** Options of {@link Absence.retry}. */
 export interface AbsenceRetry {
-  /** The warning for each cause. */
+  /** The text of the warning that is logged for each distinct cause of failure. */
   readonly message: string
   /** Ends the attempts. */
   readonly signal: AbortSignal
@@ -61,7 +71,10 @@ function sharedOf(thing: object): Shared {
   return shared
 }
 
-/** Makes objects share the outage reports of the first one, such as the stores of one storage. */
+/**
+ * Makes `members` count as the same resource as `thing`, so that an outage is logged once for all of them. An
+ * example is a storage and its stores.
+ */
 export function shareAbsence(thing: object, members: readonly object[]): void {
   for (const member of members) known.set(member, sharedOf(thing))
 }
@@ -74,7 +87,8 @@ export function absenceOf(
   const shared = sharedOf(thing)
   let hasWorked = false
   const claim = (cause: string): boolean => {
-    // A silent logger must not claim the report, or the outage would never be logged.
+    // A component with a silent logger must not mark the outage as logged. The other components would then stay
+    // quiet, and the outage would appear in no log.
     if (logger === silentLogger) return false
     shared.throttle ??= createLogThrottle(clock, remindMs)
     if (shared.throttle(cause) === 0) return false

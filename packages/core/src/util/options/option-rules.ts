@@ -12,8 +12,9 @@ export interface PortRule {
 }
 
 /**
- * The required type of an option. A `?` marks the option as optional. With `any`, the type is not checked. A `filter`
- * is a list that matches everything if it is omitted, so an explicit `undefined` is rejected.
+ * The required type of an option. A `?` marks the option as optional. With `any`, the type is not checked. A
+ * `filter` is a list that restricts a selection, and omitting it selects everything. An explicit `undefined` is
+ * rejected for a filter, so that a missing value does not select everything by accident.
  */
 export type OptionKind =
   'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
@@ -66,7 +67,10 @@ export const portRules: {
   transport: { members: ['system', 'capabilitiesOf', 'publisher', 'consumer', 'probe'] },
 })
 
-/** Builds rules of optional options. `value` is the default, or `undefined` if there is none or it is `derived`. */
+/**
+ * Builds rules of optional options. The parameter `value` is the option's default. Pass `undefined` if the option
+ * has no default, or if its default is added with `derived`.
+ */
 export const optional: {
   /** An integer within a range. */
   readonly integer: (value: number | undefined, range?: Range) => DefaultedRule
@@ -86,7 +90,7 @@ export const optional: {
   readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
   /** Makes `null` select the default too, as it may in configuration from JSON. */
   readonly nullable: (rule: DefaultedRule) => DefaultedRule
-  /** Adds a check that writes the texts of its own faults. */
+  /** Adds a custom check. The function `check` composes its own error messages, and adds them to `checks.faults`. */
   readonly checked: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule
   /** Adds a condition, with the fault `expected {name} {expected}, found {value}; {advice}`. */
   readonly where: (
@@ -162,7 +166,7 @@ export const required: {
   readonly duration: (range?: Range) => DefaultedRule
   /** Text that is not blank and can be stored. */
   readonly text: DefaultedRule
-  /** Any value of one type, as a base for the conditions of {@link optional}. */
+  /** Any value of one type. To add conditions, pass the rule to a function of {@link optional}, such as `where`. */
   readonly kind: (kind: OptionKind) => DefaultedRule
 } = Object.freeze({
   integer: (range) => ({ ...optional.integer(undefined, range), required: true }),

@@ -36,7 +36,9 @@ export function readOptions<T extends object>(
 }
 
 /**
- * Copies the given options, including those inherited from a class: they pass validation, but a spread would omit them.
+ * Copies the given options into a plain object. If `given` is an instance of a class, this includes the options
+ * that it inherits, such as methods and getters. Validation accepts inherited options, but a spread would omit
+ * them.
  */
 export function optionsOf<T extends object>(given: T, shape: OptionShape<NoInfer<T>>): T {
   const options = definedOptions<object>(given) as Record<string, unknown>

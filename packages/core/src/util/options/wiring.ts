@@ -12,11 +12,20 @@ export interface Wiring extends ProcessorWiring {
   readonly isTooLateFor?: (contractName: string) => boolean
   /** On the `control` of a relay: whether its last attempt to read the paused contracts succeeded. */
   readonly readsPauses?: () => boolean
-  /** For an ingress: the contract versions to which `storeEverything` always applies. */
+  /**
+   * On the options of an ingress: deliveries with these contract versions are stored without being decoded, even if
+   * the option `storeEverything` is false.
+   */
   readonly storeVersions?: readonly { readonly name: string; readonly version: number }[]
-  /** For the write of a delivery: the saga requests that caused it. */
+  /**
+   * On the options with which a delivery is written to the inbox: the `sagaRequests` that arrived with the
+   * delivery.
+   */
   readonly sagaRequests?: string | undefined
-  /** On a saga's `reject` result: the dead letter causes no `failureOf` reaction and blocks no key. */
+  /**
+   * On a saga's `reject` result: the message would start a saga instance, but its business key is already taken.
+   * The resulting dead letter causes no `failureOf` reaction, and does not block its ordering key.
+   */
   readonly isRepeatedStart?: true
   /** On a `postpone` result: the error that names the encryption key for which the message waits. */
   readonly keyError?: unknown
@@ -41,12 +50,15 @@ export interface ProcessorWiring {
   readonly sharedConcurrency?: object
   /** Processors with the same object lease less often while several of them get small batches. */
   readonly sharedPolling?: object
-  /** A processor continues the `timeoutBudget` of an earlier processor that had the same object. */
+  /**
+   * A new processor takes over the remaining `timeoutBudget` of an earlier processor with the same object, instead
+   * of starting with a full budget.
+   */
   readonly timeoutBudgetKey?: object
   /**
-   * Tells the store, in each lease request, that the handlers support the cancellations, aborts and revisions
-   * of workflows. The bus sets this flag rather than the processor, because the bus runs the workflows, and
-   * may be older than the other packages.
+   * Tells the store, in each lease request, that the handlers support the cancellations, aborts and revisions of
+   * workflows. The processor cannot determine this itself, so the bus sets the flag. It is the bus package that
+   * runs the workflows, and that package may be of an older version than the processor's.
    */
   readonly keepsWorkflowLifetime?: true
 }

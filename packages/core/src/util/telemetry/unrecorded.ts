@@ -1,13 +1,16 @@
 import type { Telemetry } from '../../ports/telemetry.ts'
 
-/** Runs work through `telemetry.unrecorded`, or directly if the telemetry lacks it. */
+/**
+ * Runs `work` so that other instrumentations, such as that of a database driver, do not record its calls. If the
+ * telemetry lacks the method `unrecorded`, this simply calls `work`.
+ */
 export function unrecorded<T>(telemetry: Telemetry, work: () => T, ended?: AbortSignal): T {
   return telemetry.unrecorded === undefined ? work() : telemetry.unrecorded(work, ended)
 }
 
 /**
- * Like `unrecorded`, for connections shared with the application: a connection opened for the work is unrecorded only
- * until the work ends.
+ * Like `unrecorded`, but recording resumes when `work` ends. Use this with a pool that is shared with the
+ * application: if `work` opens a connection, the application's later calls on that connection must be recorded.
  */
 export async function unrecordedWhile<T>(telemetry: Telemetry, work: () => Promise<T>): Promise<T> {
   if (telemetry.unrecorded === undefined) return work()
@@ -15,7 +18,8 @@ export async function unrecordedWhile<T>(telemetry: Telemetry, work: () => Promi
   try {
     return await unrecorded(telemetry, work, ended.signal)
   } finally {
-    // Without a reason, each statement would create an error with a stack trace.
+    // Pass a reason, because `abort()` without one creates an error with a stack trace. That cost would be paid for
+    // every SQL statement.
     ended.abort('ended')
   }
 }

@@ -3,8 +3,9 @@ import { onNextTick } from './event-loop.ts'
 import { processWide } from '../process/process-wide.ts'
 
 /**
- * A clock on which a timer joins a pending one of the same duration. It may fire early, but never late. Loops that sleep
- * on it wake together, so that one query can serve them all.
+ * Wraps a clock so that timers with the same delay fire together. If a timer with that delay is already pending, a
+ * new timer fires when the pending one does. So a timer may fire early, but never late. Polling loops that sleep on
+ * this clock wake together, so that one query can serve them all.
  */
 export function alignedClock(clock: Clock): Clock {
   const pending = new Map<number, { readonly timer: Timer; readonly members: Set<{ run: () => void }> }>()
@@ -36,14 +37,20 @@ export function alignedClock(clock: Clock): Clock {
 
 const pollingClocks = processWide('pollingClocks', () => new WeakMap<Clock, Clock>())
 
-/** The one {@link alignedClock} of all polls on a clock. */
+/**
+ * Returns the {@link alignedClock} for `clock`. All polling loops in the process that use `clock` get the same one.
+ */
 export function pollingClock(clock: Clock): Clock {
   const aligned = pollingClocks.get(clock) ?? alignedClock(clock)
   pollingClocks.set(clock, aligned)
   return aligned
 }
 
-/** Serves the calls of one tick with one `read`. It starts after all of them, so no caller gets a stale result. */
+/**
+ * Returns a function that combines all calls made in the same tick of the event loop into one call of `read`, which
+ * receives all their keys. `read` starts only after those calls were made, so no caller gets a result that is older
+ * than its call.
+ */
 export function coalesce<TResult, TKey = void>(
   read: (keys: readonly TKey[]) => Promise<TResult>,
 ): (key: TKey) => Promise<TResult> {
