@@ -13,12 +13,12 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal | undefined
   /**
-   * With `true`, the call continues after the job is cancelled, and after the workflow's function has ended,
-   * for example because `Promise.all` has rejected. With `false`, the call makes no further attempt after the
-   * function has ended.
+   * With `true`, the call continues after the job is cancelled, and after the workflow's function has ended, for
+   * example because `Promise.all` has rejected. With `false`, the call makes no further attempt after the function
+   * has ended.
    *
-   * @defaultValue after the function has ended, a step still retries; any other call is dropped, with a
-   * warning for each job
+   * @defaultValue after the function has ended, a step still retries. Any other call is dropped, which means that it
+   * never continues. A warning names each job that drops a step or child.
    */
   readonly mustFinish?: boolean | undefined
 }
@@ -28,8 +28,9 @@ export interface ReceiveOptions extends CallOptions {
   /** Milliseconds after which the call returns `timedOut` if no signal has arrived. */
   readonly timeoutMs: number
   /**
-   * Closes the job to these signals: once this call has ended, `sendSignal` returns `alreadyEnded` for them.
-   * Later calls of `receive` still get the signals that were stored before.
+   * Makes the job refuse further signals of the contracts that this call waits for. Once this call has ended,
+   * `sendSignal` returns `alreadyEnded` for those contracts. Later calls of `receive` still get the signals that were
+   * already stored.
    *
    * @defaultValue false
    */
@@ -121,12 +122,11 @@ export type NoQueryResult<T> = 0 extends 1 & T
 declare const madeByLiteBus: unique symbol
 
 /**
- * The context of a workflow. Each step name can be used once per message, and again only after that step has
- * failed.
+ * The context of a workflow. Each step name can be used only once per message, except that the name of a step that
+ * has failed can be used again.
  *
- * When the workflow has to wait, its pending promises never settle, and the function is later called again
- * from its start. Only LiteBus creates this type, and minor releases add members, so test a workflow on a
- * test bus.
+ * When the workflow has to wait, its pending promises never settle, and the function is later called again from its
+ * start. Only LiteBus creates this type, and minor releases add members, so test a workflow on a test bus.
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
   ResumableContext<TTransaction>,
@@ -171,8 +171,8 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
     options?: WorkflowChildOptions<NoInfer<TInput>>,
   ) => Promise<ChildOutcome<TResult>[]>
   /**
-   * Returns the oldest signal from `sendSignal` that no other call has received. Waits up to `timeoutMs` if
-   * there is none yet.
+   * Returns the oldest signal that was sent to this workflow with `sendSignal` and that no other call has received.
+   * Waits up to `timeoutMs` if there is none yet.
    */
   readonly receive: {
     <T>(name: string, signal: MessageContract<T>, options: ReceiveOptions): Promise<Received<T>>

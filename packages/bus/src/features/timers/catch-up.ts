@@ -2,37 +2,59 @@ import type { Clock, Logger, Transport } from '@litebus/core'
 import { withTimeoutOr } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 
-/** The longest wait of due timers. After a crash, Kafka takes 30 seconds to reassign the partitions. */
+/**
+ * The longest time for which due timers are held back after an outage. It leaves room for Kafka, which takes 30
+ * seconds after a crash to reassign its partitions.
+ */
 export const catchUpLimitMs = 60_000
 /** How often the sources are checked while timers wait. */
 export const catchUpCheckMs = 500
-/** After a database outage, other instances take up to five seconds to retry the deliveries that they hold. */
+/**
+ * How long overdue timers keep waiting after the last failure of the store. Other instances may hold deliveries that
+ * they could not store during the outage, and they take up to five seconds to try again.
+ */
 const heldDeliveriesMs = 6000
-/** A longer delay between two passes means that the process or the database was frozen. */
+/**
+ * If the time between two passes of the scheduler exceeds the poll interval by more than this, the process or the
+ * database was frozen. That counts as an outage.
+ */
 const frozenMs = 10_000
 
-/** After an outage, holds timers back until the messages on the broker are in the inbox, so that no timeout overtakes its reply. */
+/**
+ * After an outage, holds due timers back until the messages that are waiting on the broker have reached the inbox.
+ * Without this delay, a timer that serves as a timeout could be handled before a reply that was sent in time.
+ */
 export interface CatchUp {
   /** Reports that the store was unavailable. */
   storeFailed(): void
   /**
-   * Whether timers are due but have to wait. Called on every pass, with the time of the store and the earliest due time. From
-   * `maxLateMs` on, they wait only for messages that the bus itself withholds.
+   * Returns true if timers are due, but must not fire yet. The scheduler calls this on every pass, with the current
+   * time of the store and the due time of the earliest timer.
+   *
+   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. They are
+   * then held only for the reason that {@link Receiving.withholds} describes.
    */
   holds(storeTime: number, dueAt: number, maxLateMs: number): Promise<boolean>
 }
 
-/** The way of replies into a store. */
+/** The components through which messages from the broker, such as replies, reach a store. */
 export interface Receiving {
   readonly ingresses: ReadonlyMap<string, Ingress>
-  /** For a partition: whether the bus itself keeps messages from it. Timers then wait without a limit. */
+  /**
+   * Set only for a partition. Returns true if the bus may be keeping messages for this partition elsewhere: in the
+   * home partition, or on the broker because a partition is down. While it returns true, the timers of this partition
+   * wait without a time limit.
+   */
   readonly withholds?: (() => Promise<boolean>) | undefined
 }
 
 /** Dependencies of a {@link CatchUp}. */
 export interface CatchUpParts extends Receiving {
   readonly transport: Transport | undefined
-  /** With it, the wait also lasts while the inbox has work that is older than `ageMs`. */
+  /**
+   * Returns whether the inbox has due or running messages that are older than `ageMs`. If this function is given,
+   * timers wait not only until the delayed messages are in the inbox, but also until they have been handled.
+   */
   readonly hasBacklog?: (ageMs: number) => Promise<boolean>
   readonly pollMs: number
   readonly clock: Clock
@@ -42,7 +64,7 @@ export interface CatchUpParts extends Receiving {
 interface Outage {
   readonly storeTime: number
   readonly at: number
-  /** By when the messages that it has delayed were in the inbox. */
+  /** The monotonic time by which the messages that the outage has delayed had reached the inbox. */
   storedAt?: number
 }
 
@@ -52,20 +74,26 @@ interface SourceCheck {
   readonly inFlight: number
   /** Undelivered messages, if the broker counts them exactly. */
   readonly ready: number | undefined
-  /** Their exact or estimated number. Infinite if the broker has not answered. */
+  /** The exact or estimated number of undelivered messages. Infinite if the broker has not answered. */
   readonly backlog: number
 }
 
 const isDown = ({ state, pausedBy }: Ingress): boolean =>
   state === 'paused' ? pausedBy.includes('store') : state !== 'consuming'
 
-/** Whether a source was empty at one check, and all its deliveries were stored by the next. Without an exact count, it must also be silent. */
+/**
+ * Compares two consecutive checks of a source, and returns true if its backlog has reached the inbox. That requires
+ * all of the following:
+ * - The source was empty at the earlier check.
+ * - This instance has by now settled as many deliveries as it had received at the earlier check.
+ * - If the broker gives no exact count of its messages, no delivery has arrived between the two checks.
+ */
 function isDrained(before: SourceCheck | undefined, { deliveries, inFlight }: SourceCheck): boolean {
   if (before === undefined || before.backlog > 0 || deliveries - inFlight < before.deliveries) return false
   return before.ready !== undefined || deliveries === before.deliveries
 }
 
-/** Creates the catch-up of one bus. Its start counts as the end of an outage. */
+/** Creates the {@link CatchUp} of one bus. The start of the bus is treated like the end of an outage. */
 export function createCatchUp({
   ingresses,
   withholds,
@@ -75,13 +103,19 @@ export function createCatchUp({
   clock,
   logger,
 }: CatchUpParts): CatchUp {
-  /** The last sign of an outage, by the store's clock and by the monotonic one. All other times are monotonic. */
+  /**
+   * When an outage was last noticed, by the store's clock (`storeTime`) and by the monotonic clock (`at`). The times
+   * in the variables below are all monotonic.
+   */
   let outage: Outage | undefined
   let last: { readonly at: number; readonly checks: readonly SourceCheck[] } | undefined
   let observedAt = Number.NEGATIVE_INFINITY
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
-  /** The smallest backlog since the bus has withheld messages. The limit starts again whenever it falls. */
+  /**
+   * The smallest backlog that was seen on the broker since `isWithheld` last returned true. Each time the backlog
+   * reaches a new low, `catchUpLimitMs` starts again, so timers keep waiting while the backlog shrinks.
+   */
   let leastBacklog: number | undefined
   let hasWarned = false
 
@@ -121,7 +155,8 @@ export function createCatchUp({
     last = { at: clock.monotonic(), checks }
     const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
     if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
-    // A timer that became due after the outage waits only for a backlog that is certain.
+    // `isOverdue` is false if the timer became due only after the outage. For such a timer, the first check is
+    // enough, provided that no source reports an exact count of undelivered messages above zero.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
   }
@@ -137,7 +172,8 @@ export function createCatchUp({
     storeFailed() {
       failedAt = clock.monotonic()
       observedAt = Number.NEGATIVE_INFINITY
-      // No timer could fire when the limit was reached, so the wait starts again.
+      // If the timers have already waited for `catchUpLimitMs`, this failure of the store has kept them from firing.
+      // It is a new outage, so their wait starts again from zero.
       if (isOverLimit(heldSince)) heldSince = undefined
     },
     async holds(storeTime, dueAt, maxLateMs) {
@@ -157,7 +193,8 @@ export function createCatchUp({
       observedAt = at
       if (outage === undefined) return false
       if (dueAt > storeTime) {
-        // Other instances have fired the timers, or none was due. The next ones get a wait of their own.
+        // No timer is due: either other instances have fired the timers, or none was due before. Resets the wait, so
+        // that the next timers that become due can be held for the whole of `catchUpLimitMs`.
         last = heldSince = undefined
         return isOverLimit(outage.at) && end()
       }

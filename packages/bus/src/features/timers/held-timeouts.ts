@@ -1,30 +1,49 @@
 /*
- * After an outage, the answer for which a workflow waits may be on the broker, or in the inbox before the handler that passes
- * it on. A timeout shares no ordering key with that message, so it waits until both backlogs are gone.
+ * Delays the timeouts of workflows after an outage.
+ *
+ * A workflow can wait for a signal or a child job with a timeout. After an outage, the message that would end this
+ * wait may still be on the broker. It may also be in the inbox, waiting for the handler that would send the signal.
+ * That message and the timeout share no ordering key, so the timeout could be handled first. To prevent that, a due
+ * timeout is held until the backlogs on the broker and in the inbox are gone.
  */
 import type { ServiceInstance, WorkflowStore } from '@litebus/core/adapter'
 import { createKeyedQueue } from '@litebus/core/internal'
 import { createCatchUp, type CatchUp, type CatchUpParts } from './catch-up.ts'
 
-/** Further workflows are held too, but have to ask again by themselves. */
+/**
+ * The maximum number of held workflows that are remembered, in order to wake them when the backlog is gone. The
+ * timeouts of further workflows are held too, but those workflows continue only at their own next call of `holds`.
+ */
 const maxWoken = 1000
 const maxReported = 20
-/** A workflow asks for its sender every second, so one that has been silent for this long has continued. */
+/**
+ * How long an entry of `recordSender` is reported without being renewed. While a workflow waits for the sender of a
+ * signal to commit, it calls `recordSender` every second. If the calls stop, the workflow has continued.
+ */
 const senderSilenceMs = 10_000
 
 /** Keeps the timeouts of signals and child jobs from overtaking the work that an outage has delayed. */
 export interface HeldTimeouts extends Pick<CatchUp, 'storeFailed'> {
-  /** Whether a timeout of this row, which is due, has to wait. */
+  /** Returns true if the due timeout of the workflow with this message id must not take effect yet. */
   holds(id: string, dueAt: number): Promise<boolean>
-  /** Called on every pass of the scheduler. Wakes the held rows once they may continue, and returns whether any are left. */
+  /**
+   * Called on every pass of the scheduler. Returns true if timeouts are still held. Otherwise wakes the workflows
+   * whose timeouts were held, and returns false.
+   */
   pass(maxLateMs: number): Promise<boolean>
-  /** Records for operators whether a wait of this row has found a transaction that is sending it a signal. */
+  /**
+   * Records for operators whether the workflow with this message id is waiting for an open transaction that is
+   * sending it a signal.
+   */
   recordSender(id: string, isOpen: boolean): void
-  /** The waits that are held, for the report of the instance. */
+  /**
+   * Lists the workflows that are held by a backlog or by an uncommitted signal. The instance reports them to
+   * operators.
+   */
   report(): NonNullable<ServiceInstance['heldWaits']>
 }
 
-/** Creates them for one store of a bus. */
+/** Creates the {@link HeldTimeouts} for one store of a bus. */
 export function createHeldTimeouts(
   workflows: Pick<WorkflowStore, 'hasBacklog' | 'wake'>,
   parts: CatchUpParts,
@@ -36,7 +55,7 @@ export function createHeldTimeouts(
     ...parts,
     hasBacklog: (ageMs) => workflows.hasBacklog(ageMs, [...held.keys()]),
   })
-  /** Timeouts that were due by this time have had their wait. */
+  /** When held timeouts were last released. A timeout that was due by this time is not held again. */
   let releasedAt = Number.NEGATIVE_INFINITY
   const isHeld = (maxLateMs: number): Promise<boolean> =>
     catchUp.holds(clock.now(), Math.min(...held.values()), maxLateMs)

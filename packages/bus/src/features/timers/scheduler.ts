@@ -26,19 +26,25 @@ import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
 
 const pruneEveryMs = 600_000
-/** Wait after a pass in which the due timers were locked by others. */
+/** The delay before the next pass, if the due timers could not be fired because other transactions had locked them. */
 const lockedMs = 100
 
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
 export interface Scheduler {
-  /** Its schedules, whether its last pass held due timers back, and up to ten failures that could not be stored. */
+  /**
+   * Returns the scheduler's part of the description of this instance: its schedules, whether the last pass held due
+   * timers back, the held workflows, and up to ten failures of ticks that could not be recorded in the store.
+   */
   readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'heldWaits' | 'findings'>
   /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
   pass(offsetMs?: number): Promise<number>
-  /** Runs passes until nothing is due, or until a monotonic time. With `isRepeated`, held timers can wait for the next drain. */
+  /**
+   * Runs passes until nothing is due, or until the monotonic time `deadline`. `isRepeated` says that further drains
+   * will follow, as with `runOnce`. Timers that are held back after an outage can then be left to a later drain.
+   */
   drain(deadline: number, isRepeated: boolean): Promise<void>
   readonly timeouts: Pick<HeldTimeouts, 'holds' | 'recordSender'> | undefined
-  /** They wait for `start`. */
+  /** The periodic tasks of the scheduler. They begin to run only after `start` has finished. */
   readonly tasks: readonly Task[]
   start(): Promise<void>
   stop(budget: StopBudget): Promise<void>
@@ -111,7 +117,9 @@ export function createScheduler<TTransaction>(
         () => true,
         () => false,
       )
-      // The store may have returned since the failure, so only a second one proves a fault of its own.
+      // A successful probe does not prove that only this operation is failing, because the store may have recovered
+      // just after the error. So the error is logged only when the operation fails a second time while the probe
+      // succeeds.
       const isRepeat = isUp && failedWhileUp.has(name)
       if (isUp) failedWhileUp.add(name)
       else failedWhileUp.clear()
@@ -146,7 +154,9 @@ export function createScheduler<TTransaction>(
       const isHeld = (await catchUp?.holds(now, nextTimerAt, maxLateMs)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
-      // No reply has the ordering key of a unique job, so none has to precede it.
+      // Timers are held so that they do not overtake a reply with the same ordering key. No reply has the ordering
+      // key of a unique job, so unique jobs are fired even while the other timers are held, if the store supports
+      // that.
       if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
         waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
@@ -163,7 +173,10 @@ export function createScheduler<TTransaction>(
       return { waitMs, isHeld: isHeld || holdsTimeouts }
     })
   const inOrder = createKeyedQueue()
-  /** Beside a background pass, that of a drain would find the timers locked. */
+  /**
+   * Runs one pass at a time. If a pass of `drain` ran at the same time as a pass of the background task, it would
+   * find the due timers locked, and could not fire them.
+   */
   const passOnce: typeof runPass = async (how) => inOrder('pass', () => runPass(how))
   const pass = async (offsetMs = 0): Promise<number> => (await passOnce({ offsetMs })).waitMs
   const warnOfIgnoredTimers = async (): Promise<void> => {
@@ -197,7 +210,8 @@ export function createScheduler<TTransaction>(
       findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     }),
     async drain(deadline, isRepeated) {
-      // The other half of the time is left for the handlers.
+      // Waits for held timers during the first half of the remaining time, so that the second half is left for their
+      // handlers. After `holdUntil`, timers that are overdue by `maxLateMs` are fired despite the backlog.
       const holdUntil = (clock.monotonic() + deadline) / 2
       while (clock.monotonic() < deadline && !stopping.signal.aborted) {
         const isEarly = clock.monotonic() < holdUntil
@@ -220,7 +234,8 @@ export function createScheduler<TTransaction>(
       }),
     async stop(budget) {
       stopping.abort()
-      // A pass is atomic, so it need not be awaited for long.
+      // Waits only briefly for a running pass. Its writes are atomic, so an interrupted pass leaves nothing half
+      // done.
       if (running !== undefined)
         await withTimeoutOr(running, { clock, limitMs: Math.min(500, budget.graceMs) }, undefined)
     },

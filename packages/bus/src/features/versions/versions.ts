@@ -19,7 +19,11 @@ export function createVersions<TTransaction>({
   return { describe: () => ({ ignores, results }) }
 }
 
-/** Warns of options under which an event can be handled once in each version, and of entries that have no effect. */
+/**
+ * Logs warnings about options that concern contract versions. One warning is for an event that is published in
+ * several versions, because a subscriber could handle it once per version. The others are for entries of
+ * `ignoreVersions` and `ignore` that have no effect.
+ */
 export function warnOfVersions<TTransaction>({ options, groups }: BusPlan<TTransaction>): void {
   const logger = isolateLogger(options.logger)
   for (const [contractName, { length }] of Map.groupBy(options.publishes, ({ name }) => name))
