@@ -52,9 +52,9 @@ export function createHandlerWrapper<TTransaction>(
   const shared = { reportProgress: refuseProgress, ...earlierStepEntries(steps) }
 
   /**
-   * Adds the methods of the bus to the context of a message, or to each context of a batch. After that, runs
-   * the function `call`, in such a way that any use of the bus inside that function knows the handler's
-   * group, partition, rerun and transaction.
+   * Adds the methods of the bus to the context of a message, or to each context of a batch, and then runs `call`.
+   * While `call` runs, the handler's group, partition, rerun and transaction are kept in the async context, where
+   * methods such as `bus.send` find them.
    */
   function runHandler(
     group: string,
@@ -78,8 +78,9 @@ export function createHandlerWrapper<TTransaction>(
   }
 
   /**
-   * Runs a batch handler. The batch is split wherever `rerunId` changes, because each rerun has its own
-   * limits on sends, and `bus.send` cannot tell to which message of a batch it belongs.
+   * Runs a batch handler. The batch is split wherever `rerunId` changes, so that each call of the handler belongs to
+   * at most one rerun. This is needed because each rerun has its own list of the contracts that may be sent, and
+   * `bus.send` cannot tell for which message of a batch it is called.
    */
   function runBatch(
     group: string,

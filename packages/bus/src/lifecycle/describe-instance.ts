@@ -48,7 +48,8 @@ export function describeInstance<TTransaction>(
     schedules: [],
     holdsTimers: false,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
-    // A worker with a filter takes no messages of others.
+    // Instances compare `handles` to detect a second service that would take their messages from the same tables. A
+    // worker with the filter `contracts` leases only the listed contracts, so it is no such risk, and reports none.
     handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
     sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
   })
@@ -72,8 +73,11 @@ export function describeInstance<TTransaction>(
 }
 
 /**
- * Logs what a bus works on, once its last part has started. The default logger drops `info`, but prints this line for a
- * service that has called `run`. Scripts and tests stay silent.
+ * Wraps the last part of a bus, so that the line "bus started" is logged once that part has started.
+ *
+ * The line has the level `info`, which the default logger does not print. If the application has called `run` and
+ * uses the default logger, the level is `warn` instead. So a service prints the line, while scripts and tests that
+ * call `start` stay silent.
  */
 export function withStartLine<TTransaction>(
   part: HostedPart,

@@ -26,7 +26,9 @@ import type { Task } from '../background/tasks.ts'
 
 const healthMs = 15_000
 const surveyMs = 30_000
-/** The checks that search tables and catalogs are costly. */
+/**
+ * The interval of the search for problems. It is long because those checks scan tables and catalogs, which is costly.
+ */
 const inspectionMs = 900_000
 const timingWindowMs = 300_000
 const checks: readonly Finding['check'][] = [
@@ -40,7 +42,10 @@ const checks: readonly Finding['check'][] = [
 
 type Kind = Pick<Finding, 'check' | 'severity'>
 
-/** The number of problems of each kind. Their texts can name keys and tenants, and are not stored. */
+/**
+ * The number of problems of each kind. Only the numbers are stored, because the text of a problem can name keys and
+ * tenants.
+ */
 type Tally = Partial<Record<`${Finding['check']} ${Finding['severity']}`, number>>
 
 interface Survey {
@@ -49,19 +54,28 @@ interface Survey {
   readonly timings?: readonly TimingSum[]
 }
 
-/** What `doctor` reports for a partition that it cannot read. */
+/**
+ * The problem that is counted while the store cannot be read. `litebus doctor` reports the same for an unreadable
+ * partition.
+ */
 const unavailable: Tally = { 'schema error': 1 }
 
 /** Watches the health of an instance and the progress of its service, and stores the history. */
 export interface Monitor {
-  /** Adds the gauges to a part, which is then degraded while work is stalled. A restart would not help, so it stays up. */
+  /**
+   * Wraps a part, so that the monitor's gauges are registered while that part runs. While work is stalled, the health
+   * of the part is `degraded`. It is not `down`, because restarting the process would not end the stall.
+   */
   attachTo(part: HostedPart): HostedPart
   readonly tasks: readonly Task[]
   /** The parts that failed the last health check. */
   downParts(): NonNullable<ServiceInstance['downParts']>
 }
 
-/** Creates the monitor. One instance reads for all, and only a bus with telemetry reads what just the gauges need. */
+/**
+ * Creates the monitor. The searches for stalls and problems run on one instance at a time, and the other instances
+ * use the stored result. Data that only the gauges need is read only if the bus has telemetry.
+ */
 export function createMonitor<TTransaction>(
   { options, storage, groups, partition }: BusPlan<TTransaction>,
   health: () => Promise<HealthReport>,
@@ -82,7 +96,8 @@ export function createMonitor<TTransaction>(
 
   const checkHealth = async (): Promise<void> => {
     const { parts } = await health()
-    // A reason changes with each attempt, and every change is written to the registry.
+    // Leaves out the `reason` of each part. That text changes with each attempt to recover, and every change of
+    // `down` causes a write to the instance registry.
     down = parts
       .filter(({ status }) => status === 'down')
       .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
@@ -127,7 +142,8 @@ export function createMonitor<TTransaction>(
   const compareWithHome = async (): Promise<Kind[]> => {
     if (!control || !homeControl || control === homeControl) return []
     const own = await controlsOf(control)
-    // Home reports its own outage.
+    // If the home partition cannot be read, no difference is reported, because home's own monitor reports that
+    // outage.
     return own === (await controlsOf(homeControl).catch(() => own))
       ? []
       : [{ check: 'workers', severity: 'warning' }]
@@ -138,7 +154,9 @@ export function createMonitor<TTransaction>(
       tallyOf([...(await findProblems(source, { skipsLive: true })), ...(await compareWithHome())]),
     )
     inspected = result?.value ?? {}
-    // The other instances follow the result closely, so that they do not prolong an alert.
+    // If another instance has run the search and found problems, this instance reads the stored result again after a
+    // minute instead of `inspectionMs`. Otherwise its gauges would keep an alert active long after a newer search has
+    // found the problems solved.
     return result?.isOwn === true || Object.keys(inspected).length === 0 ? undefined : 2 * surveyMs
   }
   const problemsOf = (kind: keyof Tally): number =>

@@ -13,17 +13,23 @@ const renewMs = 15_000
 const retryMs = 3000
 const ttlMs = 45_000
 const remindMs = 600_000
-/** Neither a start nor a stop waits longer for the registry. */
+/** The longest time for which `start` and `stop` wait for the instance registry. */
 const limitMs = 1000
 
 /** The registration of a bus. */
 export interface ServicePart {
   readonly part: HostedPart
-  /** Renews the registration, and records a change of state, such as a pause, at the next tick. */
+  /**
+   * The periodic task that renews the registration. If the state of the instance changes, for example by a pause, the
+   * task records the change within about a second.
+   */
   readonly task: Task
-  /** Resolves when the latest check has ended. A check can move stranded messages to the groups of this instance. */
+  /**
+   * Resolves when the latest renewal of the registration has ended. A renewal can add work for this instance: it
+   * moves messages that were left in a handler's former group to the handler's current group.
+   */
   checked(): Promise<unknown>
-  /** Whether another instance was running at the last check. */
+  /** Whether another instance was running when the registration was last renewed. */
   hasPeers(): boolean
   /** Registers this instance now, and returns the other ones. */
   readonly findPeers: () => Promise<readonly ServiceInstance[]>
@@ -37,8 +43,8 @@ interface ServiceParts {
 }
 
 /**
- * Registers a bus with its storage. Its health is degraded while another service uses the same tables, since the worker
- * and the relay of each would take messages of the other.
+ * Registers a bus in the instance registry of its storage. The health of the bus is degraded while another service
+ * uses the same tables, because the worker and the relay of each service would take the other service's messages.
  */
 export function createServicePart<TTransaction>(
   registry: InstanceRegistry,
@@ -92,7 +98,8 @@ export function createServicePart<TTransaction>(
       if (other === undefined && isShared) logger.info('no other service uses the schema any more')
       isShared = other !== undefined
       if (own.handles.length > 0) warnOfIdleGroups()
-      // Also without `service`: another process may publish to these handlers.
+      // The subscriptions are recorded even if the bus has no option `service`, because another process may need them
+      // to publish events to the handlers of this bus.
       await subscriptions.reconcile(findPeers)
       warnOfOldPeers()
       const until = clock.monotonic() + renewMs
@@ -100,7 +107,7 @@ export function createServicePart<TTransaction>(
         if (stopping.signal.aborted || clock.monotonic() > until) return 0
       return clock.monotonic() + renewMs
     } catch (error) {
-      // The worker and the relay report an unavailable store.
+      // Logged only at debug level, because the worker and the relay already report an unavailable store.
       logger.debug('the instance could not be registered', errorFields(error))
       return clock.monotonic() + retryMs
     }
@@ -112,7 +119,8 @@ export function createServicePart<TTransaction>(
   }
   const withdraw = async (): Promise<void> => {
     const wasStarted = (await checking) !== undefined
-    // The next release may no longer say that a subscription has ended.
+    // Tries once more to remove the subscriptions that this release has replaced or ended. The next release may no
+    // longer have the option that ends them, such as an entry in `ignore`, and would then keep them.
     if (wasStarted && [...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
       await subscriptions.reconcile(findPeers).catch(() => undefined)
     await registry.withdraw(own.id)
@@ -126,7 +134,8 @@ export function createServicePart<TTransaction>(
     },
     async stop({ graceMs }) {
       stopping.abort()
-      // `prepare` registers an instance without starting it, and others would leave its messages alone until that expires.
+      // Withdraws the registration even if the bus was never started, because `prepare` also registers the instance.
+      // Until a leftover registration expires, other instances would assume that this one still handles its messages.
       withdrawn = (checking && withdrawn) ?? withdraw()
       await withTimeoutOr(withdrawn, { clock, limitMs: Math.min(limitMs, graceMs) }, undefined)
     },
@@ -140,7 +149,11 @@ export function createServicePart<TTransaction>(
   }
 }
 
-/** Apart from what operators have set, the reports of processors change all the time, and wait for the next renewal. */
+/**
+ * Returns the part of an instance's description in which a change is written to the registry at once. Of the reports
+ * of the processors, it includes only the settings that operators control. The rest of those reports changes all the
+ * time, and is written only at the next regular renewal.
+ */
 function stateOf({ processors = [], ...instance }: ServiceInstance): object {
   return {
     ...instance,
@@ -149,8 +162,14 @@ function stateOf({ processors = [], ...instance }: ServiceInstance): object {
 }
 
 /**
- * Without a name, releases of one service are recognized by an overlap in their sources, handlers or sends. The first of these that both instances have
- * decides. Instances without a common role, such as a web process and a worker, take nothing from each other.
+ * Returns true if two instances belong to different services.
+ *
+ * If both have a service name, the names decide. Otherwise, the function takes the first of the lists `sources`,
+ * `handles` and `sends` that has entries in both instances. If the two instances have no entry of that list in
+ * common, they belong to different services.
+ *
+ * If no list has entries in both, the result is false. Such instances, for example a web process that only sends and
+ * a worker that only handles, take no messages from each other.
  */
 function isOtherService(a: ServiceInstance, b: ServiceInstance): boolean {
   if (a.service !== undefined && b.service !== undefined) return a.service !== b.service

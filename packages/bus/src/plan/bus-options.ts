@@ -319,8 +319,9 @@ const shape: OptionShape<BusOptions<never>> = {
 }
 
 /**
- * The defaults that a bus uses for `worker` and `relay` instead of a processor's own defaults. `abortWaitMs`
- * applies to a stop with a `graceMs`. The processors validate both options.
+ * Defaults for two options of `worker` and `relay`. In a bus, they replace the defaults of the standalone processors.
+ * The default of `abortWaitMs` is for a processor that has a `graceMs`. The values are not validated here, because
+ * the processors validate them.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),

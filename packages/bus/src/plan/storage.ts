@@ -65,8 +65,7 @@ export interface CompleteTimers<TTransaction> extends Required<
 }
 
 /**
- * The features that a storage may lack, and for which the bus has to check, because no fallback can replace
- * them.
+ * The optional features of a storage that no fallback can replace. The bus checks for such a feature before using it.
  */
 type Capability =
   | keyof typeof refusals
@@ -157,8 +156,8 @@ export function capabilitiesOf<TTransaction>(storage: BusStorage<TTransaction>):
 }
 
 /**
- * Adds fallbacks for the members that a storage lacks. With a `profile`, this is done for the part of the
- * storage that belongs to that service.
+ * Adds fallbacks for the members that a storage lacks. If `profile` names a service, the result is based on that
+ * service's own storage, as returned by `base.forService`.
  */
 export function completeStorage<TTransaction>(
   base: BusStorage<TTransaction>,
@@ -248,7 +247,7 @@ function completeTimers<TTransaction>(store: TimerStore<TTransaction>): Complete
   return {
     async set(timer, transaction) {
       if (!(timer instanceof Promise)) return store.set(timer, transaction)
-      // A store that refuses the transaction never awaits the timer.
+      // Prevents an unhandled rejection: if the store refuses the transaction, it never awaits the promise `timer`.
       timer.catch(() => undefined)
       return transaction === undefined || store.setWhenReady === undefined
         ? store.set(await timer, transaction)

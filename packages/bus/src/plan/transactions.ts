@@ -78,9 +78,10 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work` and then all nested transactions, so that writes can join the outer transaction until the
- * nested ones have ended. That is necessary because a nested transaction may be waiting for such a write. It
- * adds no delay, since the commit waits for the nested transactions anyway.
+ * Awaits `work`, and then all transactions that are nested in the transaction of `work`. Writes can join the outer
+ * transaction only until this function returns. They must be able to do so while a nested transaction runs, because
+ * the nested transaction may be waiting for such a write. This adds no delay, since the commit waits for the nested
+ * transactions anyway.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work
@@ -198,8 +199,9 @@ export function createTransactions<TTransaction>(
       if (origin === undefined || options.transaction !== undefined) return next()
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
-        // The store decides whether the handler's transaction is still open. The store accepts a write that
-        // follows one of the handler's statements, even after the handler has returned.
+        // Asks the store whether the handler's transaction is still open, because that transaction can outlast the
+        // handler. If a statement of the handler is still running when the handler returns, the store also accepts a
+        // write that is made right after that statement.
         const isOpen =
           !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())

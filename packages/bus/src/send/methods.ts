@@ -78,8 +78,8 @@ export function createSenders<TTransaction>({
   const method =
     (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
     (contract, message, given) => {
-      // The function that joins a batch is taken out of the options, because middleware may reuse those
-      // options for a message of its own.
+      // `joinBatch` adds this message to the write of its batch. It is moved out of the options, because middleware
+      // may reuse those options to send another message, which must not become part of the batch.
       const { [joinBatchKey]: joinBatch, ...options }: MaybeInBatch<SendOptions<TTransaction>> = {
         ...(from && { from }),
         ...given,

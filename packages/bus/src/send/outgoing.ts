@@ -5,7 +5,7 @@ import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@
 import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/core/adapter'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 
-/** A message between the call and its write. */
+/** A message that was passed to a method such as `send`, and is not stored yet. */
 export type Outgoing<TTransaction> = MaybeInBatch<OutgoingMessage<TTransaction>> & {
   /**
    * The partition in which the message is stored. Set after the middleware, and only with a partitioned
@@ -13,8 +13,8 @@ export type Outgoing<TTransaction> = MaybeInBatch<OutgoingMessage<TTransaction>>
    */
   readonly partition?: string
   /**
-   * Set if the message must not be stored, because it is sent in a rerun whose `sends` list does not name its
-   * contract.
+   * Set if the message must not be stored. That is the case if a handler sends it during a rerun, and its contract is
+   * not among those that the operator has allowed the rerun to send.
    */
   readonly isWithheld?: true
 }
@@ -23,8 +23,8 @@ export type Outgoing<TTransaction> = MaybeInBatch<OutgoingMessage<TTransaction>>
 export type Write<TTransaction> = (outgoing: Outgoing<TTransaction>) => Promise<SendReceipt>
 
 /**
- * The key of the option in which a call of `send` carries the {@link JoinBatch} of its batch. As an option,
- * it also passes through an application's wrappers of `send`.
+ * The key of an internal option of `send`. `sendBatch` calls `send` once per message, and passes a {@link JoinBatch}
+ * function under this key. Because the function is in the options, it still arrives if the application wraps `send`.
  */
 export const joinBatchKey: unique symbol = Symbol.for('litebus.batchSlot')
 
@@ -100,9 +100,9 @@ export function uniqueKeyOf({
 }
 
 /**
- * Throws if the caller has passed an option that contradicts `uniqueKey`. This runs before the middleware,
- * and so checks only the caller's options. A unique job is stored as a timer, and the options that middleware
- * adds are treated as they are for any timer.
+ * Throws if the caller has combined `uniqueKey` with one of the options in `excludedByUniqueKey`. This runs before
+ * the middleware, so middleware can still add such an option without an error. A unique job is stored as a timer, and
+ * the added option then has the same effect as on a call of `schedule`.
  */
 export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   if (uniqueKeyOf(outgoing) === undefined) return outgoing

@@ -1,6 +1,7 @@
 /*
- * Applies the `sends` list of a rerun: the listed contracts are sent as new messages, and all others are
- * withheld. `features/reruns/reruns.ts` explains reruns.
+ * Applies the `sends` list of a rerun. In that list, the operator names the contracts that the handlers may send
+ * while they run again. Messages of the listed contracts are sent as new messages, and all others are withheld.
+ * `features/reruns/reruns.ts` explains reruns.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerIdentity } from '@litebus/core/adapter'

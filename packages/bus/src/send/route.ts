@@ -30,7 +30,7 @@ import { distinct, type BusPlan } from '../plan/plan.ts'
 import type { Subscriptions } from '../subscriptions/subscriptions.ts'
 import { joinBatchKey, type Outgoing, type RoundWriter, type Write, type Written } from './outgoing.ts'
 
-/** Chooses the write of a message by its contract. */
+/** Returns the function that stores a message, chosen by the message's contract. */
 export type Route<TTransaction> = (outgoing: Outgoing<TTransaction>) => Write<TTransaction>
 
 /**
@@ -74,15 +74,16 @@ export function createRoute<TTransaction>(
   }
 }
 
-/** The writes for the service's own handlers: one row per subscribed group. */
+/** Creates the functions that store a message in the inbox, with one row for each group that subscribes to it. */
 function inboxWrites<TTransaction>(
   { options, storage, local, sharesSubscriptions }: BusPlan<TTransaction>,
   subscriptions: Subscriptions,
   store: WriterOptions<TTransaction>['store'],
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
-  // A bus that shares subscriptions keeps refreshing them. Any other bus has a single group, but still reads
-  // the recorded subscriptions once, because its handlers may have moved to that group from another group.
+  // If the bus shares its subscriptions with other instances through the storage, it keeps reading them again.
+  // Otherwise the bus has a single group, and reads the recorded subscriptions only once. That one read is needed
+  // because its handlers may have moved from another group, whose name still determines the ids of their rows.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]
@@ -105,7 +106,9 @@ function inboxWrites<TTransaction>(
   }
 }
 
-/** The writes of events and commands. Topics with the same size limit share a writer. */
+/**
+ * Creates the functions that store events and commands in the outbox. Topics with the same size limit share a writer.
+ */
 function topicWrites<TTransaction>(plan: BusPlan<TTransaction>): (topic: string) => Write<TTransaction> {
   const { options, storage, commands } = plan
   const target = {
@@ -236,8 +239,8 @@ export function createAppend<TTransaction>(
   })
   const write = writeThrough(writer, bus)
   /**
-   * Returns the receipt for a message that a rerun withholds, without storing it. The id is the same as in a
-   * retry of the original message.
+   * Returns the receipt for a message that a rerun withholds, without storing it. The receipt has the id that the
+   * same send would get outside a rerun, in an ordinary attempt of the handler.
    */
   const withhold: Write<TTransaction> = async (outgoing) => {
     const message = await writer.prepare(outgoing)

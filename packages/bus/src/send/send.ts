@@ -13,7 +13,7 @@ import { selectForRerun } from './rerun-sends.ts'
 import type { Route } from './route.ts'
 import { attributeToStep, inStepTransaction } from './step-sends.ts'
 
-/** The writes to one store. */
+/** The functions that write messages to one store. */
 export interface Destination<TTransaction> {
   readonly route: Route<TTransaction>
   /** Stores a message with a `uniqueKey`, as a timer. */
@@ -28,7 +28,7 @@ export type SetPartition<TTransaction> = (
   outgoing: Outgoing<TTransaction>,
 ) => Outgoing<TTransaction> | Promise<Outgoing<TTransaction>>
 
-/** Checks and records the messages of a test bus, and decides whether to call their write. */
+/** A hook with which a test bus checks and records each outgoing message. It decides whether to call `write`. */
 export type Intercept<TTransaction> = (
   outgoing: Outgoing<TTransaction>,
   write: Write<TTransaction>,
@@ -44,8 +44,8 @@ interface SendParts<TTransaction> {
       }
     | undefined
   /**
-   * Records the jobs that are sent in a transaction of the application, so that the bus can notice if the
-   * application waits for the result of a job that it has not committed yet. Set only in a service with jobs.
+   * Records each job that the application sends inside a transaction. The bus can then notice if the application
+   * waits for the job's result before it has committed that transaction. Set only in a service with jobs.
    */
   readonly noteJob:
     ((outgoing: Outgoing<TTransaction>, sending: Promise<SendReceipt>) => Promise<SendReceipt>) | undefined
@@ -54,7 +54,10 @@ interface SendParts<TTransaction> {
 
 /** The sends of one bus. */
 export interface Send<TTransaction> {
-  /** Sends a message to the inbox or the outbox. A call for a timer passes its own `write`. */
+  /**
+   * Sends a message to the inbox or the outbox. Methods such as `schedule` and `cancel` pass their own `write`, which
+   * goes to the timer store instead.
+   */
   message(outgoing: Outgoing<TTransaction>, write?: Write<TTransaction>): Promise<SendReceipt>
   /** Sends a signal. */
   signal(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt>
@@ -108,8 +111,8 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 4. Drops a call for a timer if a rerun withholds it. Any other withheld message continues to its route,
-   *    which computes its id without storing it.
+   * 4. Handles the messages that a rerun withholds, and calls `write`. A withheld call that would change a timer is
+   * dropped here. Any other withheld message is still passed to `write`, which computes its id without storing it.
    */
   function store(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     if (outgoing.isWithheld && isForTimer(outgoing)) return dropped()

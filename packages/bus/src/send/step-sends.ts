@@ -29,8 +29,9 @@ export function isInStep({ sent }: HandlerContext): boolean {
 }
 
 /**
- * Makes the running step the sender of a message that is sent through the handler's context. With
- * `hasBusSends`, this also applies to a message that is sent through the bus itself.
+ * If a running step sends a message through the context of its workflow, replaces that context in `from` with the
+ * step's own context. If the step has `hasBusSends`, a message that it sends with `bus.send` gets the step's context
+ * too.
  */
 export function attributeToStep<TTransaction>(
   outgoing: Outgoing<TTransaction>,

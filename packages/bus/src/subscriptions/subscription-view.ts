@@ -1,27 +1,32 @@
 /*
- * Decides which groups get a contract while several releases of a service exist.
+ * Decides which handler groups get the messages of a contract while several releases of a service exist.
  *
- * The ids of a group's rows derive from the lineage of its subscription: the name of the first group that had the
- * handler. A handler takes its lineage along when it moves, so the unique indexes of the inbox recognize a duplicate
- * whichever release writes it. Two subscriptions with one lineage are the same handler in two releases.
+ * Each subscription has a lineage: the name of the first group that had its handler. The ids of a group's inbox rows
+ * are derived from the lineage, and a handler keeps its lineage when it moves to another group.
+ *
+ * Example: a handler moves from `default` to `mail`. The old release stores a message for `default`, and the new
+ * release stores the same message for `mail`. Both subscriptions have the lineage `default`, so both rows get the
+ * same id, and the unique indexes of the inbox recognize the duplicate.
+ *
+ * Two subscriptions with the same lineage therefore stand for the same handler in two releases.
  */
 import type { GroupSubscription, SubscriptionSnapshot } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 
 export interface Subscription extends GroupSubscription {
   readonly lineage: string
-  /** 0 until it is recorded. */
+  /** Milliseconds since the subscription was recorded in the storage, or 0 if it is not recorded yet. */
   readonly ageMs: number
 }
 
 /** The subscriptions to one contract, as one instance sees them. */
 export interface ContractView {
-  /** Those of this instance. */
+  /** The subscriptions of this instance's own handlers. */
   readonly own: readonly Subscription[]
   readonly recorded: readonly Subscription[]
-  /** Those for which this instance writes rows, the default group first. */
+  /** The subscriptions for which this instance stores a copy of each message, the default group first. */
   readonly current: readonly Subscription[]
-  /** Recorded ones that this release has replaced or removed. */
+  /** The recorded subscriptions that this release has replaced or removed. */
   readonly obsolete: readonly Subscription[]
   /** All groups that have had the handler of a lineage. */
   groupsOf(lineage: string): readonly string[]
@@ -32,7 +37,7 @@ export type IsRemoved = (subscription: GroupSubscription) => boolean
 
 interface Removals {
   readonly isRemoved: IsRemoved
-  /** Whether it was recorded after this instance had started, by a later release or by a rollback. */
+  /** Whether a subscription was recorded after this instance had started, by a later release or by a rollback. */
   readonly isLater: (subscription: GroupSubscription) => boolean
 }
 
@@ -76,21 +81,33 @@ function viewOf(
   const wanted = handlers.map(withLineage)
   const own = lineages === undefined ? wanted : assignLineages(wanted, { recorded, foreign, known })
 
-  /** `movedFrom` applies to a whole group, so it may also name a group that got a handler of its own later. */
+  /**
+   * Whether the handler of `from` has moved to `to`. The option `movedFrom` alone does not prove that, because it is
+   * set for a whole group and can stay in place after the move. If the former group later gets a new handler for the
+   * same contract, `from` is newer than `to`, and is not treated as a move.
+   */
   const isMove = (from: Subscription, to: Subscription): boolean =>
     to.movedFrom === from.group && !(known.has(from.group) && from.ageMs < to.ageMs)
   const isReplaced = (row: Subscription): boolean =>
     own.some((mine) => mine.lineage === row.lineage || isMove(row, mine))
   const obsolete = foreign.filter((row) => isRemoved(row) || isReplaced(row))
-  // A subscription that is newer than its removal gets messages for as long as it is recorded.
+  // A subscription that the options of this instance end gets no more messages. The exception is one that was
+  // recorded after this instance started: another release wants it, so it gets messages for as long as it is
+  // recorded.
   const kept = foreign.filter((row) => !isRemoved(row) || isLater(row))
-  // While a handler moves, each release writes for the group in which it has the handler, and others for the new one.
+  // While a handler moves, both its old and its new group are subscribed, but only one of them must get each message.
+  // An instance that has the handler writes for its own group, so this filter drops the other group. An instance
+  // without the handler writes for the new group, so the loop below drops the older subscription.
   let others = kept.filter((row) => !isReplaced(row) && !own.some((mine) => isMove(mine, row)))
   for (const row of others.toSorted((a, b) => b.ageMs - a.ageMs)) {
     const rest = others.filter((other) => other !== row)
     if (rest.some((other) => other.lineage === row.lineage || isMove(row, other))) others = rest
   }
-  /** Until it is recorded, a handler whose lineage has gone to another group may be an outdated copy of that one. */
+  /**
+   * Whether a subscription of this instance is not recorded yet, and another group now has the lineage that its group
+   * had before. The handler may then have moved to that other group, with this instance still running the release
+   * from before the move. This instance writes no rows for such a subscription until it is recorded.
+   */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
     others.some(({ lineage }) => lineage === withLineage(row).lineage) &&
@@ -117,21 +134,37 @@ interface Records {
   readonly known: ReadonlyMap<string, string>
 }
 
-/** Gives each handler a lineage that no other handler has. Replicas that start together arrive at the same result. */
+/**
+ * Gives each handler a lineage that no other handler has. The choice is deterministic, so instances of one release
+ * that start at the same time assign the same lineages.
+ */
 function assignLineages(
   wanted: readonly Subscription[],
   { recorded, foreign, known }: Records,
 ): Subscription[] {
   const recordOf = (row: Subscription) => recorded.find(({ group }) => group === row.group)
-  /** The other side of a move, or of its rollback. */
+  /**
+   * Whether one of the two subscriptions names the other's group in `movedFrom`. Both directions count, because a
+   * rollback moves the handler back.
+   */
   const isPartner = (row: Subscription, other: Subscription): boolean =>
     row.movedFrom === other.group || other.movedFrom === row.group
   const partnerOf = (row: Subscription) => foreign.find((other) => isPartner(row, other))
   const priorityOf = (row: Subscription): number => recordOf(row)?.ageMs ?? (partnerOf(row) ? -1 : -2)
-  /** The handler moves again before the subscription that it left last time has ended. */
+  /**
+   * Whether `other` is older than the subscription from which `row` is moving. For example, a handler has moved from
+   * group A to B, and now moves to C while A is still subscribed. Then A is an earlier home of the same handler.
+   */
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
-  /** If two processes split a handler at the same moment, both record its lineage. The first group by name keeps it. */
+  /**
+   * Whether `row` has to give up its lineage to `other`, a recorded subscription with the same lineage.
+   * - If `row` is not recorded yet, it gives the lineage up, except when `other` is the same handler in another
+   *   group.
+   * - If `row` is recorded, it gives the lineage up only after a race: a handler was split into two groups with the
+   *   same `movedFrom`, and two processes recorded its lineage at the same moment. The group whose name sorts first
+   *   keeps the lineage.
+   */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined
       ? !isPartner(row, other) && !isEarlierHome(row, other)
@@ -145,7 +178,8 @@ function assignLineages(
     const isTaken =
       [...assigned.values()].includes(lineage) ||
       foreign.some((other) => other.lineage === lineage && yieldsTo(row, other))
-    // Group names contain no dots.
+    // If the lineage is taken, tries the group's name, such as `mail`, and then `mail.2`, `mail.3` and so on. Group
+    // names contain no dots, so a numbered lineage cannot equal the name of another group.
     for (let count = 1; isTaken && used.has(lineage); count += 1)
       lineage = count === 1 ? row.group : `${row.group}.${String(count)}`
     assigned.set(row, lineage)

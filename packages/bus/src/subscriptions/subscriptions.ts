@@ -52,8 +52,8 @@ export interface Subscriptions {
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
   record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
   /**
-   * Records the missing subscriptions of this instance, and removes the subscriptions that this release has
-   * replaced or ended, once no live instance has their handler.
+   * Records the subscriptions of this instance that are missing in the storage. Also removes each subscription that
+   * this release has replaced or ended, provided that no live instance still has a handler for it.
    */
   reconcile(findPeers: FindPeers): Promise<void>
   /** The periodic task that reads the recorded subscriptions again. */
@@ -82,16 +82,16 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
   const matchesIgnore = ignoredNames(ignore, handled)
-  // Only a list in `ignore` ends subscriptions. A function could also match contracts that its author has
-  // never seen.
+  // A contract's subscription is ended only if `ignore` is a list that names the contract. If `ignore` is a function,
+  // it ends none, because it could also match a contract that a later release has added.
   const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
   const isRemoved: IsRemoved = ({ contract, group }) =>
     groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
 
   let views = viewsOf(handlers, { subscriptions: [] }, { isRemoved, isLater: () => false })
   /**
-   * The keys of the subscriptions that every read of this instance has found. Any other subscription was
-   * added after this instance started.
+   * The keys of the subscriptions that were present each time this instance read the recorded subscriptions. Any
+   * other subscription was added after this instance started.
    */
   let inherited: ReadonlySet<string> | undefined
   const update = (found: SubscriptionSnapshot): void => {
@@ -125,8 +125,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     )
     const obsolete = all('obsolete')
     if (missing.length + obsolete.length === 0) return
-    // An instance registers before it adds a subscription. So the other instances that `findPeers` returns
-    // include every live instance that has added one of the subscriptions that were just read.
+    // The order matters: the subscriptions are read first, and the live instances afterwards. An instance registers
+    // itself before it adds a subscription. So if a live instance has added one of the subscriptions read above, it
+    // is in `peers`, and its subscription is not removed.
     const peers = (await findPeers?.()) ?? []
     const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
     if (missing.length > 0) await store.add(missing)
@@ -192,8 +193,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
         const own = store.read(transaction).then((found) => {
           if (readAt <= oldest) update(found)
         })
-        // This send also stops waiting if the read outside the transaction (`shared`) finishes first. After
-        // that read, later sends do not wait at all, and would otherwise overtake this send.
+        // The calling send continues as soon as either read has finished: `own` inside its transaction, or `shared`
+        // outside. Once `shared` has finished, later sends do not wait at all. If this send kept waiting for `own`,
+        // those later sends would overtake it.
         return Promise.race([own, shared.catch(() => own)])
       }
       // Sends with the same transaction object share a read. That object may be a proxy for several
