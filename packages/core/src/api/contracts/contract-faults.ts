@@ -34,7 +34,8 @@ const shape: OptionShape<Contract> = {
     optional.any(undefined),
     (checks, _option, result: unknown, { name }: Contract) => {
       checks.that(
-        // If a contract is an instance of a class, `result` may be a method of that class.
+        // A function is accepted because a contract can be an instance of a class with an unrelated method named
+        // `result`.
         result === true || typeof result === 'function' || isStandardSchema(result),
         `expected the result of contract ${describe(name)} to be a Standard Schema, found another value`,
       )

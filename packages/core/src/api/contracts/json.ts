@@ -37,8 +37,8 @@ const mostNamed = 5
 type FaultOf = (value: unknown, inList: boolean) => string | undefined
 
 /**
- * Lists the values that JSON would silently change, by path and never by content: a `Map` becomes `{}`, `NaN` becomes
- * `null`, and a `Date` arrives as text.
+ * Lists the values that JSON would silently change: a `Map` becomes `{}`, `NaN` becomes `null`, and a `Date` arrives
+ * as text. Each entry names the path of the value in the message, and never includes its content.
  */
 export function jsonLosses(message: unknown): readonly string[] {
   return namePlaces(message, lossOf)

@@ -60,7 +60,8 @@ export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
 
 /**
  * The context of a handler in a bus. Without a type argument, this type accepts the context of any handler on any
- * storage. Minor releases add members, so give a fake context the type `Pick<MessageBusContext, …>`.
+ * storage. Minor releases add members. So if a test builds a fake context, type it as `Pick<MessageBusContext, …>`
+ * with only the members that the test needs.
  */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
 export interface MessageBusContext<TTransaction = any>

@@ -1,6 +1,9 @@
 import type { TraceContext } from '../messages/trace-context.ts'
 
-/** Identifies one handler processing one message; the ids of messages that it sends are derived from this. */
+/**
+ * Identifies a handler together with the message that it is handling. The ids of the messages that the handler sends
+ * are derived from these values.
+ */
 export interface HandlerIdentity {
   /** Id of the message that is handled. */
   readonly messageId: string

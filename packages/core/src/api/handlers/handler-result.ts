@@ -33,8 +33,8 @@ export interface Hold {
    */
   readonly detail?: 'saga' | 'unclaimed'
   /**
-   * For the detail `unclaimed`, says more exactly what the message waits for. Operators see it as the `hold` of the
-   * message's reason.
+   * If `detail` is `unclaimed`, this says more exactly what the message waits for. When operators ask why the message
+   * is waiting, they see this value in the field `hold` of the reason.
    */
   readonly kind?:
     | 'revision'
@@ -103,7 +103,8 @@ export function failureOfResult(
   const { kind, code, afterMs } = ((result as unknown) ?? {}) as Partial<RetryResult>
   if (kind === 'retry') {
     const failure: Failure = { category: 'UNKNOWN', code: failureCode(String(code)) }
-    // Untyped code may pass a header's text, or `null` for a missing header.
+    // JavaScript callers may pass the value of an HTTP header such as `Retry-After` as `afterMs`. That value is a
+    // string, or `null` if the header is missing.
     const delayMs = Number((afterMs as unknown) ?? Number.NaN)
     return Number.isNaN(delayMs) ? { failure } : { failure, retryAfterMs: boundedDelayMs(delayMs) }
   }

@@ -10,7 +10,9 @@ export type TransactionOf<TStorage> = TStorage extends { readonly inbox: Message
 
 /** The functions that declare handlers, for one type of transaction. */
 export interface HandlersFor<TTransaction> {
-  // Declared as methods, so that an implementation that knows fewer members of the context stays assignable.
+  // These members are methods instead of function properties, because TypeScript checks the parameters of methods
+  // less strictly. An existing implementation of this interface then still compiles when the handler's context gains
+  // members.
   /** Declares a plain handler. */
   defineHandler<T, TReturned = never>(
     this: void,

@@ -44,9 +44,9 @@ export interface MessageHandler<T, TTransaction = unknown> {
    */
   readonly maxPerCommit?: number
   /**
-   * Lets this handler run a message for which a workflow has stored steps. A handler that runs such a message
-   * repeats the effects of those steps. If this option is false, such a message waits for an instance with
-   * the workflow. `defineWorkflow` sets this option. Inbox only.
+   * Matters if a workflow has already stored steps for a message, and this handler now gets that message. With
+   * `true`, the handler runs it; an ordinary handler ignores the stored steps, and so repeats their effects. With
+   * `false`, the message waits for an instance that has the workflow. `defineWorkflow` sets this option. Inbox only.
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean
@@ -62,9 +62,9 @@ export interface MessageHandler<T, TTransaction = unknown> {
 /** How a transactional handler takes several messages at once. */
 export interface HandlerBatching<TTransaction = unknown> {
   /**
-   * The handler's original `handle` function, instead of which the batch function is called. If the handler
-   * now has a different `handle`, for example because it was wrapped, batches are not used, and each message
-   * runs alone.
+   * The `handle` function that the handler had when it was defined. The batch function is used only while the handler
+   * still has this same `handle`. If `handle` was replaced, for example by a wrapper, each message runs alone, so
+   * that the replacement is not bypassed.
    */
   readonly insteadOf: unknown
   /** Maximum number of messages per call. */

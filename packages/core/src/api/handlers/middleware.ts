@@ -47,7 +47,8 @@ export function withMiddleware<TTransaction>(
     try {
       return ((await current(context, next, message)) as HandlerResult) ?? (await inner)
     } finally {
-      // The next message of the ordering key must not start while this handler runs.
+      // Waits for the handler even if the middleware has not awaited `next`. Otherwise the next message of the
+      // ordering key could start while this handler is still running.
       await settled
     }
   }

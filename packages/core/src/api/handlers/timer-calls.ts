@@ -15,23 +15,27 @@ interface TimerCallMarks {
    */
   readonly triggers?: 'timer' | 'send' | undefined
   /**
-   * Whether the call is in the transaction that completes the handled message. The store keeps a record of
-   * each call, by which it recognizes a repeat. A `postpone` rolls this transaction back together with that
-   * record, so the record need not be deleted afterwards.
+   * True if the call is made in the transaction that completes the handled message. Such a call is left out of {@link
+   * timerCallsOf}, which lists the calls whose records the store must delete after a `postpone`. The `postpone` rolls
+   * that transaction back, which already removes the record of the call.
    */
   readonly commitsOnce?: boolean
 }
 
 /**
- * Returns the id of a handler's call of `schedule` or `cancel`, by which the store recognizes that a retry
- * repeats the call. The id is derived from the timer, the `sendKey`, and the number of such calls earlier in
- * the attempt. It does not depend on the payload or the due time. A request for a unique or debounced job
- * gets no id unless it has a `sendKey`, so it takes effect in every attempt.
+ * Returns the id of a handler's call of `schedule` or `cancel`. The store records these ids, so that a call has no
+ * effect when a retry repeats it. A call without an id takes effect in every attempt.
  *
- * A handler may cancel a timer that it has set, for example to clean up after a failure. That undoes its
- * calls of `schedule`, so `undoes` lists their ids, and the store forgets them. After such a `cancel`, or
- * after a unique or debounced `schedule` without a `sendKey`, the attempt's later calls for that timer get no
- * id either, and take effect in every attempt.
+ * The id is derived from the timer, the `sendKey`, and the number of such calls earlier in the attempt. It does not
+ * depend on the payload or the due time.
+ *
+ * There are three special cases:
+ * - A request for a unique or debounced job gets an id only if it has a `sendKey`.
+ * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
+ *   to set the timer again. So `undoes` lists the ids of the handler's calls of `schedule`, and the store forgets
+ *   them.
+ * - After such a `cancel`, the attempt's later calls for the same timer get no id. The same applies after a unique or
+ *   debounced `schedule` without a `sendKey`.
  */
 export function nextTimerCall(
   from: HandlerIdentity,
@@ -56,9 +60,9 @@ export function nextTimerCall(
     if (sent.has(nameOf('schedule'))) sent.set(nameOf('anew'), 1)
   }
   if (sent.has(nameOf('anew'))) return { undoes }
-  // Numbers the call, and derives an id from that number. A call with a `sendKey`, or for a unique or
-  // debounced job, does not use this id but still takes a number. Otherwise the later calls would get other
-  // ids than those that are already stored for them.
+  // Numbers the call, and derives an id from that number. A call with a `sendKey`, or for a unique or debounced job,
+  // does not use this id, but is still counted. Not counting it would shift the numbers of the later calls, whose ids
+  // would then no longer match the ids that the store has already recorded for them.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
     const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`

@@ -16,8 +16,8 @@ export interface ScopedTransaction<TValue> {
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that callers pass as the option `transaction` of a write. If it is set, the scope reports a rollback
-   * to each write that was made with this object.
+   * The object that callers pass as the option `transaction` of a write. If it is set, each write that was made with
+   * this object is told of a rollback. A handler that then repeats the write gets the same message id again.
    */
   readonly handle?: unknown
 }
@@ -52,25 +52,28 @@ interface Frame<TValue> {
   isWorking: boolean
   isCommitted?: boolean
   /**
-   * After a rollback, writes are refused until this time. The value is a reading of `createRunningTime`,
-   * which counts the time for which the process has been running.
+   * After a rollback, writes are refused until this time. The time comes from `createRunningTime`, a monotonic clock
+   * that stands still while the process is frozen.
    */
   refusesUntil: number
 }
 
 /**
- * How long writes are refused after a rollback. Node runs the callbacks of an interval or a socket in the
- * context in which that interval or socket was created. If it was created in a transaction that has since
- * rolled back, those callbacks cannot be told from the unfinished code of that transaction. Without this
- * limit, their writes would be refused forever.
+ * After a transaction has rolled back, code that was started in it may still be running. The writes of that code are
+ * refused for this long.
+ *
+ * The refusal needs a limit because of intervals and sockets. If one is created inside a transaction, Node runs all
+ * its later callbacks in the async context of that transaction. They look like unfinished code of the transaction,
+ * and without the limit their writes would be refused forever.
  */
 const refusalMs = 60_000
 
 const scopes = processWide('transactionScopes', () => ({ exist: false }))
 
 /**
- * Whether this process has a transaction scope that uses {@link announceCommit}. The scopes of core 1.1 and earlier do
- * not use it.
+ * Whether {@link createTransactionScope} has been called in this process, so that some code may read the outcomes
+ * that are passed to {@link announceCommit}. Scopes from `@litebus/core` 1.1 and earlier do not count, because they
+ * do not read those outcomes.
  */
 export function hasTransactionScope(): boolean {
   return scopes.exist
@@ -84,8 +87,8 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const time = createRunningTime(clock)
   /**
-   * Starts the period in which writes are refused. It is called at the end of the work and at the end of the
-   * transaction, so the period counts from the later of the two.
+   * If the transaction has rolled back, starts the period in which writes are refused. This is called both when the
+   * `work` function ends and when the transaction ends, so the period counts from the later of the two.
    */
   const onEnd = (frame: Frame<TValue>): void => {
     if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)
@@ -133,9 +136,9 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     onRollback(undo, calling.includes(transaction) ? calling : uncommitted(transaction))
   }
   /**
-   * Called when a transaction or savepoint has ended. If it has rolled back, runs its undo functions.
-   * Otherwise passes those functions to the surrounding transaction or savepoint, whose rollback would still
-   * undo the writes of a released savepoint.
+   * Called when a transaction or savepoint has ended. If it has rolled back, runs its undo functions. If a savepoint
+   * was released instead, moves its undo functions to the surrounding transaction or savepoint, because a later
+   * rollback there would still undo the savepoint's writes.
    */
   const passOnUndos = (frame: Frame<TValue>): void => {
     const around = uncommitted(frame)
