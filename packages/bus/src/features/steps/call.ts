@@ -14,13 +14,14 @@ export interface Wait {
   /** The time at which the wait ends. */
   readonly dueAt: number
   /**
-   * When the awaited signal was sent, or the last child ended. Such waits end in the order of these
-   * times, and before all waits that only have a `dueAt`.
+   * The time at which the awaited event happened: the signal was sent, or the last child ended. Waits that have
+   * this field end first, in the order of this time. Waits that have only a `dueAt` end after them.
    */
   readonly happenedAt?: number
   /**
-   * Whether the call is resumed at intervals to look for its signal or children, as long as the run continues
-   * because other steps are running.
+   * If true, the waiting call is resumed at intervals, so that it can check the store for its signal or for the
+   * end of its children. This polling happens only while the run stays alive, for example because a parallel
+   * step is running.
    */
   readonly polls?: boolean
   /**
@@ -69,7 +70,10 @@ export interface Call extends Omit<CallTerms, 'isReplay'> {
    * has to wait after all, for example for a child that was redriven.
    */
   isReplay: boolean
-  /** Whether the call was made after the function had ended. Such a call must not start. */
+  /**
+   * True if the call must not start, because a parallel branch has made it after the workflow's function had
+   * ended. Steps, calls with a stored outcome, and calls with `mustFinish: true` are never dropped in this way.
+   */
   readonly isDropped: boolean
   /**
    * The signals that abort the call: its option `signal` and, unless `mustFinish` is true, the cancellation

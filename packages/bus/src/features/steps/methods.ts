@@ -25,8 +25,9 @@ export type Named = <T>(
 ) => Promise<T>
 
 /**
- * Creates the function through which each method of one run makes its call. That function checks the name,
- * holds back new work until the outcomes from earlier runs have been delivered again, and handles aborts.
+ * Creates the function that `step`, `sleep` and the other methods of a workflow's context use to start a call.
+ * That function checks the step name, and handles an abort of the call. If the call has no stored outcome, it
+ * is also held back until the workflow has received the outcomes that earlier runs have stored.
  */
 export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,

@@ -24,10 +24,11 @@ export interface Obstacles extends Pick<
    */
   readonly unavailable: (error: unknown) => RunEnd
   /**
-   * Called if the function continues although its run is over and its message has been postponed, because the
-   * function was awaiting something outside a step. Wakes the message, and remembers a grace, that is, an
-   * extra time for which the message's next run in this process stays alive, so that the awaited work can
-   * finish. `run.ts` has an example.
+   * Called if the engine has ended a run too early. That happens if the workflow's function was awaiting
+   * something outside a step, such as a `fetch`, and continues after its message has been postponed.
+   *
+   * Makes the message due again, and remembers `grace` for the message's next run in this process. `grace` is
+   * extra time for which that run stays alive, so that the awaited work can finish. `run.ts` has an example.
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined

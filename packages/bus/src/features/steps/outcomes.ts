@@ -45,7 +45,10 @@ export class Outcomes {
     this.#storing.set(name, position)
   }
 
-  /** Undoes `expect`, because the call has ended or has begun to wait. */
+  /**
+   * Removes the entry that `expect` has made for this call, so that the call no longer holds back later
+   * outcomes. Used when the call has ended or has begun to wait.
+   */
   forget(name: string): void {
     this.#storing.delete(name)
   }
@@ -73,7 +76,10 @@ export class Outcomes {
     this.#undelivered.push({ position: outcome.position, deliver })
   }
 
-  /** Notes the error of a call, in case the function never awaits it. */
+  /**
+   * Remembers the error of a call, so that `unawaitedErrors` can report it if the function never awaits the
+   * call.
+   */
   noteError({ promise }: Call, error: unknown): void {
     this.#errors.set(promise, error)
   }

@@ -68,9 +68,12 @@ export class Replay {
   }
 
   /**
-   * Returns a `RunEnd` that rejects a redriven job whose function no longer calls a step that began after the
-   * failure. Such a step may have been a compensation, for example a refund. Retrying the failed step would
-   * continue the workflow although an earlier effect may have been undone.
+   * Checks whether it is safe to retry a failed step after a redrive. Returns undefined if so, and otherwise a
+   * `RunEnd` that makes the job a dead letter again.
+   *
+   * The retry is unsafe if an earlier run called some step after the failure, and the function does not call
+   * that step now. Such a step may have been a compensation. For example, `ship` failed, and then `refund` ran.
+   * Retrying `ship` would ship an order whose payment has been refunded.
    */
   refusal(): RunEnd | undefined {
     const [step, failed] = this.#afterFailure.find(([{ name }]) => this.#lacks(name)) ?? []
@@ -105,9 +108,13 @@ export class Replay {
 }
 
 /**
- * Finds the steps that began after the first failure that a redrive has cleared. Such a failed step can be
- * recognized because it is still stored, with its rank among the outcomes (`position`), but has no attempt,
- * due time or end.
+ * Finds the stored steps that began after a failure that a redrive has cleared, and pairs each with the failed
+ * step.
+ *
+ * A redrive resets a failed step, but keeps its record. So a step without attempts, due time and end time is
+ * such a failed step. If there are several, the one that failed first is used, which has the lowest `position`.
+ * Another step counts as later if the outcome that preceded its start (`follows`) has a higher position than
+ * the failure.
  */
 function stepsAfterReopenedFailure(steps: readonly StepRecord[]): (readonly [StepRecord, StepRecord])[] {
   const reopened = steps.filter(

@@ -94,8 +94,9 @@ export interface RunParts<TTransaction> {
   /** Whether the storage fails to answer now. */
   readonly isStorageDown: () => Promise<boolean>
   /**
-   * Whether a timeout that is due must be put off after an outage. The awaited child, or the message that
-   * would send the awaited signal, may still be waiting in the backlog.
+   * Returns true if the job `id` must keep waiting although its timeout was due at `dueAt`. That happens after
+   * an outage, while the backlog may still contain the awaited child, or the message whose handler sends the
+   * awaited signal.
    */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
   /** Records for operators whether a wait cannot end because the sender of a signal has not committed yet. */
@@ -103,8 +104,8 @@ export interface RunParts<TTransaction> {
   /** Records for operators at which step the job is running, waiting or has failed. */
   readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
   /**
-   * Deletes the records of these calls of `schedule` and `cancel`, so that repeating a call takes effect
-   * again.
+   * Deletes the store's records of these calls of the timer methods `schedule` and `cancel`. While such a
+   * record exists, the store ignores a repeat of the call.
    */
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
   /** Reads and decrypts the steps of another inbox row. */
@@ -179,9 +180,9 @@ export interface StepRules<TTransaction> {
    */
   resolve(name: string): { readonly name: string; readonly failure: StepOutcome<never> | undefined }
   /**
-   * Called before each call that has no stored outcome. Such a call may be a compensation for a failure, so a
-   * workflow marks the failures that its function has received so far as permanent. A redrive does not retry
-   * a step that has this mark.
+   * Called before each call that has no stored outcome. For a workflow, this marks the step failures that the
+   * function has received so far as permanent, so that a redrive does not retry these steps. The reason is that
+   * the new call may be a compensation, such as a refund, after which the failed step must not run again.
    */
   beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
   /** Runs a step that has no stored outcome. */
@@ -201,8 +202,8 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * Whether both of these conditions hold: this step has failed for good, and the job has no failed step that
-   * a redrive would retry. A redrive does not retry a step whose failure is marked as permanent.
+   * True if this step has failed for good, and a redrive of the job would retry neither this step nor any
+   * other. A redrive retries a failed step only if `beforeStep` has not marked the failure as permanent.
    *
    * @defaultValue false
    */

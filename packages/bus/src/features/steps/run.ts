@@ -71,7 +71,10 @@ const changeGraceMs = 1000
  * outside a step.
  */
 export interface Grace {
-  /** The extra time applies until the function has made more than this number of calls. */
+  /**
+   * How many calls the function had made when the earlier run ended too early. The extra time ends as soon as
+   * the function makes more calls than this.
+   */
   readonly calls: number
   readonly forMs: number
 }
@@ -321,9 +324,12 @@ export class WorkflowRun {
   }
 
   /**
-   * Records that the function has made a call or has ended. If the run is already over and its message
-   * postponed (`suspended`), the function was awaiting something outside a step. In that case, the next run
-   * has to stay alive for longer: for a second plus twice the time since the previous call.
+   * Records that the function has made a call or has ended.
+   *
+   * In the phase `suspended`, the run is already over and its message postponed. If the function continues in
+   * that phase, it was awaiting something outside a step, and the run has ended too early. `onLate` then gives
+   * the next run extra time: one second, plus twice the time that has passed since the function's previous
+   * call.
    */
   #noteCall(event: RunEvent): void {
     const { calls, calledAt } = this.#activity
@@ -375,24 +381,29 @@ export class WorkflowRun {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
-    // Waits end only while all running calls are steps. Any other running call is just reading or writing the
-    // store, and may find a signal or a finished child there whose outcome has to come first.
+    // A waiting call is resumed only if no call other than a step is running. A running `sleep`, `receive`,
+    // `run` or `runAll` is only reading or writing the store. It may find a signal or a finished child there,
+    // and that outcome has to be delivered first.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
   /**
-   * With `onChange: 'wait'`, returns true while the function has not called a stored step that it should have
-   * called by now. While the result is true, the engine neither delivers an outcome nor ends a wait. The
-   * function may merely be awaiting something outside a step, so the function gets some time before the job
-   * is postponed as changed.
+   * Implements `onChange: 'wait'`. Returns true if the function should have called a stored step by now, but
+   * has not. The engine then pauses: it neither delivers an outcome nor resumes a waiting call.
+   *
+   * The missing call may mean that the workflow's code has changed, or only that the function is awaiting
+   * something outside a step. So the function gets some time to make the call. After that time, the job is
+   * postponed until matching code is deployed.
    */
   #awaitsStoredCall(): boolean {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // If the function has failed in its own code, the other branches stop, and the message is retried as
-    // usual. If the function has failed with the error of a call, the code below postpones the job as changed
-    // instead. Otherwise that error would end the job for good, without the steps of the other branches.
+    // A stored step is missing, and the function may also have failed. There are two cases:
+    // - The error came from the function's own code. The other branches stop, and the message is retried as
+    //   usual.
+    // - The error came from a call (`failedStep` is set). Passing that error on would end the job for good,
+    //   before the other branches have run their steps. So the code below postpones the job as changed instead.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
@@ -436,9 +447,9 @@ export class WorkflowRun {
   }
 
   /**
-   * Ends the earliest wait that is due. If no wait is due, keeps the run alive while a step is running or
-   * while the option `grace` gives the function extra time for an `await` outside a step. Otherwise ends the
-   * run.
+   * Resumes the call whose wait is due first. If no wait is due, the run stays alive in two cases: a step is
+   * running, or the option `grace` gives the function extra time to finish an `await` outside a step. Otherwise
+   * the run ends.
    */
   #serveWaits(): void {
     const { clock, isWorkflow, grace } = this.#options
@@ -466,8 +477,8 @@ export class WorkflowRun {
     const calls = [...this.#waiting].map(({ call }) => call)
     const [first] = waits
     this.waitingSteps = waits.map(({ call }) => call.name)
-    // The abort of a call is not stored while the run is interrupted, so the message runs again at once to
-    // store that abort.
+    // An interrupted run, for example during a stop of the bus, does not store that a waiting call was aborted.
+    // So if there is such a call, the message is postponed by 0 ms, and the next run stores the abort at once.
     if (this.isInterrupted && calls.some(isAborted))
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
     else if (first !== undefined)
@@ -484,8 +495,9 @@ export class WorkflowRun {
   }
 
   /**
-   * While the run stays alive, lets waiting calls look for signals and children, or sets a timer for the time
-   * at which the engine has to decide again.
+   * Looks after the waiting calls while the run stays alive. If a poll is due, resumes the calls that wait for
+   * a signal or for children, so that they check the store. Otherwise sets a timer for the next poll, the next
+   * due wait, or the end of `graceMs`, whichever comes first.
    */
   #watchWaits(waits: readonly Waiting[], graceMs: number): void {
     const { clock } = this.#options

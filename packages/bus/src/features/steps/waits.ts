@@ -4,8 +4,9 @@ import { isAborted, type Call, type Wait } from './call.ts'
 import { Aborted } from './run-end.ts'
 
 /**
- * How often a live run looks for signals and finished children: every 250 ms, plus 25 ms per waiting call.
- * The run has to poll, because wake-ups are not applied to a leased message.
+ * How often a run checks the store for signals and finished children while it stays alive, for example during a
+ * parallel step. The interval is 250 ms, plus 25 ms per waiting call. The run has to poll, because the store
+ * wakes a message only while the message is not leased.
  */
 const pollMs = { min: 250, perWait: 25 }
 
@@ -30,9 +31,11 @@ export interface Waiting extends Wait {
 }
 
 /**
- * Returns the waits that a due time, a signal or the end of children can end, in the order in which they end.
- * After the function has ended (`isLingering`), only the waits of aborted calls and of calls that still have
- * to finish are included.
+ * Returns the waits that can end normally, sorted by which ends first. Leaves out waits without a due time, and
+ * waits that the cancellation of the job is going to reject.
+ *
+ * `isLingering` is true after the workflow's function has ended. The result is then limited to the waits of
+ * aborted calls, and the waits that continue after the function (see `outlastsFunction`).
  */
 export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLingering: boolean): Waiting[] {
   return [...all]
@@ -42,11 +45,15 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
 }
 
 /**
- * Returns the next wait that an abort ends, with the error if the wait rejects.
+ * Picks the next waiting call that has to be resumed because it was aborted. The result has an `error` if the
+ * wait is to reject with that error, and none if the call is only to check the store again.
  *
- * A cancellation of the job rejects a call only after the aborted attempts and children have ended, and the
- * signals from before the cancellation have been received. Otherwise the function's cleanup could run before
- * the effect that it is meant to undo.
+ * An abort by the call's option `signal` rejects the wait at once. A cancellation of the job rejects it only
+ * when:
+ * - all aborted step attempts and children have ended, and
+ * - the workflow has received all signals that were sent before the cancellation.
+ *
+ * If the wait rejected earlier, the function's cleanup could run before the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,
@@ -105,10 +112,11 @@ function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number
 }
 
 /**
- * True if a wait continues after the function has ended. If the call has the option `mustFinish`, that option
- * is the result. Otherwise the result is true only for the wait of a step, if that wait is a backoff or
- * nobody has awaited the step. It is false for any other wait, which may have lost a race and might never
- * end.
+ * Decides whether a wait continues after the workflow's function has ended.
+ *
+ * - If the call sets `mustFinish`, that option decides.
+ * - Otherwise a step continues if it is waiting for a retry, or if the function has never awaited it.
+ * - Any other wait is abandoned. It may be the loser of a `Promise.race`, and might never end.
  */
 function outlastsFunction({ call, isRetry }: Waiting): boolean {
   return call.mustFinish ?? (call.kind === 'step' && (isRetry === true || !call.promise.isAwaited))

@@ -1,6 +1,7 @@
 /*
- * The rules in which workflows differ from resumable handlers. Their aim: a workflow ends as its function
- * would end in one process that never crashes, if each step were a retry loop.
+ * The rules in which workflows differ from resumable handlers. Their aim is that crashes and restarts do not
+ * change how a workflow ends. Its function behaves like ordinary code that runs once, in a process that never
+ * crashes, with a retry loop around each step.
  */
 import { reject } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
@@ -26,8 +27,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const failed = new Map<unknown, NewStep>()
   const kept = new Set<string>()
   /**
-   * `cancelledCalls` names the calls that a cancellation has aborted. `earlierCalls` names the calls that the
-   * function made before it received the error of such a call.
+   * `cancelledCalls` has the names of the calls that were aborted because the job was cancelled. The function
+   * learns of the cancellation when the first of these calls rejects. `earlierCalls` has the names of all calls
+   * that the function made before that moment.
    */
   const [cancelledCalls, earlierCalls] = [new Set<string>(), new Set<string>()]
   const knowsOfCancellation = (): boolean =>
@@ -52,13 +54,14 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
-   * Decides whether a call is unrelated to the failed step named `failure`, and so cannot be a compensation
-   * for that failure.
+   * Returns true if a new call only continues a parallel branch, and so cannot be a compensation for the failed
+   * step named `failure`. All of these conditions must hold:
    *
-   * True if that step's error has ended the function, and the call only continues a parallel branch. False if
-   * the function has not ended with that error. Also false if the call may be a compensation: it directly
-   * follows the failure, has `mustFinish: true`, or could have learned of the failure through a shared
-   * promise or an aborted call.
+   * - The function has already ended with the error of that step.
+   * - The call does not directly follow the failure, that is, `follows` names another call.
+   * - The call does not have `mustFinish: true`, which cleanup steps use.
+   * - The call's branch cannot have learned of the failure indirectly: the promise of the failed step was not
+   *   awaited in several places, and no call was aborted.
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
     run.cause === 'failed' &&
@@ -70,10 +73,12 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // Chooses the name under which the call is stored. The first call uses the given name, and later calls
-      // get a suffix such as `#2`. A resumable handler, however, stores all failed calls of a name in one
-      // step, without a suffix. If such a handler has run this job before, the given name is used until all
-      // the failures in that step have been returned again.
+      // Chooses the name under which the call is stored. If a step `pay` has failed for good and is called
+      // again, the calls are stored as `pay`, `pay #2`, and so on.
+      //
+      // The exception is a job that began under a resumable handler, which stores all failures of `pay` in the
+      // one step `pay`. If that step holds three failures, the first three calls use the name `pay`, and each
+      // gets one of the stored failures.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
@@ -166,10 +171,12 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
 }
 
 /**
- * Warns of steps that succeeded too late for the cleanup of a cancelled job to see their effects. That
- * happens because `Promise.all` rejects at the cancellation, and does not wait for a parallel step with
- * `mustFinish`. Each later run gets the stored value of such a step again. To warn only once, only the run
- * that ends the job warns.
+ * Warns of each step that began before the job was cancelled, and succeeded only after the function had ended.
+ * The function's cleanup cannot have undone the effect of such a step. This happens with `Promise.all`, which
+ * rejects at the cancellation without waiting for a parallel step with `mustFinish: true`.
+ *
+ * Only the run that ends the job warns. Every run replays the stored value of the step, so the warning would
+ * otherwise be repeated.
  */
 function warnOfLateSteps<TTransaction>(
   { run, log, warnOfLoss }: WorkflowParts<TTransaction>,
@@ -233,9 +240,10 @@ async function endAsCancelled<TTransaction>(
 }
 
 /**
- * Decides how the children of a step are sent. Without the option `key`, the id of each child is derived from
- * its payload. A rerun can keep the id of the parent, so the id of the rerun is included too, to give the
- * parent new children.
+ * Decides how the children of a step are sent. The id of each child is derived from the parent's id, the step
+ * name, and the child's `key`, or its payload if there is no `key`. A rerun can keep the parent's id, which
+ * would lead to the same children as before. So `rerunId` is appended to the step name, and the parent gets new
+ * children.
  */
 function planChildren(
   name: string,
