@@ -138,8 +138,9 @@ async function judge<TTransaction>(
 }
 
 /**
- * Stores an attempt before its work starts. If the work cannot start, for example without a connection, the
- * step is restored to its earlier state (`before`), so that the attempt does not count.
+ * Stores the step as `begun`, which counts the new attempt, and then runs the attempt. If the step's work
+ * cannot start, for example because no database connection is available, stores the earlier state `before`
+ * again, so that the attempt does not count.
  */
 async function storingFirst<TTransaction, T>(
   { log }: WorkflowParts<TTransaction>,
@@ -186,8 +187,9 @@ async function tryAttempt<TTransaction>(
   const signal = AbortSignal.any([context.signal, timeout.signal])
   const entered: HandlerContext<TTransaction>[] = []
   const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
-    // An abort of the call only asks the work to end. The timeout keeps running, and a value that the work
-    // still returns is stored.
+    // The work gets the signal `asked`, which also aborts when the step is aborted by its option `signal` or by
+    // a cancellation of the job. Such an abort only asks the work to stop. The attempt still waits for the work
+    // until the timeout, and if the work returns a value in that time, the value is stored.
     const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
     const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
     onStart?.()
@@ -207,8 +209,9 @@ async function tryAttempt<TTransaction>(
     return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
   } catch (error) {
     if (error instanceof StepResult) {
-      // After `postpone`, the next attempt continues the work and does not repeat it. So the next attempt's
-      // calls of `schedule` and `cancel` must not be taken for repeats of the calls in this attempt.
+      // The store records each call of the timer methods `schedule` and `cancel`, and ignores the same call in
+      // a retry. After `postpone`, however, the next attempt continues the work instead of repeating it, and
+      // its timer calls have to take effect. So the records of this attempt's timer calls are deleted.
       const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
       if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
       return { result: error.result }

@@ -17,8 +17,9 @@ interface Entry {
 /** The messages that one step sends as children. */
 export class ChildBatch {
   /**
-   * The entries to send. The entry of a replaced child stays in the list, because equal payloads are numbered
-   * to derive their ids, and removing an entry would change the ids of the later ones.
+   * The entries to send. When a cancelled child is replaced, its entry stays in this list, and a new entry is
+   * appended. The reason is that the ids of children with equal payloads are derived from their count: first,
+   * second, and so on. Removing an entry would change the ids of the later children with the same payload.
    */
   readonly entries: Entry[]
   /** For each child, the index of its current entry in `entries`. */
@@ -64,8 +65,9 @@ export class ChildBatch {
       const record = records.get(id)
       const isCancelled =
         record?.state === 'cancelled' || (record?.isCleaningUp ?? record?.isStopping) === true
-      // Each id is examined only once. If send middleware sets the id, the new entry leads to the same child,
-      // and without this rule that child would be replaced endlessly.
+      // Marks the id, so that `childrenOf` accepts this child from now on. This prevents an endless loop: if
+      // send middleware sets the message id, the replacement gets the same id as the cancelled child, and would
+      // itself be replaced again and again.
       this.#examined.add(id)
       if (!isCancelled) continue
       const message = this.entries[position]?.message

@@ -40,8 +40,10 @@ export async function withAccepted(
 }
 
 /**
- * Decodes the result of a child, with the defaults that its schema generated at first. If the schema now
- * refuses the result, restores the value that the schema returned at first.
+ * Decodes the result of a child so that each run of the parent gets the same value. `end.accepted` records what
+ * the schema returned when the parent first read the result. Defaults that the schema generated then, such as a
+ * random id, replace newly generated ones. If the schema now refuses the result, the recorded value is
+ * returned.
  */
 export async function resultOf(contract: MessageContract<unknown>, end: Result): Promise<unknown> {
   const { text, version, accepted } = end

@@ -14,10 +14,10 @@ import type { ChildOutcome } from './types.ts'
 const maxChildren = 10_000
 const childrenPerRead = 250
 /**
- * After how long a waiting parent checks its children itself.
+ * The time after which a waiting parent reads the state of its children, if nothing has woken it earlier.
  *
- * - `watched`: the children will wake the parent. The check only finds rows that were deleted with triggers
- *   off.
+ * - `watched`: the store will wake the parent when the children end. The parent's own check is needed only if
+ *   the row of a child was deleted while database triggers were disabled, since that wakes nobody.
  * - `missed`: some child could not be set up to wake the parent, for example because it has just ended.
  * - `withoutWakeUps`: the storage is too old to wake parents.
  */
@@ -66,10 +66,12 @@ export async function runChildren<TTransaction>(
       if (areCancelled) await awaitCleanup(parts, unfinished)
       else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
-      // All children have ended. The step now waits for its position in the order in which the function gets
-      // the outcomes of its calls. This wait is skipped if the step has stored failed children before
-      // (`hasFailures`), because a step that only reads its children again after a redrive keeps its
-      // position.
+      // All children have ended. Before the step stores its outcome, `waitFor` lets another call go first if
+      // that call's signal was sent earlier, or its children ended earlier. This decides the order in which the
+      // function gets the outcomes.
+      //
+      // With `hasFailures`, the step has ended once before, and is only reading its failed children again after
+      // a redrive. Such a step keeps its former place in that order, so it does not wait.
       if (record.hasFailures !== true) {
         await checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
@@ -147,8 +149,9 @@ async function sendChildren<TTransaction>(
       return await log.saveAfter(send)
     } catch (error) {
       if (batch.repeated.length === 0) throw error
-      // Some children exist already. Their states are read only after the rollback, since the pool may have
-      // no second connection.
+      // The transaction was rolled back because some children exist already. Their states are read here, and
+      // not inside the transaction, because the read needs a connection of its own, and the pool may have only
+      // one.
       batch.replaceCancelled(await parts.reach(jobs.read(batch.repeated)))
     }
   }
@@ -229,9 +232,9 @@ async function mayHaveEnded<TTransaction>(
 }
 
 /**
- * Warns if cancelling the children skips the `catch` and `finally` of a child workflow. Only the first child
- * is read, since children start in their order, and so the first child's function is the most likely to have
- * run already.
+ * Warns if the children are workflows that have not set `onCancel`. Cancelling such a child ends it without
+ * running its `catch` and `finally` blocks. Only the first child is checked: children start in the order of the
+ * list, so the first is the most likely to have started.
  */
 async function warnOfSkippedCleanup<TTransaction>(
   { jobs, reach, warnOnce }: Parts<TTransaction>,
@@ -268,8 +271,9 @@ async function readEnds<TTransaction>(
     const ids = some.map(([, id]) => id)
     const { bytes = 0, endedAt = 0 } = (await workflows?.measureChildren(ids)) ?? {}
     happenedAt = Math.max(happenedAt, endedAt)
-    // Checks the size limit before the results are loaded. Encryption at most doubles a large result, so half
-    // of the stored size is a lower bound.
+    // Checks the size limit before the results are loaded into memory. The limit applies to the decrypted
+    // results, whereas `bytes` is their stored size. Encryption at most doubles the size of a large result, so
+    // the decrypted results take at least `bytes / 2`.
     log.reserve(name, length + Math.floor(bytes / 2))
     const records = await jobs.read(ids)
     for (const [index, id] of some) {
@@ -291,8 +295,9 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // If no end time was measured, a child has ended between `measureChildren` and `jobs.read`. The end of such
-  // a child is ordered after all other signals and ends of children.
+  // `happenedAt` is still 0 if no child had ended when `measureChildren` ran, although `jobs.read` may have
+  // found them ended just afterwards. The largest number then stands in for the unknown end time, so that this
+  // step is ordered after all calls whose signal or children have a known time.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

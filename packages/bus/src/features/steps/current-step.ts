@@ -49,8 +49,8 @@ export async function recordingCurrentStep<TTransaction>(
 }
 
 /**
- * Describes the step at which a run has failed. The name is checked, because an invalid name may be the very
- * cause of the failure.
+ * Describes the step at which a run has failed. Returns undefined if `name` cannot be stored, which is possible
+ * because the run may have failed precisely because the step's name was invalid.
  */
 function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>): CurrentStep | undefined {
   return typeof name === 'string' && name.length <= maxNameLength && isStorableText(name)

@@ -48,9 +48,12 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly onCancel?: 'throw' | 'stop'
   /**
-   * What a job does if the function no longer calls one of the job's stored steps. With `warn`, the job logs
-   * a warning and continues. With `wait`, the job waits for a release that calls the step. Do not choose
-   * `wait` if an `await` outside a step, such as that of a concurrency limiter, decides the order of calls.
+   * What a job does if, after a change to the code, the function no longer calls a step that the job has
+   * stored. With `warn`, the job logs a warning and continues. With `wait`, the job waits until you deploy a
+   * release that calls the step again.
+   *
+   * Do not choose `wait` if the order of the function's calls depends on an `await` outside a step, for example
+   * on a concurrency limiter. The order can then differ between runs, which looks like a change to the code.
    *
    * @defaultValue 'warn'
    */
@@ -95,8 +98,9 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
 }
 
 /**
- * Declares a handler with named steps, sleeps, signals and child jobs. The workflow ends as its function
- * would end in one process that never crashes, if each step were a retry loop.
+ * Declares a handler with named steps, sleeps, signals and child jobs. The workflow continues after crashes and
+ * restarts. To predict how it ends, read its function as ordinary code that runs once, in a process that never
+ * crashes, with a retry loop around each step.
  *
  * @throws ArgumentError when contract or function are missing, or an option does not exist.
  *

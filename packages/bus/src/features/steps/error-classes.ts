@@ -40,8 +40,9 @@ export function listedClasses(errors: ErrorClasses): readonly ErrorClass[] {
 }
 
 /**
- * Returns the names of a value's class and base classes. Leaves out `Object`, and any unlisted class that has
- * the same name as a listed class.
+ * Returns the names of a value's class and base classes, except `Object`. A class that is not in `listed` is
+ * also left out if a different class in `listed` has the same name, so that the error is not restored with the
+ * wrong class.
  */
 export function classNamesOf(thrown: unknown, listed: readonly ErrorClass[] = []): string[] {
   const names: string[] = []

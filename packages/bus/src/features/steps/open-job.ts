@@ -54,9 +54,11 @@ export async function openJob<TTransaction>({
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
-   * Loads the job. `former` is what an earlier run has recorded of the schema's output, or `{}` in the first
-   * run. If `former` is given, this function also records what the schema now returns for the payload, but
-   * keeps the generated defaults from `former`.
+   * Loads the job. If `former` is given, the same statement also records the value that the contract's schema
+   * has returned for the payload.
+   *
+   * `former` is the record that an earlier run has made, or `{}` in the first run. Defaults that the schema
+   * generated in an earlier run, such as a random id, are copied from `former`, so that they do not change.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)

@@ -11,17 +11,20 @@ import type { NewStep } from './step-log.ts'
 import type { Received, ReceiveOptions } from './workflow-types.ts'
 
 /**
- * The time by which a due timeout is put off while a signal may still be on its way: either the signal's
- * sender has not committed yet, or the message whose handler would send the signal may be waiting in the
- * backlog of an outage.
+ * How long a `receive` whose timeout is due waits before it checks again, if a signal may still be on its way.
+ * There are two such cases:
+ *
+ * - The sender of a signal has not committed its transaction yet.
+ * - After an outage, the message whose handler would send the signal may still be waiting in the backlog.
  */
 const senderWaitMs = 1000
 
 const shape: OptionShape<ReceiveOptions> = { ...callShape, timeoutMs: 'any?', last: 'boolean?' }
 
 /**
- * The signal contracts that one `receive` accepts. Each has its key in the object of contracts, or undefined
- * if a single contract was passed.
+ * The signal contracts that one `receive` accepts, as pairs of key and contract. If the workflow passes an
+ * object such as `{ paid, refused }`, the keys are `'paid'` and `'refused'`. If it passes a single contract,
+ * the key is undefined.
  */
 type Choices = readonly (readonly [key: string | undefined, contract: MessageContract<unknown>])[]
 
@@ -33,8 +36,8 @@ export function receiveMethod<TTransaction>(
   /** The latest `receive` call for each signal name. */
   const waits = new Map<string, Call>()
   /**
-   * Set while an aborted call is receiving a signal. Later calls wait for this promise, so that they do not
-   * receive the same signal.
+   * A `receive` with `last: true` takes an already stored signal even if the call is aborted. This is the
+   * promise of that work. Later calls of `receive` await it first, so that they do not take the same signal.
    */
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {
@@ -142,8 +145,9 @@ async function awaitSignal<TTransaction>(
     parts
   const read = (): Promise<SignalRecord | undefined> => readSignal(parts, step.signals)
   /**
-   * Whether an open transaction is sending a signal to this job. With `last: true`, this also makes the job
-   * refuse further signals, so that none can arrive unnoticed after the call.
+   * Returns true if an uncommitted transaction is sending a signal to this job. For a `receive` with
+   * `last: true`, the check also closes the job to further signals with these names. Otherwise a signal could
+   * be accepted after this last `receive` has ended, and would never be read.
    */
   const awaitsSender = async (): Promise<boolean> => {
     const isOpen = isLast

@@ -9,9 +9,11 @@ import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
 /**
- * If the message is the copy of a rerun with a `sends` list, returns the scope of that rerun, which limits
- * the contracts that every step may send. Returns undefined if a later rerun from a step has replaced that
- * list, since each repeated step then has its own list.
+ * Returns the limit on sends that the steps inherit from their message. A message has such a limit if a rerun
+ * has created it, and the operator has listed the contracts that it may send (`sends`).
+ *
+ * Returns undefined if the message has no limit. Also returns undefined if a later rerun from a step has
+ * replaced the message's list (`overridesCopy`), since each repeated step then has its own list.
  */
 function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
@@ -31,8 +33,8 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // The same rerun has also created this copy of the message. The step uses the copy's `RerunScope`, because
-  // the counts of withheld sends are stored from that object.
+  // Here one rerun has both created this copy of the message and made the step repeat. The step shares the
+  // message's `RerunScope`, because only the withheld sends that are counted in that object are stored.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
@@ -58,11 +60,13 @@ export function closeSends(
 }
 
 /**
- * Handles child jobs whose contract a rerun withholds. The workflow gets the outcomes that these children had
- * when it last succeeded, because an invented outcome could make it run a compensation.
+ * Handles a step with child jobs if a rerun withholds the contract of these jobs, so that no child is sent. The
+ * step then returns the outcomes that its children had when the workflow last succeeded. A made-up outcome,
+ * such as `cancelled`, could make the workflow run a compensation.
  *
  * Returns undefined if the contract is not withheld. Otherwise resolves with a function that builds the
- * finished step from the ids that the children would have had without the rerun.
+ * finished step. That function takes the ids of the withheld children, and looks up their former outcomes by
+ * these ids.
  */
 export function formerChildren<TTransaction>(
   parts: RunParts<TTransaction>,

@@ -176,12 +176,14 @@ export function createSignalSender<TTransaction>(
             jobs.keys.storedKeys(address.job.name, address.idempotencyKey, transaction),
           ]).then(([one, jobKeys]) => ({ ...one, jobKeys }))
         : encoded
-    // A store that refuses the transaction never awaits the promise `signal`. Without this line, a rejection
-    // of that promise would be unhandled.
+    // If `store.signal` below refuses the transaction, it throws without awaiting the promise `signal`. This
+    // empty handler keeps a rejection of that promise from becoming an unhandled rejection.
     signal.catch(() => undefined)
     let outcome = await store.signal(signal, transaction)
     if (outcome === 'notFound' && address.id !== undefined) {
-      // If the job was sent as a timer or with a `uniqueKey`, its inbox row has another id than its receipt.
+      // `address.id` comes from the receipt of the job's send. If the job was sent as a timer or with a
+      // `uniqueKey`, its inbox row has a different id. So look up the id of the row, and try again with that
+      // id.
       const job = await findJob(stores(), address)
       if (job === undefined) return outcome
       outcome = await store.signal(

@@ -35,9 +35,9 @@ export interface TransactionTerms {
    */
   readonly signal?: AbortSignal
   /**
-   * Whether a refused commit, or a transaction that was idle for too long, counts as a failure of the step's
-   * work. This is safe even if the commit did succeed, because in that case the store refuses to save a
-   * failure for the step.
+   * If true, two errors count as a failure of the step's work: the database has refused the commit, or the
+   * transaction was idle for too long. A commit can report an error although it has succeeded. That does no
+   * harm here, because the step is then stored as finished, and the store refuses to save a failure for it.
    */
   readonly failsWithCommit?: boolean
 }
@@ -179,8 +179,9 @@ export class StepLog<TTransaction> {
     const { unavailable } = this.#parts
     const record = this.#recordOf(step)
     const result = await this.#write(this.#encrypted(record)).catch((error: unknown) => {
-      // If the result of a step is lost, the next run repeats its effects. So this failure uses an attempt of
-      // the message, which limits the repeats.
+      // The write has failed. For the kind `step`, the work has already run, and the next run will repeat its
+      // side effects. So the error uses up an attempt of the message, which limits the number of repeats. For
+      // any other kind, the message is only postponed.
       throw step.kind === 'step' ? RunEnd.failed(error) : unavailable(error)
     })
     requireLease(result)
@@ -229,9 +230,9 @@ export class StepLog<TTransaction> {
       return this.#saved(reached.record)
     } catch (error) {
       committed.resolve(false)
-      // Passes on a `RunEnd`, and the error of work that has failed while its connection was intact. The
-      // second case is read from `reached.hasFailed` and not from the error, since an ORM may replace the
-      // error.
+      // Two errors are rethrown unchanged: a `RunEnd`, and an error that `work` has thrown while its connection
+      // was intact. The latter is recognized by the flag `reached.hasFailed`, because an ORM may replace the
+      // error object.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
       if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()

@@ -32,8 +32,9 @@ export function createStepTelemetry(
   given: Telemetry = noTelemetry,
 ): (context: Pick<HandlerContext, 'contract' | 'messageId'>) => StepTelemetry {
   const telemetry = isolateTelemetry(given)
-  // Span names and metric labels have separate limits, so that successful steps, which only have spans, do
-  // not use up the labels of failing steps.
+  // Span names and metric labels each have their own limit of `maxNames` step names. Every step gets a span,
+  // but only a step that fails or times out gets a metric label. With one shared limit, the names of successful
+  // steps could use it up, and failures would then be counted under the label `_OTHER`.
   const [isSpanName, isLabel] = [createNameLimit(), createNameLimit()]
   return ({ contract: { name: contract }, messageId }) => {
     const labelsOf = (step: string): TelemetryAttributes => ({

@@ -114,8 +114,9 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // A cancellation by the parent gets its own signal. If that cancellation aborted the signal of the
-    // context, the run would stop waiting for its running steps, and would drop their timeouts.
+    // If this job is a child, and its parent cancels it, the cancellation aborts this separate signal instead
+    // of `context.signal`. The run can then still wait for its running steps, and enforce their timeouts. An
+    // abort of `context.signal` would end both.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -167,10 +168,9 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // Sets the field `writer` of stored steps only if this handler has the option `acceptsSteps`, which a
-        // wrapper of the handler may have dropped. Once a step is stored with that field, only handlers with
-        // the option lease the step's message. A handler without the option would therefore be unable to
-        // lease its own messages.
+        // Once a step is stored with the field `writer`, only handlers with the option `acceptsSteps` can lease
+        // its message. A wrapper around this handler may have dropped that option. In that case `writer` is
+        // left out, because the handler could otherwise no longer lease its own message.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),
@@ -264,8 +264,8 @@ function withWorkflowParts<TTransaction>(
     },
     async endAsCancelled() {
       await parts.reach(lifetime().endAsCancelled(lease))
-      // The row has ended already, so this result has no effect. It only keeps the processor from storing
-      // another outcome.
+      // `endAsCancelled` has already ended the message's row, so the store ignores this postponement. It is
+      // returned only because the processor needs a result, and must not record a success or a failure.
       return postpone({ afterMs: 0 })
     },
   }
@@ -297,9 +297,10 @@ function requireWorkflows<TTransaction>({ store, host }: Leased<TTransaction>, t
 }
 
 /**
- * Creates `reportProgress` for a run. Each run repeats the function's earlier reports, so a report is written
- * only after the function has received all stored outcomes, and only if it is the latest. Otherwise the
- * progress would move backwards.
+ * Creates `reportProgress` for a run. Each run calls the function from its start, so the function repeats its
+ * earlier reports, for example 10 % and 20 % when 30 % is already stored. Writing these would move the progress
+ * backwards. So nothing is written until the function has received all stored outcomes, and then only its
+ * latest report is written.
  */
 function latestProgress<TTransaction>({ run, context }: RunParts<TTransaction>): object {
   const { writeProgress: write } = executionOf(context)
