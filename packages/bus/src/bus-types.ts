@@ -45,7 +45,10 @@ export interface Bus<TTransaction> extends Host {
   ): Promise<SendReceipt>
 }
 
-/** The members of a {@link MessageBus} that a fake or a decorator implements. This type never gains a required member. */
+/**
+ * The subset of {@link MessageBus} to implement if you write a fake bus or a wrapper around a bus. Later
+ * releases add no required members to this type, so your implementation keeps compiling.
+ */
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
   /** The storage that the bus works on. With the option `service`, that is the service's own part of the given storage. */
   readonly storage: BusStorage<TTransaction>
@@ -61,7 +64,10 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
    */
   transaction<T>(
     work: (transaction: TTransaction) => Promise<T>,
-    // `toFixed` lets TypeScript accept the index that `map` passes. A union with `number` would break wrappers that read the options.
+    // In `works.map(bus.transaction)`, `map` passes the array index as `options`. Numbers have a member
+    // `toFixed`, so declaring that member here makes such a call compile. Adding `| number` to the type would
+    // do that too, but a wrapper of this method could then no longer read a property of `options` without a
+    // type error.
     options?: TransactionOptions & { readonly toFixed?: unknown },
   ): Promise<T>
   /**
@@ -102,7 +108,9 @@ export interface MessageBus<TTransaction = any>
    *
    * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
    */
-  // Declared through a method, so that TypeScript also accepts an implementation that takes only a string id.
+  // The type is written as a method and then extracted with `['find']`, because TypeScript checks the
+  // parameters of methods less strictly. An implementation whose `id` is only a `string` is therefore accepted
+  // too.
   readonly jobOf: {
     find<TResult>(contract: JobContract<unknown, TResult, unknown, never>, id: string | JobKey): Job<TResult>
   }['find']

@@ -10,10 +10,14 @@ import {
 import { inFreshContext, pollingClock } from '@litebus/core/internal'
 import type { BusPlan } from '../plan/plan.ts'
 
-/** Runs work, unless another instance has done so under this key within the task's period. Returns the latest JSON result. */
+/**
+ * Runs `work` on only one instance of the service in each period of the task. If another instance has already
+ * taken this `key` for the period, skips `work`, and returns the latest stored result with `isOwn: false`, or
+ * undefined if no result is stored yet. Results are stored as JSON.
+ */
 type Once = <T>(key: string, work: () => Promise<T>) => Promise<{ value: T; isOwn: boolean } | undefined>
 
-/** What runs a task. */
+/** Why a task is being run: its timer has fired (`period`), or the application has called `drain` or `runOnce`. */
 export type Occasion = 'period' | 'drain' | 'runOnce'
 
 /** Periodic work. Tasks do not wait for each other. */
@@ -22,17 +26,32 @@ export interface Task {
   readonly everyMs: number
   /** The wait before its first run. @defaultValue `everyMs` */
   readonly firstMs?: number
-  /** That wait begins when this resolves. */
+  /** If set, the wait of `firstMs` begins only after this promise has resolved. */
   readonly after?: Promise<unknown>
-  /** Whether only a running instance needs it. Otherwise `drain` runs it, since a short-lived process would not reach it. */
+  /**
+   * If true, `drain` and `runOnce` skip this task, because only an instance that keeps running needs it. By
+   * default they run the task, since a short-lived process may exit before the task's timer fires.
+   */
   readonly skipsDrain?: boolean
-  /** Makes a failure a warning with these fields. Otherwise it is left to the worker and the relay to report an outage. */
+  /**
+   * If set, a failure of a periodic run is logged as a warning with these fields. If not set, the failure is
+   * logged at debug level only, because the worker and the relay already report an outage of the storage.
+   */
   readonly warns?: LogFields
-  /** Does one bounded batch. Resolves with true if more may be left, or with the milliseconds to an earlier next run. */
+  /**
+   * Does a limited amount of work. The result decides when the task runs next:
+   *
+   * - `true`: soon, because more work may be left.
+   * - A number: after that many milliseconds, but at most `everyMs`.
+   * - Any other value: after `everyMs`.
+   */
   readonly run: (once: Once, occasion: Occasion) => Promise<unknown>
 }
 
-/** Tasks with this period wake together with the processors, and the storage answers all with one statement. */
+/**
+ * The period for tasks that poll the storage. A task with exactly this period shares its timer with the polls
+ * of the worker and the relay, so that the storage can answer all of these polls with one statement.
+ */
 export const tickMs = 1000
 const longestRetryMs = 60_000
 const retentionBatch = 1000
@@ -65,16 +84,21 @@ export function startTasks<TTransaction>(
         })
         return longestRetryMs
       })
-      // A backlog takes at most a fifth of one connection's time.
+      // If more work is left, the task pauses four times as long as its last run took. Working off a backlog
+      // therefore keeps a database connection busy for at most a fifth of the time.
       if (next === true) waitMs = Math.max(50, 4 * (clock.monotonic() - startedAt))
       else waitMs = typeof next === 'number' ? Math.min(next, everyMs) : everyMs
     }
   }
-  // A signal warns of more than ten listeners.
+  // Each task gets its own derived signal, because Node warns if one `AbortSignal` has more than ten listeners.
   for (const task of tasks) void repeat(task, AbortSignal.any([signal]))
 }
 
-/** Runs the tasks in turns until all are done, or the time is over. One that fails is logged, and not repeated. */
+/**
+ * Runs the tasks one after another, until all are done or `isOver` returns true. A task that has more work left
+ * goes to the end of the queue. If a task fails, its error is logged, and this call does not run the task
+ * again.
+ */
 export async function drainTasks<TTransaction>(
   tasks: readonly Task[],
   plan: BusPlan<TTransaction>,
@@ -95,7 +119,11 @@ export async function drainTasks<TTransaction>(
   }
 }
 
-/** Deletes expired data on one of the instances with equal `settings`. `remove` returns how many rows it has examined. */
+/**
+ * Creates a task that deletes expired data every minute. If `settings` returns the same value on several
+ * instances, only one of them does the deletion. `remove` deletes one batch, and returns how many rows it has
+ * examined. After a full batch, the task runs again soon.
+ */
 export function retentionTask(
   subject: LogFields,
   settings: () => unknown,

@@ -38,7 +38,9 @@ import { asSender } from '../../send/rerun-sends.ts'
 /** The reruns of one store. */
 export interface Reruns<TTransaction> extends Feature<TTransaction> {
   /**
-   * Runs a handler for messages that are copies of one rerun, and limits their sends to the operator's list.
+   * Calls `work`, which runs the handler for the messages in `contexts`. These messages are copies that the
+   * rerun `rerunId` has stored. If the operator has listed the contracts that the copies may send, the
+   * handler's sends of all other contracts are withheld.
    */
   run(rerunId: string, contexts: readonly HandlerContext[], work: () => HandlerReturn): HandlerReturn
 }

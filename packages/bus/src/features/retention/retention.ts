@@ -14,10 +14,17 @@ import {
   type TimesByScope,
 } from './recorded-times.ts'
 
-/** A younger bus may belong to a script that has yet to call `drain`. */
+/**
+ * For this long after its creation, a bus deletes messages as cautiously as a short-lived script does. A bus
+ * counts as a script once `drain` is called, and a new bus may just not have reached that call yet.
+ */
 const scriptMs = 60_000
 
-/** Deletes old messages. A bus records the times that it sets; one without them, such as a script, keeps messages at least that long. */
+/**
+ * Creates the tasks that delete old messages. A bus whose options set retention times records these times in
+ * the storage. A bus without such options, for example in a script, reads the recorded times, and keeps
+ * messages at least that long.
+ */
 export function createRetention<TTransaction>(
   plan: BusPlan<TTransaction>,
   logger: Logger,
