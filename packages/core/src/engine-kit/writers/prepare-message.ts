@@ -244,10 +244,10 @@ function isFirstOfItsKey(
   if (from === undefined || sendKey === undefined) return false
   const sent = JSON.stringify(['key', contractName, sendKey])
   const withBody = `${sent}:${createHash('sha256').update(body).digest('hex')}:${topic ?? ''}`
-  const isFirst = !from.sent.has(sent) || from.sent.has(withBody)
+  if (from.sent.has(sent)) return from.sent.has(withBody)
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
-  return isFirst
+  return true
 }
 
 /** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */
