@@ -194,6 +194,27 @@ describe('trackTransactions', () => {
     expect(await app.shipped()).toEqual(['afterwards', 'hook', 'savepoint of the hook'])
   })
 
+  it.each(['commit', 'rollback'] as const)(
+    'lets a released savepoint of MikroORM last until the %s of a transaction that was begun by hand',
+    async (end) => {
+      await using app = await start(mikroOrmStorage)
+      const orm = trackTransactions(
+        await MikroORM.init({ clientUrl: url, entities: [], discovery: { warnWhenNoEntities: false } }),
+      )
+      const em = orm.em.fork()
+      await em.begin()
+      const inner = await em.transactional((given: EntityManager) => given)
+      const inTime = await app.send('in time', inner).catch((error: unknown) => error)
+      await em[end]()
+      await em.begin()
+      const late = await app.send('late', inner).catch((error: unknown) => error)
+      await em.commit()
+      await orm.close()
+      expect([inTime, late]).toMatchObject([{ outcome: 'sent' }, ended])
+      expect(await app.shipped()).toEqual(end === 'commit' ? ['in time'] : [])
+    },
+  )
+
   it.each(['Drizzle', 'TypeORM'])(
     'works behind the transaction proxy of nestjs-cls, with %s',
     async (name) => {

@@ -2,7 +2,7 @@
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { isKnexTransaction } from './query-builders.ts'
+import { isKnexTransaction } from '../transaction/query-builders.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */

@@ -3,7 +3,12 @@ import type { Pool } from 'pg'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { RunInLibrary } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { hasKyselyEnded, isKyselyTransaction, watchKysely, type KyselyState } from './query-builders.ts'
+import {
+  hasKyselyEnded,
+  isKyselyTransaction,
+  watchKysely,
+  type KyselyState,
+} from '../transaction/query-builders.ts'
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {

@@ -4,7 +4,12 @@ import { scopeOf } from '../transaction/scope.ts'
 import { runInKnex, type KnexTransaction } from './knex.ts'
 import { runInKysely, type KyselyTransaction } from './kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { hasKyselyEnded, isKnexTransaction, isKyselyTransaction, watchKysely } from './query-builders.ts'
+import {
+  hasContextEnded,
+  isKnexTransaction,
+  isKyselyTransaction,
+  watchKysely,
+} from '../transaction/query-builders.ts'
 
 /** The `em` of `em.transactional(async (em) => …)`. */
 export interface MikroOrmTransaction {
@@ -25,10 +30,7 @@ export function mikroOrmStorage<TTransaction extends MikroOrmTransaction = Mikro
       const context = contextOf(handle)
       return isKnex(context) ? isKnexTransaction(context) : isKyselyTransaction(context)
     },
-    hasEnded(handle) {
-      const context = contextOf(handle)
-      return isKnex(context) ? context.isCompleted() : hasKyselyEnded(context)
-    },
+    hasEnded: (handle) => hasContextEnded(contextOf(handle)),
     scopeOf: (handle) => scopeOf(contextOf(handle)),
     watch(handle) {
       const context = contextOf(handle)

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { ArgumentError } from '@litebus/core'
 import { describeHandle, has, isDrizzle, isPostgresJs, type Handle } from './foreign-handles.ts'
+import { hasContextEnded, type KyselyState } from './query-builders.ts'
 import { openScope, scopeKey, scopeOf, setScope, TrackedScope, withScope, type Scope } from './scope.ts'
 
 type Method = (this: unknown, ...values: unknown[]) => unknown
@@ -168,13 +169,17 @@ function connectionOfMikroOrm(given: Handle): Handle | undefined {
  */
 function trackMikroOrm(connection: Handle): void {
   const scopes = new WeakMap<object, Scope>()
+  const scopeAround = (outer: KyselyState): Scope => {
+    const tracked = scopes.get(outer)
+    const isInHook = tracked?.hasEnded() === true && scopeOf(outer) === undefined
+    if (tracked !== undefined && !isInHook) return tracked
+    // No running callback stands for the outer transaction: it was begun with `em.begin()`, or only its hooks are still running.
+    return { isRolledBack: () => outer.isRolledBack === true, hasEnded: () => hasContextEnded(outer) }
+  }
   wrapBegin(connection, 'transactional', ([, options]) => {
-    const { ctx: outer } = Object(options) as { readonly ctx?: object }
-    const parent = outer && scopes.get(outer)
-    // A savepoint that such a hook begins ends with its own callback.
-    const isInHook = parent?.hasEnded() === true && scopeOf(outer) === undefined
+    const { ctx: outer } = Object(options) as { readonly ctx?: KyselyState }
     return {
-      parent: isInHook ? undefined : parent,
+      parent: outer && scopeAround(outer),
       enter(scope, context, callback) {
         scopes.set(context, scope)
         if (outer !== undefined) setScope(context, scope)

@@ -1,5 +1,5 @@
 /* Reads the transactions of Kysely and Knex, for their own adapters and for that of MikroORM, which is built on them. */
-import type { TransactionWatch } from '../transaction/library-client.ts'
+import type { TransactionWatch } from './library-client.ts'
 
 /** What a transaction of Kysely shows of itself. Only one that was started manually has the last two members. */
 export interface KyselyState {
@@ -35,4 +35,9 @@ export function isKnexTransaction(handle: object): boolean {
     readonly client?: { readonly dialect?: unknown }
   }
   return isTransaction === true && client?.dialect === 'postgresql'
+}
+
+/** Whether a transaction context of MikroORM reports that it has ended. It is a transaction of Kysely; of Knex before version 7. */
+export function hasContextEnded(context: KyselyState | { isCompleted(): boolean }): boolean {
+  return 'isCompleted' in context ? context.isCompleted() : hasKyselyEnded(context)
 }
