@@ -22,8 +22,7 @@ export function busOptionsOf(
   const open: OpenTransaction<unknown> | undefined =
     host === false ? undefined : (work) => host.withTransaction(() => work(host.tx))
   const handleInHost = open && createHandleInTransaction('transactionHost', open, isolateLogger(logger))
-  const clock = options.clock ?? systemClock
-  const scope = createAttemptScope(clock, isolateLogger(logger), host !== false)
+  const scope = createAttemptScope(options.clock ?? systemClock, isolateLogger(logger), host !== false)
   const groups = new Map(Object.entries(options.groups ?? {}))
   for (const { classGroup } of methods)
     if (classGroup !== undefined && methods.some((method) => method.options.group === classGroup.name))
@@ -54,7 +53,7 @@ export function busOptionsOf(
     })),
     schedules: methods.flatMap(({ schedule }) => schedule ?? []).concat(options.schedules ?? []),
     sendMiddleware: [
-      ...(host === false ? [] : [joinHost(host, clock, isolateLogger(logger))]),
+      ...(host === false ? [] : [joinHost(host, isolateLogger(logger))]),
       scope.middleware,
     ].concat(options.sendMiddleware ?? []),
   }

@@ -1,6 +1,7 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import type { BusStorage, SendMiddleware } from '@litebus/bus'
-import { isLiteBusError, OptionsError, systemClock, type Clock, type Logger } from '@litebus/core'
-import { createTransactionScope, withTimeout } from '@litebus/core/internal'
+import { isLiteBusError, OptionsError, systemClock, type Logger } from '@litebus/core'
+import { withTimeout } from '@litebus/core/internal'
 import type { TransactionHostLike } from './types.ts'
 
 const checkTimeoutMs = 5000
@@ -9,12 +10,33 @@ const noTimer = { contractName: 'litebus.check', key: 'none', tenantId: undefine
 /**
  * Adds the host's current transaction to a send that names none.
  *
- * After a rollback, the host tells code that is still running, such as another branch of a failed `Promise.all`, that it has
- * no transaction. A send of that code would then be stored on its own. So this function also wraps the methods of the host
- * that begin and suspend transactions, to learn their outcomes, and rejects such a send as `bus.transaction` does.
+ * After a rollback, the host tells code that is still running that it has no transaction, so a send of that code is stored on
+ * its own. That is wrong for another branch of a failed `Promise.all`, but right for a listener that reports the failure.
+ * The two cannot be told apart, so this function only warns. With `requireTransaction`, the bus refuses both sends.
  */
-export function joinHost(host: TransactionHostLike, clock: Clock, logger: Logger): SendMiddleware<unknown> {
-  const scope = createTransactionScope<undefined>(clock, logger)
+export function joinHost(host: TransactionHostLike, logger: Logger): SendMiddleware<unknown> {
+  const hasRolledBack = watchRollbacks(host)
+  let hasWarned = false
+  return async ({ options }, next) => {
+    if (options.transaction !== undefined) return next()
+    if (host.isTransactionActive()) return next({ transaction: host.tx })
+    const receipt = await next()
+    if (!hasWarned && hasRolledBack()) {
+      hasWarned = true
+      logger.warn(
+        'a send has committed on its own, although the @Transactional() method that started its code was rolled back; set requireTransaction to refuse such sends, or make them in a method with Propagation.RequiresNew',
+      )
+    }
+    return receipt
+  }
+}
+
+/**
+ * Wraps the methods of the host that begin and suspend transactions. Returns a function that tells whether the calling code was
+ * started in a transaction that has rolled back.
+ */
+function watchRollbacks(host: TransactionHostLike): () => boolean {
+  const origins = new AsyncLocalStorage<{ hasFailed: boolean } | undefined>()
   const current = (): unknown => (host.isTransactionActive() ? host.tx : undefined)
   for (const name of ['withTransaction', 'withoutTransaction']) {
     const method = Reflect.get(host, name) as ((...values: unknown[]) => Promise<unknown>) | undefined
@@ -22,29 +44,24 @@ export function joinHost(host: TransactionHostLike, clock: Clock, logger: Logger
     Reflect.set(host, name, async (...values: unknown[]) => {
       const work = values.at(-1) as (...given: unknown[]) => unknown
       const outer = current()
-      const { promise: outcome, resolve } = Promise.withResolvers<boolean>()
-      const inScope = (...given: unknown[]): unknown => {
+      const origin = { hasFailed: false }
+      const watched = (...given: unknown[]): unknown => {
         const own = current()
-        if (own === outer) return work(...given)
-        // Work that has suspended the transaction around it does not share its outcome.
-        const committed = own === undefined ? Promise.resolve(true) : outcome
-        return scope.run({ value: undefined, committed }, () => work(...given))
+        // Work that runs without a transaction on purpose does not share the outcome of the transaction around it.
+        if (own === undefined) return origins.run(undefined, work, ...given)
+        return own === outer ? work(...given) : origins.run(origin, work, ...given)
       }
       // The host names the function in its warnings.
-      Object.defineProperty(inScope, 'name', { value: work.name })
+      Object.defineProperty(watched, 'name', { value: work.name })
       try {
-        const result = await method.call(host, ...values.slice(0, -1), inScope)
-        resolve(true)
-        return result
-      } finally {
-        resolve(false)
+        return await method.call(host, ...values.slice(0, -1), watched)
+      } catch (error) {
+        origin.hasFailed = true
+        throw error
       }
     })
   }
-  return ({ options }, next) => {
-    if (options.transaction !== undefined) return next()
-    return host.isTransactionActive() ? next({ transaction: host.tx }) : scope.join(() => next())
-  }
+  return () => origins.getStore()?.hasFailed === true
 }
 
 /**

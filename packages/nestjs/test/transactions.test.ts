@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { expect, it, jest } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { jobOf, sendBatch, type ResumableContext, type RevisedWorkflowContext } from '@litebus/bus'
 import {
   defineContract,
@@ -95,35 +95,50 @@ it('joins a send to @Transactional(), and stores one outside of it alone', async
   ])
 })
 
-it('rejects the send of a branch that outlives a rolled-back @Transactional(), unless it has left that transaction', async () => {
-  const late = new Map<string, () => Promise<unknown>>()
+describe('code that outlives a @Transactional() method', () => {
   class Ordering {
     @Inject(LiteBusService) bus!: LiteBusService
+    /** Runs a function later, as a branch of `Promise.all` or a timer that `place` has started would. */
+    later = AsyncLocalStorage.snapshot()
     @Transactional()
-    async place(id: string) {
-      await this.branch(id)
-      await this.audit(`audit of ${id}`)
-      if (id === 'bad') fail()
+    async place(fails: boolean) {
+      this.later = AsyncLocalStorage.snapshot()
+      await Promise.resolve()
+      if (fails) fail()
     }
     @Transactional(Propagation.NotSupported)
-    audit(id: string) {
-      return this.branch(id)
+    sendApart() {
+      return this.send()
     }
-    branch(id: string) {
-      late.set(
-        id,
-        AsyncLocalStorage.bind(() => this.bus.send(invoiced, { id })),
-      )
-      return Promise.resolve()
+    send() {
+      return this.bus.send(invoiced, { id: 'late' })
     }
   }
-  await using app = await application([Ordering]).start()
-  await app.get(Ordering).place('good')
-  await expect(app.get(Ordering).place('bad')).rejects.toThrow('failed')
-  await expect(late.get('bad')?.()).rejects.toMatchObject({ name: 'TransactionEndedError' })
-  const others = ['good', 'audit of good', 'audit of bad']
-  for (const id of others) await late.get(id)?.()
-  expect((await getTestBus(app).sent(invoiced)).map(({ payload }) => payload.id)).toEqual(others)
+
+  it.each([
+    ['sends on its own after a commit', false, 'send', 0],
+    ['sends on its own after a rollback, with one warning', true, 'send', 1],
+    ['causes no warning if it has left the transaction', true, 'sendApart', 0],
+  ] as const)('%s', async (_, fails, method, warnings) => {
+    const warn = jest.fn()
+    const { builder, storage } = application([Ordering])
+    await using app = await start(withTestBus(builder, { storage, logger: { ...silentLogger, warn } }))
+    const ordering = app.get(Ordering)
+    await ordering.place(fails).catch(() => undefined)
+    await ordering.later(() => Promise.all([ordering[method](), ordering[method]()]))
+    expect(await getTestBus(app).sent(invoiced)).toHaveLength(2)
+    expect(warn.mock.calls.filter(([line]) => String(line).includes('requireTransaction'))).toHaveLength(
+      warnings,
+    )
+  })
+
+  it('is refused with requireTransaction', async () => {
+    await using app = await application([Ordering], { options: { requireTransaction: true } }).start()
+    const ordering = app.get(Ordering)
+    await expect(ordering.place(true)).rejects.toThrow('failed')
+    await expect(ordering.later(() => ordering.send())).rejects.toThrow('requireTransaction')
+    expect(await getTestBus(app).sent(invoiced)).toEqual([])
+  })
 })
 
 it.each([
