@@ -45,9 +45,10 @@ const budgets = processWide('byteBudgets', () => new WeakMap<object, Budget>())
  */
 const batchShare = 1 / 4
 /**
- * The fraction of `maxHeldBytes` that is reserved in equal parts for the processors that share it. With 64 MiB
- * and four processors, each can always hold 8 MiB. No processor may borrow the reserved part of another,
- * because a hung handler would never give those bytes back.
+ * Half of `maxHeldBytes` is reserved, in equal parts, for the processors that share the limit. Any of them may use
+ * the other half. With 64 MiB and four processors, 32 MiB are reserved, so each processor can always hold 8 MiB.
+ *
+ * No processor may use the reserved part of another, because a hung handler would never give those bytes back.
  */
 const guaranteedShare = 1 / 2
 

@@ -41,26 +41,31 @@ const aheadMs = 20
 const longestBatchMs = 1000
 
 /**
- * The rows of up to this many batches may be queued or running, and as many again may wait for their outcomes
- * to be stored. This lets leasing, dispatching and settling overlap.
+ * Sets two limits, in units of `batchSize`: one on the rows that are ready to start or running, and one on the rows
+ * that wait for their outcomes to be stored. Allowing several batches lets leasing, dispatching and settling
+ * overlap.
  */
 const batches = 3
 
 /**
- * Adapts prefetching to the speed of the handlers: fast handlers find rows waiting, and slow handlers leave
- * rows to other instances. The number of prefetched rows is at least `concurrency`, but at most `batchSize`.
- * Rows that only wait for their outcome to be stored block leasing only when they amount to three batches;
- * otherwise a relay would stall on every settle.
+ * Adapts prefetching to the speed of the handlers, so that fast handlers always find rows waiting, and slow
+ * handlers leave rows to other instances.
  *
- * The row limit of a lease call starts at `concurrency`. The limit doubles if the next call follows a full
- * batch within a second. Otherwise the limit shrinks to the number of rows that took a second: 100 rows in
- * four seconds give a limit of 25. A failed call halves the limit, down to one row, because the call may have
- * timed out on too many large messages.
+ * When to lease: the next lease call starts once few rows are waiting for a slot. That threshold grows with the
+ * speed of the handlers, from `concurrency` up to `batchSize`. Finished rows whose outcomes are not stored yet
+ * delay the call only if they amount to three batches. Without that allowance, a relay would have to stop leasing
+ * each time it stores outcomes.
  *
- * Rows that wait for an earlier row of their key do not block leasing, or one slow key would stall all others.
- * There is room for two batches of such rows, and each key gets a quarter of the room that is left. For
- * example, with a `batchSize` of 100 and 120 such rows, the next call leases at most (200 - 120) / 4 = 20 rows
- * per key. If one key took all of the room, the other keys would need a lease call per message.
+ * How many rows: the row limit of a lease call starts at `concurrency`. After a full batch, the time until the next
+ * call shows how fast the handlers are. If that time is at most a second, the limit doubles. If it is longer, the
+ * limit shrinks to one second's worth of rows: 100 rows in four seconds give a limit of 25. A failed call halves
+ * the limit, down to one row, because the call may have timed out on too many large messages.
+ *
+ * How many rows per ordering key: rows that wait for an earlier row of their key never delay a lease call, since
+ * one slow key would then stall all others. Instead, there is room for two batches of such rows, and each key gets
+ * a quarter of the room that is left. For example, with a `batchSize` of 100 and 120 such rows, the next call
+ * leases at most (200 - 120) / 4 = 20 rows per key. If one key could take all of the room, the other keys would get
+ * only one row per lease call.
  */
 export function createDemand({
   concurrency,
@@ -99,8 +104,9 @@ export function createDemand({
       return Math.min(limit, ceiling)
     },
     leased(rows, more) {
-      // Half of the limit counts as a full batch, because a store may reserve one part of the limit for delayed
-      // messages that have become due, and the rest for new messages.
+      // Half of the limit counts as a full batch. A store may reserve one part of the limit for delayed messages
+      // that have become due, and the rest for new messages. A backlog of only one kind then fills only its part of
+      // the batch.
       wasFull = more && rows >= limit / 2
       ceiling = Math.min(batchSize, 2 * ceiling)
     },
@@ -123,8 +129,9 @@ export interface Prefetch {
   /** Records a leased batch. */
   leased(envelopes: readonly LeasedEnvelope[]): void
   /**
-   * Releases the queued rows that a crash would make dead letters before they have ever run. Also starts the
-   * timer that releases the other rows if they wait too long. Call it after the free slots were filled.
+   * Releases the queued rows that are on their last attempt, but may never have run. The lease has already counted
+   * that attempt, so a crash would turn them into dead letters. Also starts the timer that releases the other rows
+   * if they wait too long. Call it after the free slots were filled.
    */
   watchQueue(): void
   /** Cancels its timer. */
@@ -147,8 +154,8 @@ interface PrefetchOptions {
 const checkMs = 2000
 
 /**
- * Suspended prefetching resumes when this many times `concurrency` dispatches have started within `checkMs`:
- * with 10 slots, 80 dispatches in two seconds.
+ * Suspended prefetching resumes once the processor starts this many dispatches per slot within `checkMs`. With 10
+ * slots, that is 80 dispatches in two seconds.
  */
 const resumeTurns = 8
 
@@ -156,9 +163,9 @@ const resumeTurns = 8
  * Releases rows that do not start soon, so that other instances can run them. After such a release, the polling
  * loop leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
  *
- * While all slots are in use, the rows that wait behind an earlier row of their key are released too. Otherwise
- * those rows would refill the slots without a lease call, and the store could not put other keys or higher
- * priorities first.
+ * While all slots are in use, the rows that wait behind an earlier row of their key are released too. If those rows
+ * stayed queued, they would take each freed slot, and no lease call would be made. But the store can give
+ * precedence to other keys or to higher priorities only during a lease call.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options
@@ -191,8 +198,9 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
     const behind = new WeakSet(queue.listBehind())
     timer = clock.schedule(checkMs, () => {
       timer = undefined
-      // A suspect is not released. It is the next row to start, and after a release it would have to wait until
-      // the instance next pauses its other work for a suspect.
+      // A suspect is not released, because it is already the next row to start. An instance has to interrupt its
+      // other work in order to lease a suspect, so a released suspect would have to wait for the next such
+      // interruption.
       release((work) => waiting.has(work) && !work.envelope.suspect)
       if (runner.freeSlots === 0)
         runner.release(queue.takeBehind((work) => mayRelease(work) && behind.has(work)))

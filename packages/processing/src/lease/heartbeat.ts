@@ -10,9 +10,11 @@ export interface Heartbeat {
   /** Schedules the next heartbeat if any leases are held. */
   ensureBeating(): void
   /**
-   * Prevents the next lease call from returning a message that is still running in this process. Checks each
-   * processor of this store in this process: if the processor is running a message whose lease has expired by the
-   * local clock, it renews its leases. Rejects if a renewal fails.
+   * Prevents the next lease call from returning a message that is still running in this process.
+   *
+   * That could happen if the message's lease has expired. An expired lease can be renewed as long as the store has
+   * not ended it. So every local processor of this store renews its leases if one of its running messages has a
+   * lease that has expired by the local clock. Rejects if a renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */
@@ -59,8 +61,9 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
   const beat = (): void => {
     timer = undefined
-    // If this heartbeat is late by more than one interval, the process has been standing still. The store may
-    // still accept a renewal, so try that before aborting the handlers whose leases have expired.
+    // If this heartbeat is late by more than one interval, the process was suspended or its event loop was blocked.
+    // The store may still renew leases that have expired meanwhile. So skip `expireLocally`, which would abort
+    // their handlers, and let the renewal decide.
     const stoodStill = clock.monotonic() - dueAt > heartbeatMs
     if (!stoodStill) expireLocally()
     renewNow()
@@ -73,8 +76,11 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   }
   const stillHeld = (): readonly HeldWork[] => held.all().filter((work) => !work.lostInStore)
   /**
-   * Reads which leases are still held, and tries to renew only those that the store does not report as held.
-   * Renewing all would update their rows, which fails the transaction of a handler under REPEATABLE READ.
+   * Detects lost leases between two heartbeats, with a read-only query. If the store does not report a lease as
+   * held, a renewal of that lease follows, which either keeps the lease or confirms its loss.
+   *
+   * The other leases are not renewed here. A renewal updates the message's row, and such an update fails the
+   * transaction of a handler under REPEATABLE READ.
    */
   const check = async (): Promise<void> => {
     const works = stillHeld()
@@ -156,8 +162,9 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
     ensureChecking()
     if (timer !== undefined || stopped || held.size === 0) return
     const now = clock.monotonic()
-    // If a lease expires before the next heartbeat, run the heartbeat at that expiry, so that the handler is
-    // aborted in time. From then on, other processors can lease the message and the later messages of its key.
+    // If a lease expires before the next heartbeat, run the heartbeat earlier, at that expiry. The handler has to
+    // be aborted by then, because once its lease has expired, other processors can lease the message and the later
+    // messages of its key.
     let delayMs = heartbeatMs
     for (const { deadline } of held.all()) if (deadline > now) delayMs = Math.min(delayMs, deadline - now)
     dueAt = now + delayMs

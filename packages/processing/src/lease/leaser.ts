@@ -42,7 +42,10 @@ export interface Leaser {
   readonly leaseAhead: (lookAheadMs: number) => Promise<LeasedPass>
   /** Leases up to `limit` rows for `processPending`, which works without the polling loop. */
   readonly leaseUpTo: (limit: number) => Promise<LeasedPass>
-  /** Leases rows that no instance handles. */
+  /**
+   * Leases rows for which no instance has a handler, so that the dispatcher can forward, ignore or dead-letter
+   * them.
+   */
   readonly leaseUnhandled: LeaseExcept
   /** Whether the limits on held rows and bytes allow another lease call now. */
   readonly hasRoom: () => boolean
@@ -57,9 +60,11 @@ export interface Leaser {
    */
   readonly awaitsRoom: boolean
   /**
-   * Whether the store has promised, with its last batch, to send a work signal for each message that becomes
-   * available, including one that was waiting for an earlier message of its key. With that promise, the polling
-   * loop need not poll after a success.
+   * True if the last batch came with the store's promise to send a work signal whenever a message becomes
+   * available.
+   *
+   * A success makes the next message of its ordering key available. Without the promise, the polling loop therefore
+   * has to poll after a success. With the promise, it can wait for the work signal.
    */
   readonly isWatched: boolean
   /** The number of dead letters that the store has made during this processor's lease calls. */
@@ -126,7 +131,10 @@ interface BatchSize extends Pick<LeaseRequest, 'freeSlots' | 'lookAheadMs' | 'of
   readonly except?: readonly ContractSelector[]
 }
 
-/** The settings of a lease call that an operator can replace while it is in flight. */
+/**
+ * A snapshot of the settings with which a lease call starts. An operator may change the limits or the paused
+ * contracts while the call is in flight. Comparing with this snapshot afterwards reveals such a change.
+ */
 interface LeaseSettings {
   readonly limits: ProcessorLimits
   readonly paused: readonly string[]
@@ -134,15 +142,16 @@ interface LeaseSettings {
 }
 
 /**
- * How many leases in a row may serve the same ordering key, when each lease takes only one row per key. With 1, each
- * message of a key would wait behind the whole queue. A higher number delays the other keys.
+ * How many consecutive lease calls may take a row of the same ordering key before the store moves that key to the
+ * end of its queue. It applies when each call takes only one row per key. With 1, every message of a key would wait
+ * behind the whole queue. A higher number delays the other keys.
  */
 const shortRunsPerTurn = 8
 
 /**
- * A processor that has held messages for this long without a break tells the store that it has no free slots.
- * In response, the store leaves new messages to other instances, so that slow work spreads over the
- * instances.
+ * A processor that has had unfinished messages for this long, without an idle moment, reports zero free slots to
+ * the store, even if some slots are free. The store then leaves new messages to other instances, so that slow work
+ * spreads over the instances.
  */
 const longestBusyMs = 500
 
@@ -194,17 +203,19 @@ export function createLeaser<TTransaction>(
     const isClaim = size.claim !== undefined
     const handles = parts.handles()?.filter(({ name }) => isTooLateFor?.(name) !== true)
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
-    // Renew expired leases first, so that this call does not lease a row that is still running here. A claim (a
-    // lease of new rows that the store has named) skips this renewal, because a claim must reach the store before
-    // the first `await` of this function. Skipping it is safe, since a new row cannot be running.
+    // Renew expired leases first, so that this call does not lease a row that is still running here.
+    //
+    // A claim skips the renewal. The store starts a claim by calling `offer.lease`, and expects `store.lease` to be
+    // called synchronously in response, so nothing may be awaited before it. Skipping the renewal is safe, because
+    // a claim leases only new rows, which cannot be running yet.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs
     // This call counts an attempt for each row that it returns, so the attempt is counted even if the process
     // then crashes. Only a release refunds it.
     const batch = await store.lease(requestOf(size, settings, handles))
-    // Wait for one turn of the event loop, so that the code which sent a claimed message gets its id before the handler
-    // starts.
+    // A claimed message may have just been sent by this process. Wait for one turn of the event loop, so that the
+    // send resolves with the message's id before the handler starts.
     if (isClaim) await new Promise<void>(onNextTurn)
     const pass = hold(batch, deadline, size.except !== undefined)
     if (pass.counts.leased === 0 || clock.monotonic() < deadline) {
@@ -264,7 +275,10 @@ export function createLeaser<TTransaction>(
     return pass
   }
 
-  /** Logs the dead letters that the lease call has made of messages whose attempts were used up by lost leases. */
+  /**
+   * Logs the messages that the store has dead-lettered during a lease call. The store does that when lost leases
+   * have used up a message's attempts.
+   */
   function logDeadLetters({ parked, parkedMessages = [] }: LeaseBatch): void {
     for (const { id, contractName, category, code } of parkedMessages)
       errorLog.deadLettered({ messageId: id, category, code, fields: { contractName } })
@@ -299,8 +313,11 @@ export function createLeaser<TTransaction>(
     return limits === operator.limits && paused === operator.pausedContracts
   }
   /**
-   * How many rows the limits of the group allow to lease now. A group with a limit does not prefetch, because
-   * prefetched messages would hold global slots while they wait, and would later start all at once.
+   * How many rows may be leased now under `globalConcurrency` or a rate limit. Infinite if the group has neither.
+   *
+   * With such a limit, the processor leases only as many rows as it can start at once. Prefetched messages would
+   * count towards `globalConcurrency` while they merely wait. And a rate limit is applied at lease time, so
+   * prefetched messages could later start in a burst that exceeds the rate.
    */
   function leasable(): number {
     return limitsTenantRate || hasGroupLimit(operator.limits)
@@ -317,9 +334,12 @@ export function createLeaser<TTransaction>(
     return clock.monotonic() - idleAt > longestBusyMs ? 0 : Math.max(0, runner.freeSlots - queue.startable)
   }
   /**
-   * Creates the object through which the store can ask this processor for its free slots, and make it lease new
-   * rows without a poll (a claim). The object reports no free slots once the limits or pauses have changed. It
-   * also reports none while prefetching is not allowed, because claimed rows may have to wait for a slot.
+   * Creates the object that the store needs for claims. Through it, the store asks for this processor's free slots,
+   * and tells the processor to lease new rows without a poll.
+   *
+   * The object reports zero free slots once an operator has changed the limits or the paused contracts. It also
+   * reports zero while prefetching is not allowed: a claimed row may have to wait for a slot, which amounts to
+   * prefetching.
    */
   function offerSlots(): SlotOffer {
     const offered = { limits: operator.limits, paused: operator.pausedContracts }
@@ -374,9 +394,11 @@ export function createLeaser<TTransaction>(
 }
 
 /**
- * Aborts the running dispatches of one leased batch when the store signals that their leases may end early, as
- * after a lost connection. The leases are still renewed, so a handler that ignores its signal completes its
- * message unless another process has taken that message.
+ * Aborts the running dispatches of one leased batch when `revoked` aborts. The store aborts that signal when it can
+ * no longer guarantee the batch's leases, for example after a lost connection.
+ *
+ * The leases are not necessarily lost, so the processor keeps renewing them. A handler that ignores the abort can
+ * still complete its message, provided that no other process has taken the message.
  */
 function abortOnRevocation({ revoked }: LeaseGuard, pass: Pass, held: HeldLeases): void {
   const abort = (): void => {
@@ -394,8 +416,12 @@ export function emptyPass(): LeasedPass {
 }
 
 /**
- * True if a lease call has found that no message is due. False even for an empty batch if the store has held
- * messages back, because of a suspect or a limit, or has ended its search early.
+ * True if a lease call has shown that no message is due. An empty batch alone does not show that. Due messages may
+ * remain in these cases:
+ *
+ * - `more`: the store has ended its search early.
+ * - `withheld`: the store holds messages back, because a suspect has to run alone.
+ * - `limitedBy` or `hasLimitedTenants`: the group or a tenant has reached a limit.
  */
 export function isEmpty({ envelopes, more, withheld, limitedBy, hasLimitedTenants }: LeaseBatch): boolean {
   return (

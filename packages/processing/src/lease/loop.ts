@@ -8,11 +8,17 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 
 interface ProcessorLoopOptions {
   readonly leaser: Leaser
-  /** Present if the store leases only what the dispatcher handles. */
+  /**
+   * The separate search for messages that no instance has a handler for. Present only if ordinary lease calls leave
+   * those messages out, which requires a store that can filter by contract.
+   */
   readonly unhandled: UnhandledPass | undefined
   /** Whether nothing is held and nothing is being leased. */
   readonly isIdle: () => boolean
-  /** Present if other processors poll other stores for the same traffic. */
+  /**
+   * Spaces out this processor's polls while related processors are busy too. Present if a service's messages are
+   * spread over several stores (partitions), each with its own processor.
+   */
   readonly pollingShare: PollingShare | undefined
   readonly wakeUp: WakeUp
   readonly errorLog: ErrorLog
@@ -31,7 +37,7 @@ interface ProcessorLoopOptions {
   /** Whether nothing may be leased now. */
   readonly isPaused: () => boolean
   readonly drains: Pick<Drains, 'latest'>
-  /** Called when a drain found nothing due and nothing held. */
+  /** Completes a call of `Processor.drain`. Called when no message is due and this processor holds no leases. */
   readonly onDrained: () => void
 }
 
@@ -41,7 +47,8 @@ interface ProcessorLoopOptions {
  */
 export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
   const { leaser, unhandled, isIdle, drains, wakeUp, errorLog, store, clock, pollMs, stopping } = options
-  // The cooldown and the wait each last up to `pollMs`.
+  // The argument tells the store the longest time until the next poll. Between two polls, the loop sleeps for a
+  // cooldown and then waits for work, and each of the two lasts at most `pollMs`.
   const leaseAhead = () => leaser.leaseAhead(2 * pollMs)
   let faults = 0
   let emptyPolls = 0
@@ -52,7 +59,9 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       continue
     }
     try {
-      // A poll that starts while messages are held cannot see the later messages of their keys.
+      // `drain` identifies the `Processor.drain` request that this poll may complete, or is 0 for none. The poll
+      // may complete a request only if the processor is idle now. While messages are leased, a poll cannot see the
+      // later messages of their ordering keys, so an empty batch would not prove that no work is left.
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
       const { batch } = await (unhandled?.interleave(
@@ -78,10 +87,12 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
         continue
       }
       const { cooldownMs, waitMs } = delay
-      // A wake-up does not interrupt this sleep; it stays pending for the next wait.
+      // A wake-up does not interrupt the cooldown. The wake-up is remembered, and ends `wakeUp.during` below at
+      // once.
       if (cooldownMs > 0) await sleep(clock, cooldownMs, stopping)
       await wakeUp.during(stopping, (ended) =>
-        // New messages cannot end the wait for a limit.
+        // If the group has reached a rate or concurrency limit, new messages could not be leased either. In that
+        // case, sleep instead of waiting for a work signal.
         batch.limitedBy === undefined
           ? store.waitForWork(ended, waitMs, options.group)
           : sleep(clock, waitMs, ended),
@@ -108,13 +119,23 @@ interface Poll {
   readonly pollingShare?: PollingShare | undefined
 }
 
-/** A store that keeps reporting `more` without a message must not cause a busy loop. */
+/**
+ * If a store keeps reporting `more` without returning a message, the loop polls again at once only this many times.
+ * After that, it waits up to `emptyPollDelayMs` between polls, to avoid a busy loop.
+ */
 const maxImmediatePolls = 20
 const emptyPollDelayMs = 10
-/** After an empty poll while messages are held, this multiple of its duration. Otherwise each message of a busy key would cost a poll. */
+/**
+ * If a poll is empty while the processor still holds messages, the loop sleeps for this multiple of the poll's
+ * duration. A finished message can wake the loop, so without that cooldown, an ordering key with many messages
+ * would cause one poll for each of them.
+ */
 const emptyPollCooldown = 3
 
-/** A cooldown that nothing interrupts, and then the longest wait for work. Undefined means to poll at once. */
+/**
+ * Returns how long the polling loop pauses before its next poll, or undefined if it should poll at once. The loop
+ * first sleeps for `cooldownMs`, even if work arrives. It then waits for work, for at most `waitMs`.
+ */
 export function pollDelay(poll: Poll): { readonly cooldownMs: number; readonly waitMs: number } | undefined {
   const { batch, emptyPolls, pollMs } = poll
   if (batch.more)
@@ -133,21 +154,34 @@ function cooldownAfter({ batch, tookMs, holdsMessages, pollingShare }: Poll): nu
   return isCaughtUp ? (pollingShare?.(tookMs) ?? 0) : 0
 }
 
-/** Called after a small batch, one that left no backlog, with the duration of its lease call. Returns the cooldown. */
+/**
+ * Returns the cooldown: how many milliseconds a processor sleeps before it may poll again. Called after a lease
+ * call that has returned messages and left no backlog. `tookMs` is the duration of that call.
+ */
 export type PollingShare = (tookMs: number) => number
 
-/** A message that arrives during a cooldown waits for its end. */
+/** The upper limit of the cooldown. It is low, because a cooldown delays every message that arrives during it. */
 const longestCooldownMs = 50
-/** How long a processor counts as busy after a small batch. */
+/**
+ * A processor counts as busy for this long after it has called its `PollingShare`, that is, after it has leased
+ * messages and left no backlog. Each busy processor lengthens the cooldowns of the others.
+ */
 const busyMs = 100
 
-/** The busy processors of each key, with the time of their last small batch. */
+/** For each `sharedPolling` object, the processors that are busy, and when each last called its `PollingShare`. */
 const pools = processWide('sharedPolling', () => new WeakMap<object, Map<object, number>>())
 
 /**
- * Joins the processors that pass the same key. Traffic that is spread over several stores would cost a lease call per
- * message. Each processor therefore cools down for one call per other busy processor, so that together they lease about as often
- * as a single one. None waits for another, whose store may hang.
+ * Creates the `PollingShare` of one processor. Processors with the same `key` object space out their polls
+ * together.
+ *
+ * When messages are spread over several stores, each store gets so few that a lease call tends to return just one.
+ * To get larger batches, a processor sleeps after its call, for the call's duration times the number of other busy
+ * processors. For example, with four busy processors, a call of 2 ms is followed by a cooldown of 6 ms. Together,
+ * the processors then lease about as often as a single one.
+ *
+ * The processors sleep instead of taking turns, so that a hanging store cannot block the processors of other
+ * stores.
  */
 export function createPollingShare(key: object, clock: Clock): PollingShare {
   const busy = pools.get(key) ?? new Map<object, number>()
@@ -162,8 +196,8 @@ export function createPollingShare(key: object, clock: Clock): PollingShare {
 }
 
 /**
- * Short delays at first, since most faults are a lost connection; then long enough not to overload a restarting
- * database.
+ * The backoff of the polling loop after a failed lease call. The first delays are short, since most faults are just
+ * a lost connection. Later delays are long enough not to overload a restarting database.
  */
 function faultBackoff(pollMs: number): { initialDelayMs: number; maxDelayMs: number; jitter: 'equal' } {
   return { initialDelayMs: Math.min(100, pollMs), maxDelayMs: Math.max(5000, pollMs), jitter: 'equal' }
@@ -171,7 +205,7 @@ function faultBackoff(pollMs: number): { initialDelayMs: number; maxDelayMs: num
 
 /** Wakes the loop. If the loop is not waiting, the wake-up stays pending for its next wait. */
 export interface WakeUp {
-  /** Ends the current wait, or the next one at once. */
+  /** Ends the loop's current wait. If the loop is not waiting, its next wait ends immediately. */
   wake(): void
   /** Resolves on a wake, or when the signal aborts. */
   wait(signal: AbortSignal): Promise<void>
@@ -228,9 +262,15 @@ export function createWakeUp(): WakeUp {
   }
 }
 
-/** Pending drain requests. They all resolve together, with the same result. */
+/**
+ * The pending calls of `Processor.drain`, each of which waits until no due message is left. They all resolve
+ * together, with the same result.
+ */
 export interface Drains {
-  /** Number of the latest pending drain, or 0. Only a poll that began after that request can complete it. */
+  /**
+   * The serial number of the latest drain request, or 0 if no request is pending. A poll can complete the pending
+   * requests only if the poll began after the latest request.
+   */
   readonly latest: number
   /** Requests a drain; resolves with true if no work was left. */
   ask(): Promise<boolean>

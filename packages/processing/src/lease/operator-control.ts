@@ -3,31 +3,44 @@ import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport }
 import { pollingClock, wiringOf, type CompleteStore } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from '../processor-options.ts'
 
-/** Processors read at every second tick of the other polls, so that their store can answer all with one statement. */
+/**
+ * The operator's settings are read every two ticks of this length. The ticks come from `pollingClock`, which aligns
+ * the periodic polls of a process. All processors thus read at the same moment, and their store can serve them with
+ * one statement.
+ */
 const tickMs = 1000
 
 /** Follows the pause and the limits that an operator has set for a group on all instances. */
 export interface OperatorControl {
   /** Whether the group was paused at the last read. */
   readonly isPaused: boolean
-  /** False until the first read has succeeded. Nothing may be leased before, or a restart would bypass a pause or a limit. */
+  /**
+   * True once the operator's settings have been read successfully. The processor must not lease before that,
+   * because a restarted processor would otherwise ignore a pause or a limit that is in effect.
+   */
   readonly isKnown: boolean
-  /** The contracts that were paused at the last read. Each change makes a new list. */
+  /**
+   * The contracts that were paused at the last read. A change replaces the list, so callers can detect it with
+   * `===`.
+   */
   readonly pausedContracts: readonly string[]
-  /** The limits in effect. Each change makes a new object. */
+  /** The limits in effect. A change replaces the object, so callers can detect it with `===`. */
   readonly limits: ProcessorLimits
   /** The limits and their origin, for operators. */
   report(): Pick<
     ProcessorReport,
     'limits' | 'override' | 'configuredLimits' | 'canPauseContracts' | 'pausedContracts'
   >
-  /** Reads the desired state and limits. */
+  /** Reads the operator's settings: the pause of the group, its limits, and the paused contracts. */
   read(): Promise<void>
-  /** Reads them regularly until the signal aborts. */
+  /** Reads the operator's settings every two seconds, until the signal aborts. */
   follow(signal: AbortSignal): Promise<void>
 }
 
-/** Creates the control of a processor. Without `control`, nothing ever changes. */
+/**
+ * Creates the `OperatorControl` of a processor. It reads the operator's settings from `options.control`. If that
+ * option is missing, nothing is ever paused, and the configured limits always apply.
+ */
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
     ProcessorLimits & { readonly store: Pick<CompleteStore, 'axis' | 'leaseFeatures'> },
@@ -103,7 +116,8 @@ export function createOperatorControl(
       while (control !== undefined) {
         for (let tick = 0; tick < 2; tick++) await sleep(pollingClock(clock), tickMs, signal)
         if (signal.aborted) return
-        // The last known state stays in effect during an outage, which the lease calls and health checks report.
+        // A failed read is ignored, so the last known settings stay in effect. An outage of the store is already
+        // reported by failing lease calls and by the health check.
         if (operator.isKnown) await operator.read().catch(() => undefined)
       }
     },

@@ -3,34 +3,63 @@ import type { ContractSelector } from '@litebus/core/adapter'
 import type { Dispatcher } from '../dispatcher.ts'
 import { emptyPass, isEmpty, type LeasedPass, type LeaseExcept } from './leaser.ts'
 
-/** The periodic pass over the messages that no live instance handles. The dispatcher decides what becomes of them. */
+/**
+ * The periodic search for unhandled messages: those for which no live instance has a handler. Ordinary lease calls
+ * leave them out. One pass of this search leases them, batch by batch, until none is left.
+ *
+ * The dispatcher then either resolves each message (forwards, ignores or dead-letters it), or lets it wait for an
+ * instance that has a handler.
+ */
 export interface UnhandledPass {
-  /** Runs the next lease of the loop: an ordinary one, or a batch of this pass. A drain ends only if both are empty. */
+  /**
+   * Makes the next lease call of the polling loop. That is either `ordinary`, which leases messages that have a
+   * handler, or a call of `lease` for unhandled messages. With `isDraining`, an empty ordinary call is always
+   * followed by a search, so that `Processor.drain` ends only when both find nothing.
+   */
   interleave(
     ordinary: () => Promise<LeasedPass>,
     lease: LeaseExcept,
     isDraining: boolean,
   ): Promise<LeasedPass>
-  /** Leases the next batch, whether or not the pass is due. */
+  /** Leases the next batch of unhandled messages, even if no search is due. */
   next(lease: LeaseExcept): Promise<LeasedPass>
-  /** Records a message that has to wait. Returns the delay of its release, which is 0 unless this processor would lease it again. */
+  /**
+   * Records that a message has to wait `delayMs` for an instance that has a handler. Returns the delay with which
+   * to release the message.
+   *
+   * That is normally 0, so that such an instance can lease the message at once. But if this processor has a handler
+   * for the message's contract version, its ordinary lease calls would take the message right back. In that case,
+   * the result is `delayMs`.
+   */
   waits(message: StoredMessage, delayMs: number): number
 }
 
-/** A pass starts once in this many poll intervals. */
+/** A search for unhandled messages starts once in this many poll intervals. */
 const pollsPerPass = 5
-/** The batch size until a batch has resolved a message. */
+/**
+ * The row limit of a search while it only samples the unhandled messages. The limit is lifted after a batch in
+ * which the dispatcher has forwarded, ignored or dead-lettered a message.
+ */
 const sampleSize = 20
 const shortestRestMs = 10
-/** A slow search is followed by a rest of this multiple of its duration, up to `longestRestMs`. */
+/**
+ * After a search, the next one is delayed by at least this multiple of the time that the last lease call took, up
+ * to `longestRestMs`. A call of 2 seconds thus gives a pause of 20 seconds.
+ */
 const restPerSearch = 10
 const longestRestMs = 60_000
-/** Contract names come from publishers, so their number is limited. */
+/**
+ * The most contract versions that are remembered as waiting for a handler. At this number, the search leases
+ * nothing. A limit is needed because publishers can send any number of contract names.
+ */
 const maxWaiting = 1000
 
 /**
- * If all messages of a contract version in a batch have to wait, that version is left out until their delay has passed.
- * So a backlog that merely waits costs one sample for each delay, whatever its size.
+ * Creates the search for messages that no instance has a handler for.
+ *
+ * The search first leases a small sample. If all sampled messages of a contract version have to wait for a handler,
+ * further lease calls exclude that version until the delay of those messages has passed. So however large a waiting
+ * backlog is, only one sample of it is leased per delay.
  */
 export function createUnhandledPass({
   dispatcher,
@@ -44,9 +73,13 @@ export function createUnhandledPass({
   const { handles = [] } = dispatcher
   const periodMs = pollsPerPass * pollMs
   const waiting = new Map<string, ContractSelector>()
-  /** One deadline for all versions keeps the filters few, and a store keeps a scan position for each filter. */
+  /**
+   * The time at which all contract versions in `waiting` are included in the search again. A separate time for each
+   * version would produce many different lease filters. That would be costly, because a store remembers for each
+   * filter where its last scan ended.
+   */
   let waitingUntil = Infinity
-  /** Ids of the messages of the current batch that have to wait; undefined between batches. */
+  /** The ids of the current batch's messages that were released to wait for a handler. Undefined between batches. */
   let released: Set<string> | undefined
   let isUnderWay = false
   let isResolving = false
@@ -56,7 +89,13 @@ export function createUnhandledPass({
   let hasBacklog = false
   let isGroupIdle = false
 
-  /** A search reads every waiting row, and holds up the loop meanwhile. So it lets a backlog drain first. */
+  /**
+   * True if a search for unhandled messages is under way or should start now.
+   *
+   * A search reads every row that waits in the queue, and the polling loop leases nothing else meanwhile. So a
+   * backlog of ordinary messages postpones the search by up to `longestRestMs`. The search is not postponed if it
+   * has forwarded, ignored or dead-lettered a message within the last `periodMs`.
+   */
   const isDue = (): boolean => {
     const now = clock.monotonic()
     return isUnderWay || now >= dueAt + (hasBacklog && now - resolvedAt > periodMs ? longestRestMs : 0)
@@ -64,9 +103,11 @@ export function createUnhandledPass({
 
   const rest = (searchMs: number): void => {
     const now = clock.monotonic()
-    // All groups use the same multiples of the period, so that idle ones share their queries.
+    // Round up to a multiple of `periodMs`, so that all groups of this process search at the same moment. The store
+    // can then serve the idle groups with shared queries.
     const periodic = (Math.floor(now / periodMs) + 1) * periodMs
-    // A resolved message unblocks its key, whose later messages may be unhandled too.
+    // Search again sooner if a message was recently forwarded, ignored or dead-lettered (`resolvedAt`). That makes
+    // the next message of its ordering key available, which may lack a handler too.
     const soon = now + Math.max(shortestRestMs, now - resolvedAt)
     dueAt = Math.max(Math.min(periodic, soon), now + Math.min(restPerSearch * searchMs, longestRestMs))
     isUnderWay = isResolving = false
@@ -108,7 +149,9 @@ export function createUnhandledPass({
   return {
     next,
     async interleave(ordinary, lease, isDraining) {
-      // In an idle group the ordinary poll goes first, since it may show that there is nothing to search.
+      // `hadTurn` becomes true if this call searches for unhandled messages, which never happens twice in
+      // succession. If the last ordinary poll found no due message in the whole group (`isGroupIdle`), poll again
+      // instead of searching. That poll may find the group still idle, which makes the search unnecessary.
       hadTurn = !hadTurn && !isGroupIdle && released === undefined && isDue()
       if (hadTurn) {
         const { pass, batch } = await next(lease)
@@ -122,7 +165,9 @@ export function createUnhandledPass({
       if (isGroupIdle && isDue()) rest(0)
       const now = clock.monotonic()
       if (isDue()) return { pass, batch: { ...batch, more: true } }
-      // Otherwise a regular poll is early enough.
+      // If the search has resolved (forwarded, ignored or dead-lettered) a message within the last `pollMs`, the
+      // next search is due soon, so wake the loop for it through `nextDueInMs`. If not, it can wait for the next
+      // poll.
       if (now - resolvedAt > pollMs) return { pass, batch }
       return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }
     },
