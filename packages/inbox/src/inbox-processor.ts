@@ -77,7 +77,7 @@ export interface InboxProcessorOptions<TTransaction> extends ProcessorTuning {
   /**
    * Returns the contracts that other running instances handle in this group. This processor leaves the messages of
    * those contracts alone: it does not lease, forward, ignore or dead-letter them for lack of a handler.
-   * @defaultValue none; in a bus, those of its registered instances
+   * @defaultValue none; a bus supplies the contracts that the other registered instances of its service handle
    */
   readonly handledElsewhere?: () => Promise<readonly ContractSelector[]>
   /**
@@ -121,7 +121,7 @@ export function createInboxProcessor<TTransaction>(given: InboxProcessorOptions<
     unknownContractWaitMs = Number.POSITIVE_INFINITY,
     ...options
   } = readOptions('inbox processor', given, { shape })
-  // The processor checks the ranges of its own options.
+  // Check only the options in `ownRules` here. `createProcessor` checks the ranges of the other options later.
   const faults = rangeFaults(
     '',
     { store: options.store, encryption: options.encryption, ignore, ignoreVersions, unknownContractWaitMs },

@@ -15,9 +15,13 @@ export interface ContextParts<TTransaction>
   readonly transaction: TTransaction | undefined
   readonly row: DecodedRow
   /**
-   * Handles an error after a transaction has rolled back. If an encryption key is missing, or another
-   * transaction is writing one of the follow-ups, returns an outcome that lets the message wait without using
-   * an attempt. Rejects for any other error.
+   * Turns an error into an outcome, after the handler's transaction has rolled back. For two errors, the outcome
+   * lets the message wait without using an attempt:
+   *
+   * - An encryption key is missing.
+   * - The handler has sent a follow-up, and another open transaction is writing that same follow-up.
+   *
+   * For any other error, this function returns a rejected promise.
    */
   readonly waitAfter: (messageId: string, error: unknown) => Outcome
 }

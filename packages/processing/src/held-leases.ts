@@ -3,8 +3,8 @@ import type { HeldWork } from './held-work.ts'
 import { laneOf } from './run/run-queue.ts'
 
 /**
- * All rows whose leases one processor holds. A row cannot be identified by the generation number of its lease,
- * because the rows of one lease call may have the same number.
+ * All rows whose leases one processor holds. Rows are identified by their `HeldWork` objects. The generation number
+ * of a lease could not serve as a key, because the rows of one lease call may have the same number.
  */
 export interface HeldLeases {
   /** The number of held rows. */
@@ -18,9 +18,11 @@ export interface HeldLeases {
 }
 
 /**
- * Keeps the rows in an array, and removes a row by moving the last row into its place. A `Set` would use more
- * memory: each hash table that it has outgrown links to the next one, which keeps every message alive until a
- * full garbage collection.
+ * Keeps the rows in an array, and removes a row by moving the last row into its place.
+ *
+ * A `Set` would use more memory. V8 replaces the hash table of a `Set` as entries come and go, and each discarded
+ * table points to its replacement. That chain of old tables keeps removed messages in memory until a full garbage
+ * collection.
  */
 export function createHeldLeases(): HeldLeases {
   const held: HeldWork[] = []
@@ -108,14 +110,17 @@ export function withoutHeld(
   const sequences = new Set(envelopes.map(({ lease }) => lease.sequence))
   const again = held.all().filter((work) => !work.isReturning && sequences.has(work.envelope.lease.sequence))
   if (again.length === 0) return envelopes
-  // The sequence numbers only narrow the search, and the message id decides. After a failover to a standby that
-  // was lagging, the store may give the same sequence numbers to other messages.
+  // `again` was selected by sequence number, so it may contain unrelated rows: after a failover to a lagging
+  // standby, the store may give the same numbers to other messages. Match rows to envelopes by message id
+  // (`lease.id`) instead.
   const own = new Map(again.map((work) => [work.envelope.lease.id, work]))
   const adopted = new Set<HeldWork>()
   const restartedKeys = new Set<string | undefined>()
   /**
-   * True if a row can continue its run without breaking key order. False if an earlier message of its ordering key
-   * has to run again, here or elsewhere, because this row must then run again after that message.
+   * True if a row can continue its run without breaking key order.
+   *
+   * False if an earlier message of the row's ordering key has to run again, in this processor or in another. To
+   * keep the order, this row must then start over after that earlier message.
    */
   const keepsOrder = ({ predecessor, envelope }: HeldWork): boolean =>
     !restartedKeys.has(laneOf(envelope.message)) &&

@@ -26,8 +26,10 @@ export interface WorkTerms {
 }
 
 /**
- * How long a handler's completion waits until the success of the previous row of its key is stored. The wait is short,
- * because the handler's transaction is open, and storing that success may need its connection or its locks.
+ * The longest time that `completing` waits for the success of the previous row of the ordering key to be stored.
+ *
+ * The time is short, because the handler's transaction stays open meanwhile. Storing the previous success may need
+ * the connection or the locks that this transaction holds.
  */
 const predecessorWaitMs = 1000
 
@@ -44,8 +46,8 @@ interface BatchTerms {
    */
   readonly guard: LeaseGuard | undefined
   /**
-   * If present, the processor may collect the successes of the batch, and store them together when this signal
-   * aborts.
+   * A signal that the store may return with a batch, to let the processor collect successes instead of storing each
+   * at once. The store aborts the signal when the collected successes have to be stored.
    */
   readonly settleBy: AbortSignal | undefined
 }
@@ -66,8 +68,8 @@ export class HeldWork {
    */
   readonly guard: LeaseGuard | undefined
   /**
-   * If present, the processor may wait until this signal aborts, and then store this row's success together
-   * with others.
+   * A signal that the store may return with a batch, to let the processor collect this row's success with others.
+   * The store aborts the signal when the collected successes have to be stored.
    */
   readonly settleBy: AbortSignal | undefined
   /** The `maxAttempts`, backoff and timeout that apply to this row. */
@@ -106,8 +108,8 @@ export class HeldWork {
   /** True once the dispatch has exceeded its timeout (`executionBudgetMs`). */
   overdue = false
   /**
-   * True if the row was leased because no instance has a handler for it. For such a row, the `maxAttempts` of
-   * the handler is unknown.
+   * True if no instance has a handler for this row. Such a row is leased so that the dispatcher can forward, ignore
+   * or dead-letter it. The `maxAttempts` of its missing handler is unknown, so `isExhausted` is never true for it.
    */
   isUnhandled = false
   /** What its dispatch threw. */
@@ -158,8 +160,10 @@ export class HeldWork {
   }
 
   /**
-   * True if lost leases have used up the attempts of this message. The store knows only the highest `maxAttempts`
-   * of all handlers. So if a handler has a lower `maxAttempts`, the processor has to enforce that limit.
+   * True if lost leases have used up the attempts of this message, and the processor has to dead-letter it.
+   *
+   * Each lost lease costs an attempt. The store dead-letters a message that has no attempts left, but it knows only
+   * the highest `maxAttempts` of all handlers (`mostAttempts`). So the processor has to enforce any lower limit.
    */
   get isExhausted(): boolean {
     const { maxAttempts } = this.policy
@@ -176,13 +180,14 @@ export class HeldWork {
   }
 
   /**
-   * When the outcome of this row may be stored.
+   * When the outcome of this row may be stored. That depends on `predecessor`, the previous row of the same
+   * ordering key. Until the success of that row is stored, a crash would make it run again. To keep the order, this
+   * row would then have to run again too, so its outcome must not be stored first.
    *
-   * The predecessor is the previous row of the same ordering key. As long as the predecessor's success is not
-   * stored, a crash would make the predecessor run again, and this row would have to run again after the
-   * predecessor. So this row's outcome is stored only after the predecessor's, and never if the predecessor's
-   * outcome could not be stored. If the predecessor has lost its lease, the store decides whether to accept
-   * this row's outcome.
+   * - `later`: the predecessor is not done yet.
+   * - `never`: the predecessor's outcome could not be stored.
+   * - `now`: in all other cases. This includes a predecessor that has lost its lease. This row's outcome is then
+   *   sent to the store, which may refuse it.
    */
   get mayStore(): 'now' | 'later' | 'never' {
     if (this.predecessor === undefined) return 'now'
@@ -227,8 +232,8 @@ export class HeldWork {
   }
 
   /**
-   * Whether the handler may start: the dispatch was not aborted, the lease has not expired, and the store's
-   * guard does not doubt the lease.
+   * True if the handler may start: the dispatch was not aborted, the lease has not expired, and the store's
+   * `LeaseGuard`, if there is one, reports the lease as valid.
    */
   mayBegin(nowMs: number = this.#terms.clock.monotonic()): boolean {
     return !this.cancelled && this.deadline > nowMs && this.guard?.isValid() !== false
@@ -279,7 +284,10 @@ export class HeldWork {
     }
   }
 
-  /** Shares the signals of the first row of its batch, so that aborting any row aborts the batch. */
+  /**
+   * Adds this row to the group of rows that a batch handler runs together. The row adopts the abort signals of
+   * `first`, the first row of that group, so that aborting any row aborts them all.
+   */
   join(first: HeldWork): void {
     this.#context = first.#context
   }

@@ -61,10 +61,12 @@ export interface Processor extends AsyncDisposable {
   /** Starts the polling loop, which runs until the processor is stopped. */
   readonly start: () => void
   /**
-   * Leases and handles one batch without the polling loop, for tests and manual hosts. Resolves when every row of
-   * the batch is done. If the first call on a processor finds a suspect, it also runs that suspect after its batch,
-   * because a process that makes only one call would otherwise never run it. Messages without a handler are leased
+   * Leases and handles one batch without the polling loop, for tests and for applications that decide themselves
+   * when to process messages. Resolves when every row of the batch is done. Messages without a handler are leased
    * in a separate batch.
+   *
+   * A suspect has to run alone, so the call that finds it normally leaves it to the next call. But a process may
+   * make only one call. The first call on a processor therefore also runs the suspect, after its batch.
    *
    * @throws InvalidOperationError while the polling loop runs, and after a stop.
    */
@@ -344,8 +346,9 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
         random: options.random,
         metrics,
         isDraining: () => state === 'draining',
-        // While an operator's pause or an unavailable dispatcher prevents leasing, a drain ends as soon as the
-        // running handlers have finished.
+        // An operator's pause or an unavailable dispatcher (`isSuspended`) normally pauses the loop. During a
+        // drain, it does so only until the running handlers have finished. The loop then continues, gets an empty
+        // batch because nothing may be leased, and ends the drain.
         isPaused: () => state === 'paused' || (isSuspended() && (state === 'running' || !isIdle())),
         drains,
         onDrained: () => {
@@ -430,7 +433,7 @@ function retain<TTransaction>(
   })
 }
 
-/** Waits for conditions that are rechecked on each `release`. */
+/** Lets callers wait for a condition. The conditions are checked again whenever the method `release` is called. */
 interface IdleWaiters {
   /** Resolves immediately if the condition holds, otherwise at the first `release` at which it does. */
   wait(condition: () => boolean): Promise<void>

@@ -22,7 +22,10 @@ export interface ErrorLog {
   failed(operation: StoreOperation, error: unknown): void
   /** Marks an operation as healthy again. */
   recovered(operation: StoreOperation): void
-  /** Clears the failure of an operation that has no pending calls, since its recovery could not be observed. */
+  /**
+   * Clears the failure of an operation that has no pending calls. Normally a successful call clears the failure,
+   * but without further calls, the health check would keep reporting it.
+   */
   forget(operation: StoreOperation): void
   /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
   keptAlive(messageId: string, failure: Failure): void
@@ -32,11 +35,14 @@ export interface ErrorLog {
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
   /** Logs, once per contract, that a step gets more attempts than its workflow's `maxAttempts`. */
   stepExceedsAttempts(message: StoredMessage, step: string): void
-  /** Logs, once per contract, that a postponed unique or debounced job holds back its successor. */
+  /**
+   * Logs a warning, once per contract, if the postponed message is a unique or debounced job. The later jobs with
+   * the same key have to wait for such a job.
+   */
   postponed(message: StoredMessage): void
-  /** Logs that stops have aborted several runs of one message. */
+  /** Logs that the handler of one message was aborted several times, each time because its processor was stopping. */
   abortedAgain(message: StoredMessage, abortedRuns: number, elapsedMs: number): void
-  /** Logs that long dispatches use all slots. */
+  /** Logs that all slots are occupied by long-running dispatches. */
   standstill(concurrency: number): void
   /** Logs a retry with the kind of failure and its stack frames. The error text goes only to `onError` and the store. */
   retried(message: RetriedMessage, error: unknown): void
@@ -46,7 +52,7 @@ export interface ErrorLog {
   report(what: string, error: unknown): void
   /** Operations that fail now. */
   readonly current: readonly StoreOperation[]
-  /** Writes the lines that the rate limit has held back, and cancels its timers. */
+  /** Writes the log lines that throttling has held back, and cancels this log's timers. */
   close(): void
 }
 
@@ -121,7 +127,8 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
         'messages on their last attempt are retried, not dead-lettered: a dependency of their handlers seems to be down; timeoutBudget: false turns this off'
       const count = throttle(text)
       if (count > 0) logger.error(text, { processor, code, count })
-      // A released message looks new to the oldest-age gauge, which would therefore not reveal it.
+      // Count the message as `skipped`, so that it shows up in the metrics. The gauge for the age of the oldest
+      // message would not show it: the message is released after each run, and then looks new to that gauge.
       givenUp.report({ as: 'skipped', messageId, place: store.axis, category, code })
     },
     deadLettered(letters) {

@@ -64,7 +64,8 @@ export function createProcessorMetrics(
       count(instruments.failed, summary.failed)
       count(instruments.deadLettered, summary.deadLettered)
       count(instruments.leaseLost, summary.leaseLost)
-      // An outcome that was not stored because its lease was lost counts in both of these instruments.
+      // These two counters always get the same value: the number of messages that ran, but lost their lease before
+      // their outcome was stored.
       count(instruments.persistSkipped, summary.outcomeLost)
       count(instruments.persistRejected, summary.outcomeLost)
       count(instruments.persistFailed, summary.persistFailed)
@@ -154,7 +155,10 @@ export function createBacklogGauge({
 /** Options for the queue gauges of a store. */
 interface QueueGaugesOptions {
   readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics' | 'isWorkSignalDegraded'>
-  /** With `skip`, a dead letter does not block its key. */
+  /**
+   * With `skip`, a dead letter does not block its ordering key. The gauge for the age of the oldest message then
+   * includes the messages behind dead letters.
+   */
   readonly onKeyDeadLetter?: string
   /** Receives the gauges. With `noTelemetry` the store is never queried. */
   readonly telemetry: Telemetry
@@ -177,7 +181,10 @@ const queryTimeoutMs = 30_000
 
 const shown = ['awaiting', 'leased', 'retryScheduled', 'parked'] as const satisfies readonly MessageState[]
 
-/** The queries in flight, by store and `includeBlocked`. The counts cover all groups, so their processors share them. */
+/**
+ * The statistics queries in flight, by store and `includeBlocked`. One query returns the counts for all groups, so
+ * all processors of a store share that query.
+ */
 const queries = new WeakMap<object, Map<boolean, Promise<StatusCounts | undefined>>>()
 
 function queryCounts(
@@ -227,8 +234,8 @@ export function createQueueGauges({
   const read = (value: (counts: StatusCounts) => number) => (): number | undefined => {
     const nowMs = clock.monotonic()
     if (!closed && nowMs - refreshedAtMs >= freshMs) void refresh()
-    // Old counts are dropped only if queries fail. Their age alone shows no fault: only a read of the gauges
-    // refreshes them, so they are normally as old as the interval between two reads.
+    // Report nothing if the cached counts are old and the last query has failed. Old counts alone are normal: they
+    // are refreshed only when a gauge is read, so they are as old as the interval between two reads.
     return known === undefined || (isFailing && nowMs - known.atMs > knownMs)
       ? undefined
       : value(known.counts)

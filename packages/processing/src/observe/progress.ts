@@ -15,13 +15,19 @@ import type { HeldLeases } from '../held-leases.ts'
 export interface Progress {
   /** Records the result of a lease call. */
   leased(batch: LeaseBatch): void
-  /** Records a message that is released without an attempt, although no handler has asked for that. */
+  /**
+   * Records a message that is released with a delay because its dispatch could not proceed, for example because its
+   * destination is unavailable. A message that a handler has postponed is recorded by `postponed` instead.
+   */
   readonly deferred: (message: StoredMessage, delayMs: number) => void
   /** Records why a message is postponed. */
   readonly postponed: (envelope: LeasedEnvelope, hold: Hold | undefined, delayMs: number) => void
   /** Records a message that waits for an encryption key, and returns its delay. */
   readonly lacksKey: MissingKeys['defer']
-  /** Describes the processor. `blockedBy` is what keeps it from calling the store. */
+  /**
+   * Returns the processor's status report. `blockedBy` says what currently keeps the processor from leasing, if
+   * anything.
+   */
   report(blockedBy: ProcessorReport['waitsFor'] | 'pause'): Omit<ProcessorReport, 'limits'>
 }
 
@@ -33,7 +39,10 @@ interface ProgressOptions {
   readonly logger: Logger
 }
 
-/** Creates the record. It does no work for each message. */
+/**
+ * Creates the `Progress` of one processor. Messages that simply run and finish cause no work here, because `report`
+ * reads the running messages from `held` on demand.
+ */
 export function createProgress(options: ProgressOptions, owner: string, held: HeldLeases): Progress {
   const { clock, store, group } = options
   let leasedAt = clock.monotonic()
@@ -54,7 +63,8 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
     },
     leased({ envelopes, more, limitedBy, withheld, hasLimitedTenants }) {
       hasSuspects = limitedBy === undefined && withheld === true
-      // A suspect waits until all slots are free.
+      // `withheld` means that the store holds messages back for a suspect, which can start only when all slots are
+      // free. That is reported as waiting for `concurrency`.
       limit = limitedBy ?? (withheld === true ? 'concurrency' : more ? limit : undefined)
       if (hasLimitedTenants === true) limit ??= 'tenantLimits'
       if (envelopes.length > 0) leasedAt = clock.monotonic()
@@ -63,7 +73,8 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
     report(blockedBy) {
       const now = clock.monotonic()
       if (blockedBy === 'pause' || blockedBy === 'broker') {
-        // That time must not look like a stall once the processor has resumed.
+        // Restart the measurement of progress, so that the time spent paused or without a broker does not look like
+        // a stall once the processor has resumed.
         leasedAt = now
         caughtUpAt = undefined
       }
@@ -96,7 +107,10 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   }
 }
 
-/** Keeps entries for up to 20 released messages, each until its next turn is overdue. */
+/**
+ * Keeps entries for up to 20 released messages. An entry expires `overdueMs` after its message has become due
+ * again, that is, `delayMs + overdueMs` after the last `put`.
+ */
 function createSample<T>(clock: Clock): {
   put(key: string, value: T, delayMs: number): void
   delete(key: string): void
@@ -116,7 +130,10 @@ function createSample<T>(clock: Clock): {
   }
 }
 
-/** The messages of one key are tried this far apart, so that a large backlog does not keep the store busy. */
+/**
+ * Messages that wait for the same encryption key are retried this many milliseconds apart, so that a large backlog
+ * does not keep the store busy.
+ */
 const spacingMs = 2
 const longestDelayMs = 10 * 60_000
 const maxKeys = 100
@@ -125,11 +142,11 @@ const maxKeys = 100
 interface MissingKeys {
   /** Records a message, and returns the delay for its release. */
   readonly defer: (message: StoredMessage, keyError: unknown) => number
-  /** The keys whose messages are waiting. */
+  /** Returns the missing encryption keys, each with the id of one message that waits for it. */
   report(): Pick<ProcessorReport, 'missingKeys'>
 }
 
-/** Creates the record of one processor. */
+/** Creates the tracker of missing encryption keys for one processor. */
 function createMissingKeys({
   clock,
   logger,
@@ -142,7 +159,10 @@ function createMissingKeys({
     string,
     { readonly messageId: string; readonly turnAt: number; readonly until: number }
   >()
-  /** The turn of the keys for which there is no room. */
+  /**
+   * `waiting` tracks at most `maxKeys` encryption keys, each with the latest retry time given to one of its
+   * messages (`turnAt`). All further keys share this one retry time.
+   */
   let sharedTurnAt = 0
   const prune = (): void => {
     for (const [keyId, { until }] of waiting) if (until < clock.monotonic()) waiting.delete(keyId)
@@ -155,7 +175,7 @@ function createMissingKeys({
       const hasRoom = waiting.has(keyId) || waiting.size < maxKeys
       const lastTurnAt = hasRoom ? (waiting.get(keyId)?.turnAt ?? now) : sharedTurnAt
       const turnAt = Math.min(Math.max(now, lastTurnAt) + spacingMs, now + longestDelayMs)
-      // In whole seconds, since each distinct delay takes a statement.
+      // Round the delay to whole seconds, because releasing messages takes one statement for each distinct delay.
       const delayMs =
         Math.round(Math.max(turnAt - now, deploymentDelayMs(createdAt, clock.now())) / 1000) * 1000
       if (hasRoom) waiting.set(keyId, { messageId, turnAt, until: now + delayMs + overdueMs })

@@ -23,9 +23,11 @@ export interface DispatchOptions {
 }
 
 /**
- * Creates the function that runs hooks and dispatcher for one row. It calls `dispatched` once, always asynchronously;
- * thrown errors become outcomes. Without hooks it awaits only one promise, since a relay runs thousands of dispatches a
- * second.
+ * Creates the function that runs the hooks and the dispatcher for one row. That function turns thrown errors into
+ * outcomes, and calls `dispatched` once, always asynchronously.
+ *
+ * Without hooks, a successful dispatch awaits only one promise. This keeps the overhead low, since a relay runs
+ * thousands of dispatches a second.
  */
 export function createDispatch(
   options: DispatchOptions,
@@ -109,7 +111,10 @@ async function ended(
   return outcome
 }
 
-/** The outcome of a dispatch that uses no attempt, and can be repeated at once. */
+/**
+ * The outcome that releases a row without a delay, and refunds its attempt. It is used when the message is not to
+ * blame, for example if its batch failed before its handler started.
+ */
 export const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 /**

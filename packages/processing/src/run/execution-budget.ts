@@ -52,7 +52,8 @@ export function createExecutionWatch(options: ExecutionWatchOptions): ExecutionW
    */
   const warnOfStandstill = (now: number): void => {
     if (now - warnedAt < 2 * standstillMs) return
-    // Only the first row of a batch has a timeout, so a batch counts once.
+    // Count the slots that long dispatches occupy. The rows of a batch share one slot, and all but the first have
+    // an `endsAt` of `Infinity`, so the filter keeps one row per slot.
     const old = held
       .all()
       .filter(

@@ -14,21 +14,26 @@ export interface RunQueue {
   /** The number of rows that wait for an earlier row of their key. */
   readonly behind: number
   /**
-   * Queues a row behind the other rows of its key. Two kinds of rows go ahead of other keys. One is a suspect,
-   * because no other work is leased while it is held. The other is a row on its last retry, because a crash
-   * while it waits would make it a dead letter without that retry.
+   * Queues a row. If its ordering key already has a queued or running row, the new row waits behind that row. If
+   * not, it goes to the end of the queue, except that two kinds of rows start before all others:
+   *
+   * - A suspect. No other work is leased while a suspect is held, so it should finish soon.
+   * - A row on its last retry. The lease has already counted that attempt, so a crash while the row waits would
+   *   make it a dead letter before the retry has run.
    */
   push(work: HeldWork): void
   /** Takes the next row that may run; `undefined` when none may. */
   next(): HeldWork | undefined
   /**
-   * Takes the rows that may run in one batch with `first`, which came from `next`, up to `limit` rows in all. Returns
-   * the consecutive rows of each key. If a row does not fit, the later rows of its key are not taken either.
+   * Forms a batch of at most `limit` rows: `first`, which the caller has already taken with `next`, and further
+   * queued rows for which `fits` is true. If a row does not fit, the later rows of its key are not taken either.
+   * Returns the batch, including `first`, as one `KeyRun` per ordering key.
    */
   takeBatch(first: HeldWork, limit: number, fits: (work: HeldWork) => boolean): KeyRun[]
   /**
-   * Given consecutive rows of one ordering key, queues all but the first row again, so that they directly follow
-   * the first row.
+   * Undoes `takeBatch` for one ordering key, after the batch did not complete. All rows of `run` but the first are
+   * queued again, ahead of the key's other queued rows. The first row stays with the caller, which has to requeue
+   * or finish it.
    */
   putBehind(run: KeyRun): void
   /** Puts rows back at the front of the queue. Each must have been taken as the first row of its key. */
@@ -178,7 +183,10 @@ interface Fifo<T> {
   take(matches: (item: T) => boolean): T[]
 }
 
-/** A queue on an array with a moving head, because `shift` copies a long array. */
+/**
+ * A queue that removes items by advancing an index into its array. `Array.prototype.shift` would be slow on a long
+ * array, because it moves all remaining items.
+ */
 function createFifo<T>(): Fifo<T> {
   let items: (T | undefined)[] = []
   let head = 0

@@ -60,8 +60,8 @@ interface RunnerOptions extends DispatchOptions {
 }
 
 /**
- * The most dispatches that are started without yielding in between. Starting a whole batch at once would keep
- * all its parsed bodies in memory together, which costs more than parsing them.
+ * The most dispatches that are started without yielding in between. Starting a whole batch at once would keep all
+ * its parsed bodies in memory together, and managing that memory takes more time than the parsing itself.
  */
 const startsAtOnce = 16
 
@@ -165,8 +165,9 @@ export function createRunner(options: RunnerOptions): Runner {
       const unstarted = outcome.kind === 'failed' ? outcome.unstarted : undefined
       for (const work of works) conclude(work, unstarted?.has(work.envelope) === true ? notRun : outcome)
     } else if (outcome?.kind === 'persistFailed') {
-      // A single message may have made the commit fail, so each message runs again alone. If the batch did
-      // commit, the release changes nothing.
+      // It is unknown whether the batch has committed. One of its messages may have made the commit fail, so
+      // release them all to run again one at a time. If the batch did commit, its leases have ended, and the store
+      // ignores the release.
       releaseToRunAlone(batch)
     } else if (outcome?.kind === 'unavailable' && outcome.isPostponed !== true) {
       for (const head of splitBatch(batch, queue)) conclude(head, outcome)
@@ -177,9 +178,9 @@ export function createRunner(options: RunnerOptions): Runner {
       // Log the error here. If it occurs only when several messages run together, no smaller batch will report it.
       if (outcome?.kind === 'failed' && outcome.error instanceof Error)
         errorLog.report('a batch, now retried in smaller ones,', outcome.error)
-      // Without a rate limit, the rows go back to the front of the local queue. Under a rate limit, they are
-      // released and leased again, because each new run has to count towards that limit, and only a lease call
-      // counts it.
+      // The rows have to run again. Without a rate limit, they go back to the front of the local queue. A rate
+      // limit has to count every run, but is applied only during a lease call. So under a rate limit, the rows are
+      // released, to be leased again.
       if (limits().rateLimit === undefined && !hasTenantRate(limits().tenantLimits))
         queue.putFirst(splitBatch(batch, queue))
       else releaseToRunAlone(batch)

@@ -1,17 +1,18 @@
 /*
- * What the outcome of a dispatch does to its message. The lease has already counted an attempt (lease/leaser.ts), and
+ * Applies the outcome of a dispatch to its message. Leasing a message counts one attempt (lease/leaser.ts), and
  * only a release refunds that attempt.
  *
- * The attempt stays counted after a success, a retry or a dead letter. It also stays counted after a lost lease, and if
- * nothing could be stored.
+ * The attempt stays counted after a success, a retry, a dead letter or a lost lease, and also if no outcome could
+ * be stored.
  *
  * A row is released, and its attempt refunded, in these cases:
  *
  * - The row never started.
- * - Its handler has postponed it, or a dependency was unavailable.
- * - A stop has aborted it.
- * - `timeoutBudget` keeps it from becoming a dead letter.
- * - It was queued behind a row of its key that did not succeed.
+ * - The row's handler has postponed it, or a dependency was unavailable.
+ * - The handler was aborted because the processor is stopping.
+ * - The last attempt has failed, but `timeoutBudget` is used up. That option limits how many messages may become
+ *   dead letters during an outage of a dependency.
+ * - The row was queued behind a row of its key that did not succeed.
  */
 import type { Clock, ErrorContext, StoredMessage } from '@litebus/core'
 import {
@@ -35,7 +36,7 @@ import { settlementOf } from './retry-policy.ts'
 import type { ReleaseCallback, SettleCallback, Settler } from './settler.ts'
 
 /**
- * Finishes the rows of a processor: has their outcomes written to the store, and stops holding each row when
+ * Finishes the rows of a processor. It sends the outcome of each row to the store, and stops holding the row when
  * the store has answered.
  */
 export interface Concluder {
@@ -49,7 +50,10 @@ export interface Concluder {
   readonly release: (work: HeldWork, delayMs?: number) => void
   /** Releases the rows that are queued behind a row. */
   readonly releaseRestOfKey: (work: HeldWork, delayMs?: number) => void
-  /** Drops a row whose lease is lost. If this processor has leased the row again, the newer lease is released. */
+  /**
+   * Drops a row whose lease is lost. If this processor has meanwhile got a newer lease on the row, that lease is
+   * released, because the row's dispatch has already been given up. The message then runs again from the start.
+   */
   readonly dropLost: (work: HeldWork) => void
 }
 
@@ -77,9 +81,11 @@ interface ConcluderOptions {
 }
 
 /**
- * The backoff of a message whose handler is aborted again and again because its processor stops. An abort is
- * not a failure, so the handler's backoff does not apply. This backoff has no jitter, so that a stop can
- * release its rows with one statement.
+ * The backoff of a message whose handler is aborted again and again because its processor stops. An abort is not a
+ * failure, so the handler's backoff does not apply.
+ *
+ * This backoff has no jitter. Releasing rows takes one statement for each distinct delay, and equal delays let a
+ * stopping processor release the aborted rows together.
  */
 const abortBackoff = { initialDelayMs: 1000, maxDelayMs: 60_000, jitter: 'none' } as const
 /** Jitter is rounded to this many values, because releasing rows takes one statement for each distinct delay. */
@@ -119,8 +125,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   }
   function settle(work: HeldWork, outcome: DispatchOutcome, settled: SettleOutcome): void {
     if (settled.kind === 'succeeded') failures.succeeded(work)
-    // `timeoutBudget` can give another run to a message that has failed. It never does so for a rejected
-    // message, because a retry would not help.
+    // `timeoutBudget` limits the number of dead letters during an outage. Once it is used up, a message whose last
+    // attempt has `failed` runs again instead. The outcome `rejected` is a permanent failure, for which a retry
+    // would not help, so it always makes a dead letter.
     else if (
       settled.kind === 'deadLettered' &&
       outcome.kind === 'failed' &&
@@ -140,10 +147,12 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     else releaseRestOfKey(work)
   }
   /**
-   * Lets the next row of an ordering key start after a success that is not stored yet. The next row starts at
-   * once if the processor will store its outcome too. If the next row's handler may complete that row in a
-   * transaction instead, the row starts only when this success is stored. Otherwise the handler would have to
-   * wait inside its transaction until this success is stored.
+   * Lets the next row of an ordering key start after `work` has succeeded. That success is not stored yet.
+   *
+   * The next row starts at once if its contract is in `plainContracts`, that is, if its handler has so far always
+   * left it to the processor to store successes. Any other handler might complete its message in a transaction, and
+   * would have to keep that transaction open until the success of `work` is stored. So its row starts only after
+   * that write.
    */
   function continueKey(work: HeldWork): void {
     plainContracts.record(work, 'processor')
@@ -191,8 +200,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
       release(work)
       return
     }
-    // The lease has expired only by the local clock. No other owner is known and no outcome was stored, so this is
-    // reported as a failure to persist.
+    // If the lease has expired only by the local clock, no other owner is known to take over, and no outcome was
+    // stored. So also call `onPersistFailed`, which lists the row in the report of a stop. The row's result is
+    // `leaseLost` in either case.
     if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
     done(work, 'leaseLost')
   }
@@ -206,7 +216,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   function releaseRestOfKey(work: HeldWork, delayMs?: number): void {
     for (const behind of queue.cutKey(work)) release(behind, delayMs)
   }
-  /** Releases a row for the delay that the dispatcher has asked for. */
+  /** Releases a row with the delay that the dispatcher has asked for (`askedMs`), which refunds the attempt. */
   function refundAfterDelay(work: HeldWork, outcome: DispatchOutcome, askedMs: number): void {
     const delayMs = reportWait(work.envelope, outcome, askedMs)
     release(work, delayMs)
@@ -223,10 +233,11 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
   }
   /**
-   * Releases a row whose last attempt has failed, but for which `timeoutBudget` allows no dead letter. The
-   * delay that the handler asked for (`askedMs`) can lengthen the backoff, but not shorten it. The number of
-   * such extra runs has no limit, so a short delay could otherwise repeat the handler rapidly throughout an
-   * outage.
+   * Gives a row an extra run after its last attempt has failed, by releasing it with a backoff. This happens when
+   * `timeoutBudget`, the limit on dead letters during an outage, is used up.
+   *
+   * The delay that the handler asked for (`askedMs`) can lengthen the backoff, but not shorten it. A message can
+   * get any number of extra runs, so a short delay would repeat the handler rapidly throughout the outage.
    */
   function refundLastAttempt(work: HeldWork, askedMs = 0): void {
     const { maxAttempts } = work.policy.override ?? {}
@@ -234,8 +245,8 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     refundAfterBackoff(work, (backoffMs) => Math.max(backoffMs, boundedDelayMs(askedMs)))
   }
   /**
-   * Releases a row whose run a stop has aborted. One abort is usual in a deployment, so the row is delayed only from
-   * its second abort on.
+   * Releases a row whose handler was aborted because the processor is stopping. One such abort is usual in a
+   * deployment, so the row is delayed only from its second abort on.
    */
   function refundAborted(work: HeldWork): void {
     countAndRelease(work, 'aborted', (runs) => {
@@ -245,9 +256,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
   /**
-   * Increments the store's count of the runs of this message that have used no attempt, and then releases the
-   * row and the later rows of its key. Because the store keeps the count, the delay keeps growing across
-   * instances and restarts.
+   * Counts a refunded run in the store, and then releases the row and the later rows of its key.
+   *
+   * `delayAfter` computes the delay of the release from the number of such runs that the message has had. The store
+   * keeps that number, so the delay keeps growing across instances and restarts.
    */
   function countAndRelease(work: HeldWork, kind: RefundedRun, delayAfter: (runs: number) => number): void {
     const works = [work, ...queue.cutKey(work)]

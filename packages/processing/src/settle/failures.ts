@@ -27,16 +27,22 @@ import type { HeldWork } from '../held-work.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
 import type { ProcessorMetrics } from '../observe/metrics.ts'
 
-/** Applies `timeoutBudget` and `onError` to the failures of messages and of their steps. */
+/**
+ * Applies `timeoutBudget` and `onError` to the failures of messages and of their steps.
+ *
+ * `timeoutBudget` is a token bucket that keeps an outage of a dependency from turning all messages into dead
+ * letters. Giving up on a message or step takes a token, if the failure is of a category that the option names.
+ */
 export interface Failures {
   /**
-   * Records a success of a message's handler, or of one of its steps. Each success lets `timeoutBudget` allow
-   * more final failures of that handler or step.
+   * Records a success of a message's handler, or of one of its steps. Successes refill the `timeoutBudget` of that
+   * handler or step.
    */
   readonly succeeded: (work: HeldWork, step?: string) => void
   /**
-   * Called when the last attempt of a message or step has failed. True if it has to run again, because
-   * `timeoutBudget` allows no more final failures. False if the failure may be final.
+   * Called when the last attempt of a message or step has failed. Returns true if it gets an extra run, because
+   * `timeoutBudget` is used up: so many failures suggest an outage rather than a bad message. Returns false if the
+   * caller should give up on the message or step.
    */
   readonly keepsAlive: (work: HeldWork, failure: Failure, step?: string) => boolean
   /** Passes an error to `onError`, and logs a retry. */
@@ -52,8 +58,8 @@ interface FailureOptions {
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /**
-   * Processors that get the same object here continue with the same `timeoutBudget`, so that a new processor
-   * does not start with a full one.
+   * The object under which the remaining tokens of `timeoutBudget` are kept. A new processor that gets the same
+   * object continues with the tokens that the earlier processor has left, instead of starting with a full budget.
    */
   readonly timeoutBudgetKey?: object
   readonly classifier?: FailureClassifier

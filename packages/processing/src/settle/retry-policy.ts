@@ -53,10 +53,14 @@ export interface DispatchPolicies {
    */
   readonly mostAttempts: number
   /**
-   * True if some `maxAttempts` is so low that crashes could use up all attempts of a prefetched message
-   * before it has ever run. That is the case if some `maxAttempts` is 1, or if one is 2 and another one of
-   * this processor is higher than 2. False for all other values, because lost leases then make the message a
-   * suspect before its last attempt, and suspects are leased one at a time instead of being prefetched.
+   * True if crashes could use up all attempts of a prefetched message before it has ever run.
+   *
+   * Each lease counts an attempt, even if the process crashes before the message starts. Normally that is harmless:
+   * after two lost leases, the message becomes a suspect, and suspects are not prefetched. If `mostAttempts` is at
+   * most 2, one lost lease is enough to make a suspect.
+   *
+   * This flag is true if some handler's attempts would be used up by then: its `maxAttempts` is 1, or it is 2 while
+   * `mostAttempts` is higher than 2.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */

@@ -50,7 +50,7 @@ export interface Settler {
    * store cannot tell.
    */
   countRun(work: HeldWork, kind: RefundedRun, onAnswer: (runs: number) => void): void
-  /** From now on each release is tried once; failed ones are not repeated. */
+  /** Stops retrying failed releases. After this call, each release is tried only once. */
   giveUpReleases(): void
   /** Stops retrying failed settles and releases. */
   giveUp(): void
@@ -177,17 +177,20 @@ export function createSettler({ store, clock, errorLog, mayDefer, signal }: Sett
 }
 
 /**
- * Returns the entries that one statement may store. An entry qualifies if the previous row of its key is stored
- * already, or is in the same statement. Any other entry is added again when that previous row is done, or fails if that
- * row could not be stored.
+ * Returns the entries whose outcomes the next statement may store without breaking key order. An entry qualifies if
+ * the outcome of the previous row of its key is already stored, or is part of the same statement.
+ *
+ * Any other entry is passed to `add` when that previous row is done, and so is offered to a later statement. If the
+ * previous row's outcome could not be stored, the entry is answered with `failed` instead.
  */
 function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void): readonly Settling[] {
   if (entries.every(({ work }) => work.mayStore === 'now' && work.stage !== 'done')) return entries
   const admitted = new Set<HeldWork | undefined>()
   for (const entry of entries) {
     const { work, outcome, onAnswer } = entry
-    // If the stage is already `done`, a stop has abandoned this row, together with the previous row of its key.
-    // Nothing else ends a row before the store has answered.
+    // Answer `failed` without a write if the previous row's outcome could not be stored, or if this row is already
+    // `done`. A row is `done` before the store has answered only if the processor has stopped and abandoned it. In
+    // that case the previous row of its key was abandoned too, so storing this outcome could break key order.
     if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
     else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
     else
@@ -209,7 +212,7 @@ async function lookUp(
 ): Promise<SettleAnswer> {
   try {
     const record = await store.get(envelope.message.id)
-    // Retention may delete a message as soon as it has succeeded.
+    // A missing record counts as succeeded, because retention may delete a message as soon as it has succeeded.
     const { state = 'succeeded', failures = [] } = record ?? {}
     const isStored =
       outcome.kind === 'succeeded'
