@@ -8,12 +8,18 @@ type AppendAnswer =
       readonly createdAt: Date
       readonly insertedOffsets: ReadonlySet<number> | undefined
     }
-  /** Other transactions hold the locks of the messages at `lockedOffsets`. The list is empty if they are unknown. */
+  /**
+   * Other transactions are writing messages with the same ids or idempotency keys, and hold the locks on them.
+   * `lockedOffsets` lists the affected messages of this call. It is empty if the function cannot tell which they
+   * are.
+   */
   | { readonly kind: 'lockedByOthers'; readonly lockedOffsets: readonly number[] }
   /**
-   * Nothing was written, and the call has to be repeated with `append_waiting`, which waits for concurrent
-   * inserts. That happens, for example, while another transaction is writing a batch that is too large to
-   * lock each id.
+   * Nothing was written, and the call has to be repeated with `append_waiting`, which waits for concurrent inserts.
+   *
+   * Normally, each writer takes an advisory lock per id, so that others detect a conflict without waiting. A very
+   * large batch takes no such locks. So this answer is given, for example, while another transaction writes such a
+   * batch.
    */
   | { readonly kind: 'mustWait' }
   /** One statement is not enough, for example because a message conflicts with another. */
@@ -27,7 +33,7 @@ type AppendAnswer =
 export function readAppendAnswer(text: string): AppendAnswer {
   if (text.startsWith('?')) return { kind: 'needsTransaction' }
   if (text.startsWith('~')) return { kind: 'mustWait' }
-  // In this list, the SQL functions count from 1.
+  // The numbers after `!` count from 1, so convert them to 0-based offsets.
   if (text.startsWith('!'))
     return { kind: 'lockedByOthers', lockedOffsets: numbersIn(text.slice(1)).map((number) => number - 1) }
   const [time, inserted] = text.split(':')

@@ -26,8 +26,9 @@ export interface AppendCall {
 }
 
 /**
- * Builds placeholders with casts. A database library needs the type of each parameter to send it as text
- * (`library-client.ts`).
+ * Builds placeholders with casts, such as `$1::uuid, $2::integer`. The casts are needed if the statement runs
+ * through a library such as postgres.js. `library-client.ts` then rewrites `$1::uuid` to `$1::text::uuid`, so that
+ * the library sends the value as text instead of formatting it again.
  */
 const parametersOf = (types: readonly string[]): string =>
   types.map((type, index) => `$${String(index + 1)}::${type}`).join(', ')
@@ -67,9 +68,12 @@ interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
-   * Whether the insert waits briefly for concurrent inserts of the same id or key. Normally, an advisory lock
-   * on each id and key reveals such inserts. A large batch (`isLarge`) takes no such locks, so waiting is
-   * needed if either this batch or the concurrent one is large.
+   * Whether the insert waits briefly for concurrent inserts of the same id or idempotency key.
+   *
+   * Normally no wait is needed: each writer tries to take an advisory lock on each id and key, and a lock that is
+   * already taken shows that another transaction is inserting that value. A large batch (`isLarge`) takes no such
+   * locks. So if either this batch or the concurrent one is large, a conflict shows only when the insert has to
+   * wait for the other transaction.
    *
    * @defaultValue true for a large batch
    */
@@ -91,7 +95,8 @@ export function appendCall(
       `the store refuses a batch of ${String(total)} bytes, expected at most ${String(batchBytes)}: split it`,
     )
   }
-  // The rows of a message's handler groups share one body, which is sent once.
+  // A message for several handler groups appears in `messages` once per group, with the same body object. Send each
+  // body only once.
   const bodies = [...new Set(messages.map(({ body }) => body))]
   let offset = 1
   const offsetOf = new Map(bodies.map((body) => [body, (offset += body.byteLength) - body.byteLength]))

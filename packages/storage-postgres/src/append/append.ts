@@ -58,9 +58,12 @@ export interface AppendTarget extends CheckedServer, SchemaCheck {
 const doing = 'append messages'
 
 /**
- * Implements `MessageStore.append`. Before it awaits anything, it sends either the write itself or a
- * statement that identifies the caller's transaction. So the write cannot end up in a later transaction on
- * the same client.
+ * Implements `MessageStore.append`.
+ *
+ * A caller may commit its transaction without awaiting this call, and then begin another on the same client. The
+ * write must not end up in that later transaction. So before this function awaits anything, it sends either the
+ * write itself or a statement that identifies the current transaction. In the second case, the write follows later,
+ * and takes effect only if the client is still in the identified transaction.
  */
 export async function append(
   target: AppendTarget,
@@ -76,10 +79,10 @@ export async function append(
 /**
  * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
  *
- * The message sequence can be behind its table, that is, return numbers that are already in use. If a write
- * fails for that reason, `distrust` makes the next call check the schema again. That check refuses later
- * calls before their writes can abort their callers' transactions, and lets calls pass again once the
- * sequence is repaired.
+ * The message sequence can be behind its table, that is, return numbers that are already in use. If a write fails
+ * for that reason, `distrust` makes the next call check the schema again. Until the sequence is repaired, that
+ * check rejects each append before anything is written. This protects the caller's transaction, which a failed
+ * write would abort.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -172,9 +175,10 @@ function wakeProcessors(
     if (visibility === undefined) {
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
-    // The SQL function sends no notification for a delayed message, so no other process learns when it is
-    // due. `raise` therefore makes this process poll, even if it normally leaves the group's new rows to
-    // another process.
+    // The SQL function sends no notification for a delayed message, so no other process learns when it is due. If
+    // the message is committed, `raise` makes this process poll now, even if another process normally polls for
+    // this group. If it is not committed yet, a poll could not see it. In that case, `rowLeftBehind` makes this
+    // process poll when its running messages have ended.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -184,8 +188,11 @@ function wakeProcessors(
 }
 
 /**
- * The context of an append whose statements each commit on their own. The statement that writes the rows also
- * claims them, if possible.
+ * Returns the functions with which `writeBatch` writes outside a transaction, so that each statement commits on its
+ * own.
+ *
+ * If a processor of this process can start the messages at once, the statement that writes them also claims them
+ * for that processor. This requires free slots, and small messages without a delay or priority.
  */
 function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]): AppendContext {
   const run: Run = (text, values) => target.database.run(doing, text, values)
@@ -205,7 +212,10 @@ function autocommitContext(target: AppendTarget, messages: readonly NewMessage[]
   }
 }
 
-/** Keeps the SQL function from notifying, because the commit claims these messages. */
+/**
+ * Wraps a write so that the SQL function sends no notification. These messages are to be claimed for a processor of
+ * this process when they are committed, so no other process has to be woken.
+ */
 function withoutNotification(write: Write, [first]: readonly NewMessage[]): Write {
   return (expression, values, how) => {
     const setting = `set_config('${claimedSetting}', $${String(values.length + 1)}::text, true)`
@@ -214,8 +224,11 @@ function withoutNotification(write: Write, [first]: readonly NewMessage[]): Writ
 }
 
 /**
- * The context of an append in the caller's transaction. If the store itself has begun that transaction, its
- * commit may claim the rows.
+ * Returns the functions with which `writeBatch` writes in the transaction that the caller has passed.
+ *
+ * That transaction may be one that the store has opened and lent to the application, as for a transactional
+ * handler. The store then sends the commit itself, and can claim the new rows for a local processor in the same
+ * round trip.
  */
 function callersContext(
   target: AppendTarget,
@@ -253,7 +266,7 @@ function undoSql(axis: AxisNames, condition: string, furtherColumns = ''): strin
   ) select case when ${condition} then '' end${furtherColumns}`
 }
 
-/** The context of an append on one of the store's own connections. */
+/** Returns the functions with which `writeBatch` writes on one of the store's own connections. */
 export function ownContext(
   target: CheckedServer & Pick<AppendTarget, 'binding'>,
   run: Run,
@@ -279,8 +292,8 @@ export function ownContext(
 interface CheckedServer {
   readonly axis: AxisNames
   /**
-   * For each axis, the start time of the server on which its message sequence was last found to be ahead of
-   * all stored rows.
+   * For each axis, the PostgreSQL server on which the message sequence was last verified to be ahead of all stored
+   * rows. A server is identified by its start time.
    */
   readonly checkedServers: Record<Axis, string>
 }
@@ -290,9 +303,9 @@ interface CheckedServer {
  * sequence can return lower numbers than its table already has, and without this check a new message would
  * overtake older messages of its ordering key.
  *
- * The check is part of the statement that writes the message. A separate statement would delay the write
- * after a mere restart of the server, and a caller that does not await the write could commit before the
- * message is written.
+ * The check is part of the statement that writes the message. A restart of the server triggers the check too, so it
+ * can happen during any normal write. As a separate statement, the check would delay the write by a round trip. A
+ * caller that does not await the write could then commit before the message is written.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,
