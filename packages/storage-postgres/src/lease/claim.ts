@@ -10,21 +10,22 @@
  *   (`LeaseRequest.offer`): an object through which the store can count its free slots and hand it rows at
  *   any later time.
  * - A group is caught up in this process if its last poll left no ready row behind, and the process is
- *   listening, so that it learns of every new row. Rows are claimed only while the group is caught up, so
- *   that a new row does not overtake a backlog.
+ *   listening for notifications, so that it learns of every new row. Rows are claimed only while the group is
+ *   caught up, so that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
- *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the
- *   commit, and replaces the notification. For any other row, this process sends the claim when it receives a
- *   notification that names the row.
- * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has
- *   other rows.
- * - To collect the claimed rows, the processor calls `MessageStore.lease` with a token that identifies the
- *   claim.
+ *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the commit,
+ *   and the sender's notification is left out. For any other row, this process sends the claim when it receives
+ *   a notification with the row's sequence number.
+ * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has other
+ *   rows.
+ * - The store starts a claim on its own, so the processor still has to fetch the claimed rows from the store.
+ *   This is called collecting them. Through the offer, the store gives the processor a token for the claim, and
+ *   the processor calls `MessageStore.lease` with that token.
  *
  * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
- * always correct: for a declined row, the notification that the claim replaced is sent after all, and a poll
- * finds the row. A claim that fails never fails the sender's commit: after a failed claim, the store rolls
- * back to a savepoint before the claim, and commits without the claim.
+ * always correct, because a poll then finds the row. If the sender's notification was left out, this process
+ * notifies the group after the commit. A claim that fails never fails the sender's commit: after a failed
+ * claim, the store rolls back to a savepoint before the claim, and commits without the claim.
  *
  * Example. A processor has 10 free slots, and its group is caught up. In the same process, `bus.transaction`
  * sends a job, which is inserted as row 41 without a notification. One slot is reserved, and the commit is
@@ -55,13 +56,15 @@ const maxBodyBytes = 64 * 1024
  */
 const pauseAfterRefusalMs = 60_000
 /**
- * How long claims pause after a message has failed or was released. If the cause lies in this process, this
- * process must not take all new rows before other processes see them.
+ * For this long, no claims are made after a message has failed or was released. Claims let this process take
+ * new rows before any other process sees them. If the fault lies in this process, all those rows would fail
+ * too, so the pause gives healthy processes a chance to lease them.
  */
 const pauseAfterFailureMs = 1000
 /**
- * How long a new process makes no claims. Without this pause, a script that sends a message and exits would
- * leave that message leased. The pause ends early as soon as a poll of the group finds work.
+ * For this long after its start, a process makes no claims. Without this pause, a script that sends a message
+ * and exits would claim its own message, and leave it leased. The pause ends early when a poll of the group
+ * leases a row, because the process is then evidently working on the queue.
  */
 const initialPauseMs = 5000
 
@@ -84,12 +87,17 @@ interface ClaimParts {
   readonly context: LeaseContext
   readonly signal: GroupSignal
   readonly budget: NotificationBudget
-  /** Sends the notification to the group that a sender would have sent. */
+  /**
+   * Notifies the group of new rows. Needed if the sender left out its own notification because it expected a
+   * claim, but the rows were then not claimed.
+   */
   readonly notifyGroup: () => Promise<unknown>
   /**
-   * Returns the guard for leases that are taken now, which tells the processor when other processes may have
-   * taken those leases over. Returns undefined if no lease can be taken at once: either a suspect is running,
-   * or this process first has to show the database again that it is alive.
+   * Returns the `LeaseGuard` for the leases of a new claim. The processor uses that object to learn when other
+   * processes may consider this process dead, and take over its leases.
+   *
+   * Returns undefined if no claim is allowed right now. That is the case while a suspect is running, or if this
+   * process's last heartbeat to the database is too old.
    */
   readonly guard: () => LeaseGuard | undefined
 }
@@ -116,8 +124,9 @@ export class GroupClaims {
   #startsAt: number
   #pausedUntil = -Infinity
   /**
-   * The sequence numbers of the rows that notifications have named, and that wait for the running claim to
-   * end before they are claimed too. Undefined while no claim that a notification has caused is running.
+   * The sequence numbers of rows that were announced by notifications, and are still to be claimed. Such claims
+   * run one at a time, so further rows queue here in the meantime. The list exists only while `#claimEach` is
+   * running.
    */
   #named: string[] | undefined
 
@@ -198,10 +207,12 @@ export class GroupClaims {
   }
 
   /**
-   * Whether this many rows can be claimed now. A claim never takes the last free slot. Other processes may be
-   * ignoring notifications and leaving all new rows to this process, until this process tells them that it is
-   * busy. It tells them when a poll fills all slots, but not when a claim does. So the last slot is left to a
-   * poll.
+   * Whether this many rows can be claimed now.
+   *
+   * A claim never takes the last free slot. Other processes may be ignoring notifications and leaving all new
+   * rows to this process. They resume when this process announces that it is busy, and only a poll that fills
+   * all slots causes that announcement. If a claim took the last slot, new rows would wait for this process
+   * although other processes are idle.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts
@@ -229,8 +240,9 @@ export class GroupClaims {
 
   async #claimEach(named: string[]): Promise<void> {
     const { context, signal, budget } = this.#parts
-    // Waits for the other notifications of the same commit. If one of those notifications names no row, it
-    // causes a poll, which also leases the rows in `named`.
+    // Yields once, so that notifications that have arrived together, such as those of one commit, are all
+    // handled before the claim starts. A notification without a sequence number causes a poll. That poll also
+    // leases the rows in `named`, so the claim is then skipped (`isUseful` below).
     await Promise.resolve()
     while (named.length > 0) {
       const sequences = named.splice(0)
@@ -280,8 +292,9 @@ export class GroupClaims {
         const answer = typeof outcome === 'string' ? undefined : (JSON.parse(outcome.answer) as ClaimAnswer)
         if (outcome === 'refused') this.pause(pauseAfterRefusalMs)
         call.end(outcome === 'unknown' ? 'lost' : (answer?.generation ?? 0))
-        // The claim may have leased rows whose response was lost. Only a poll by this process releases those
-        // rows, so this process polls even if it normally leaves the group's new rows to another process.
+        // The response was lost, so the claim may have leased rows that no processor has received. Only a poll
+        // by this process releases those rows. The event `localWork` forces that poll, even while this process
+        // is leaving the group's new rows to another process.
         if (outcome === 'unknown') this.#parts.signal.dispatch({ type: 'localWork' })
         resolve(asLeaseRows(answer))
         onEnd(answer ?? { rows: [], hasDeclined: true })
@@ -301,9 +314,10 @@ export class GroupClaims {
   ): Promise<void> {
     const { context, signal } = this.#parts
     const track = signal.trackLeases()
-    // `settleBy` lets the processor collect successes and store them later. If the process crashes before it
-    // has stored them, the messages run again. So only the outbox gets `settleBy`: receivers deduplicate a
-    // repeated publish, whereas inbox handlers would repeat their effects.
+    // `settleBy` is an abort signal. Until it aborts, the processor may buffer the results of succeeded
+    // messages, in order to store them together. If the process crashes in that time, the messages run again.
+    // So only the outbox gets `settleBy`: receivers deduplicate a repeated publish, whereas inbox handlers
+    // would repeat their effects.
     const window = context.axis.axis === 'outbox' && { settleBy: signal.settleBy() }
     const claim = {}
     this.#open.set(claim, async () => {

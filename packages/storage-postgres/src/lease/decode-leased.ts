@@ -8,11 +8,12 @@ import { readSnapshot, type Snapshot } from './positions.ts'
 /**
  * What a lease call found for one tenant, before it took any row.
  *
- * - `start` is the time, in microseconds, at which the tenant's first due row became ready. It is null if the
- *   tenant has no due row.
- * - `state` is `busy` if all its due rows are leased or wait for their ordering keys, and `limited` if the
- *   tenant has reached its concurrency limit, or its rate limit has no token left.
- * - `waitMs` is the time until the tenant's next token, if a row is waiting for a token.
+ * - `start` is the time, in microseconds, since which the tenant's oldest due row has been due. It is null if
+ *   the tenant has no due row.
+ * - `state` is `ready` if a row of the tenant can be leased. It is `limited` if only the tenant's concurrency
+ *   limit or rate limit prevents that. It is `busy` if no row is available, because each due row is either
+ *   leased already or waiting behind an earlier row of its ordering key.
+ * - `waitMs` is the time until the tenant's rate limit has its next token, if a row is waiting for a token.
  */
 export type TenantVisit = readonly [
   tenant: string,
@@ -35,8 +36,8 @@ interface LeaseHeader {
   readonly hasEndedLeases?: boolean
   readonly now: number
   /**
-   * Among the rows that match the filter and have no live lease, the time at which the first one became
-   * ready. If there is no such row, this is the current time.
+   * The time since which the oldest available row has been due. A row is available if it matches the request's
+   * filter (tenants and contracts) and has no live lease. If no row is available, this is the current time.
    */
   readonly front: number
   /** Like `front`, among the rows without a tenant. Null if the call did not search for such rows. */
@@ -50,8 +51,8 @@ interface LeaseHeader {
   readonly xid: number | null
   readonly more: boolean
   /**
-   * Whether the call has met rows that have to wait for an earlier row of their ordering key. A row that a
-   * concurrent call is leasing does not count.
+   * Whether the call has met rows that have to wait for an earlier row of their ordering key. A row is not
+   * counted as waiting merely because a concurrent call is leasing it.
    */
   readonly hasWaiting: boolean
   readonly isFull: boolean
@@ -124,8 +125,9 @@ export async function decodeLeased(
 }
 
 /**
- * The driver decodes every binary value as UTF-8. That is lossless for valid UTF-8 such as JSON, and avoids hex
- * encoding; invalid bytes become U+FFFD. A driver that returns bytes loses nothing.
+ * Whether bytes of a message body may have been lost in decoding. Bodies are fetched in binary form, which
+ * avoids hex encoding, but `pg` then decodes them as UTF-8. That is lossless for valid UTF-8 such as JSON,
+ * whereas invalid bytes become U+FFFD. Other drivers return the raw bytes, so their values are never damaged.
  */
 function isDamaged(value: string | null | undefined): boolean {
   return typeof value === 'string' && value.includes('\uFFFD')

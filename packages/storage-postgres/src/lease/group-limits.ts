@@ -12,7 +12,7 @@ import type { Leasing } from './scan-state.ts'
 import { sweepWhenDue } from './sweep.ts'
 
 /**
- * Reduces the row limit of a request to what the group's limits allow, and leases. Each lease statement
+ * Calls `lease` with the request's row limit reduced to what the group's limits allow. Each lease statement
  * checks those limits again under a lock.
  */
 export async function leaseLimited(

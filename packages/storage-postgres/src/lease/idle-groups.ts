@@ -5,14 +5,16 @@ import { storedGroup } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'
 
 /**
- * How often an idle group still runs its own lease call, instead of relying on the query that checks all idle
- * groups together. Only its own call runs its sweep, and advances the points at which its index scans start.
+ * An idle group normally relies on one query that checks all idle groups together. At this interval, the group
+ * runs a full lease call anyway. That call does maintenance that the shared query does not: it runs the group's
+ * sweep, and lets later index scans start past the entries of finished rows.
  */
 const ownLeaseMs = 60_000
 
 /**
- * A group counts as idle after this time without work. Until that time has passed, the group runs its own
- * lease calls, which skip the index entries of recently finished rows.
+ * A group counts as idle after this time without work, and is then checked by the query that all idle groups
+ * share. That query would have to read the dead index entries of recently finished rows. The group's own lease
+ * calls skip those entries, so a group that has just had work keeps using its own calls.
  */
 const busyMs = 2000
 
@@ -35,9 +37,14 @@ interface IdleGroups {
 }
 
 /**
- * Creates the {@link IdleGroups} of a store. One query checks all idle groups together. To avoid repeating
- * the rules of leasing, that query reports possible work not only for a due row, but also for any leased row,
- * any row with an ordering key, and any note that a waiting workflow may continue (a wake-up).
+ * Creates the {@link IdleGroups} of a store. One query checks all idle groups together. That query does not
+ * duplicate the logic of the SQL function `lease`, and so errs on the side of reporting work. A false alarm
+ * only costs an ordinary lease call. The query reports work if the group has any of these:
+ *
+ * - a due row
+ * - a leased row
+ * - a row with an ordering key
+ * - a wake-up (a note that a waiting workflow may be able to continue)
  */
 export function createIdleGroups({ database, axis, monotonic }: LeaseContext): IdleGroups {
   const idleUntil = new Map<string, number>()

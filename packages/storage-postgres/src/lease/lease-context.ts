@@ -28,8 +28,9 @@ export interface LeaseContext {
   /** Forces a check of the schema and sequences before the next call. */
   readonly distrust: () => void
   /**
-   * Whether this process currently leaves the new rows of this group to another process with the same filter,
-   * which has announced that it keeps up with them. `signal/wake-state.ts` calls that process the leader.
+   * Whether this process currently leaves the group's new rows to another process, the leader
+   * (`signal/wake-state.ts`). The leader leases the same tenants and contracts as this process, and has
+   * announced that it is keeping up with the new rows.
    */
   readonly standsBy: (group: string | undefined) => boolean
   /**
@@ -39,18 +40,20 @@ export interface LeaseContext {
   readonly onRepaired: (keys: number) => void
 }
 
-/** A lease request for one line, which holds the rows of one priority in a group. */
+/** A lease request for the rows of one group and one priority. Such a set of rows is called a line. */
 export interface LineRequest extends LeaseRequest {
   /** Absent while the group is believed to have only `normal` rows. */
   readonly priority?: Priority
   /**
-   * With tenant limits, a suspect that waits to run normally reserves a slot and a rate-limit token of its
-   * tenant. If this is true, the tenant's other rows may use that slot and that token.
+   * Matters only with tenant limits. By default, a waiting suspect reserves one slot and one rate-limit token
+   * of its tenant. If this is true, nothing is reserved, so the tenant's other rows may use that slot and that
+   * token.
    */
   readonly passesSuspects?: boolean
   /**
-   * For each priority that was read earlier for the same batch, the tenants that have due rows of that
-   * priority. This request skips each tenant that still has waiting rows of one of those priorities.
+   * A batch is filled with one request per priority. This list has an entry for each earlier request of the
+   * batch, with the tenants that have due rows of that request's priority. The present request skips a tenant
+   * if such rows are still waiting to be leased, so that they get the tenant's next free slot or token.
    */
   readonly ahead?: readonly TenantRotation[]
 }
@@ -81,7 +84,16 @@ export function limitValues({ concurrency, rateLimit }: TenantLimit = {}): reado
   return [concurrency ?? null, ...bucket]
 }
 
-/** The arguments that select rows: group, tenants, contracts, handled and excepted contracts, and dead-letter policy. */
+/**
+ * The SQL arguments that select rows, in this order:
+ *
+ * - the group
+ * - the tenants to include
+ * - the contract names to include
+ * - the contract versions that the processor has handlers for
+ * - the contracts to leave out, including the paused ones
+ * - what to do with rows whose ordering key has a dead letter
+ */
 export function filterArguments(request: LeaseRequest): readonly unknown[] {
   return [
     storedGroup(request.group),

@@ -6,16 +6,17 @@
  * leaves the count as it is.
  *
  * One of two SQL functions leases a row:
- * - `lease`, when a processor polls (`poll.ts`). It adds 1 to `attempts`.
- * - `claim`, for a new row while a processor is idle, often in the sender's commit (`claim.ts`). It sets
- *   `attempts` to 1.
+ * - The SQL function `lease` runs when a processor polls (`poll.ts`). It adds 1 to `attempts`.
+ * - The SQL function `claim` runs for a new row while a processor is idle, often in the sender's commit
+ *   (`claim.ts`). It sets `attempts` to 1.
  *
- * In both cases, the processor gets the rows from the function `lease` below. That function calls `poll`
- * (skipped for a claim), `leaseWithinLimits` and `leaseOrdinary`, in this order.
+ * In both cases, the processor gets the rows from the TypeScript function `lease` in this file. For a poll,
+ * that function calls `poll`, which calls `leaseWithinLimits`, which calls `leaseOrdinary`. For a claim, it
+ * calls `leaseWithinLimits` directly.
  *
  * The files of this folder use these terms, whose rules are in docs/contributing/leasing.md:
- * - A line holds the rows of one group and priority, in the order of their places. The place of a row is the
- *   time at which it became, or will become, ready.
+ * - A line is the queue of the rows of one group and priority. It is sorted by the time at which each row
+ *   became, or will become, ready. In this folder, that time is called the row's place.
  * - An owner is one processor. A generation is a number that each lease call draws from a sequence.
  * - A suspect is a row that has repeatedly lost its lease, and so may be what crashes its process. It runs
  *   alone in that process.
@@ -73,8 +74,9 @@ export interface LeaserParts extends SchemaCheck {
 export type HeldLeaseMethods = Omit<SeparateLeaser<PostgresTransaction>, 'leaseOrdinary' | 'leaseSuspect'>
 
 /**
- * Builds `MessageStore.lease`. The result also has the methods of `held`, wrapped so that `parts.gate`, which
- * holds back other messages while a suspect runs, learns when the suspect has finished.
+ * Builds `MessageStore.lease`, and returns it together with the methods of `held`. Those methods are wrapped so
+ * that they tell `parts.gate` when a suspect has finished. The gate needs to know that, because it keeps other
+ * messages from starting while a suspect runs.
  */
 export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): MessageLeaser<PostgresTransaction> {
   const { context, groups, signals, gate, ownerSession } = parts
@@ -151,10 +153,14 @@ export function createLeaser(parts: LeaserParts, held: HeldLeaseMethods): Messag
   }
 
   /**
-   * Returns the claims of a group, or undefined if it makes none. The requests that the SQL function
-   * `enqueue` stores are never claimed, because a claim would bypass the rules in `sql-requests.ts`. Rows are
-   * not claimed either if the tables can move between servers, as on Citus, because only a poll notices a
-   * move.
+   * Returns the claims of a group. Returns undefined in the cases in which rows are never claimed:
+   *
+   * - The option `leaseOnWrite` is off.
+   * - The tables can move between servers, as on Citus. The store has to reset its scans after a move, and only
+   *   a poll detects a move.
+   * - The group is the one for messages that were sent with the SQL function `enqueue`. A claim would bypass
+   *   the rules for their order: contracts take turns, and a repeated idempotency key waits
+   *   (`sql-requests.ts`).
    */
   function claimsOf(group: string): GroupClaims | undefined {
     if (!leaseOnWrite || axis.isMovable || group === sqlRequests.group) return undefined

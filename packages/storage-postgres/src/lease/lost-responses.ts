@@ -6,10 +6,12 @@ import type { AxisNames } from '../sql/names.ts'
 const rememberedOwners = 100
 
 /**
- * One lease call. If its response is lost, its rows can be recognized by their generation, an increasing
- * number that each call stores in the rows that it leases. The generation of a lost call is greater than
- * `after`, and is not in `others`, which lists the generations that other calls have received since this call
- * began.
+ * What is needed to find the rows of one lease call if its response is lost. Each lease call draws an
+ * increasing number, its generation, and stores it in the rows that it leases. Without the response, that
+ * number is unknown, but it can be narrowed down:
+ *
+ * - It is greater than `after`, the highest generation that the owner had received when the call began.
+ * - It is not in `others`, the generations that the owner has received in other responses since then.
  */
 interface Call {
   readonly after: number
@@ -75,9 +77,10 @@ export class LostResponses {
   }
 
   /**
-   * Whether this owner may still have unreleased rows from a lease call whose response was lost. While this
-   * is true, a new call must start through {@link LostResponses.watch}, which waits for a running release,
-   * and not through {@link LostResponses.begin}.
+   * Whether this owner may still have unreleased rows from a lease call whose response was lost. While this is
+   * true, a new call must start through {@link LostResponses.watch}, and not through
+   * {@link LostResponses.begin}. Only `watch` waits for the statement that releases those rows. If a new call
+   * ran at the same time as that statement, the newly leased rows could be released too.
    */
   hasLoss(owner: string): boolean {
     const calls = this.#owners.get(owner)

@@ -29,9 +29,10 @@ import type { TenantRotation, Turn } from './tenant-rotation.ts'
 const priorityMemoryMs = 10_000
 
 /**
- * Once a lease call has met a row that waits for its ordering key, the group is assumed to have such rows for
- * this long. That call hides the waiting row from scans until the row's turn comes, so later calls cannot see
- * whether the row is still waiting.
+ * When a lease call finds a row that waits behind an earlier row of its ordering key, the group is assumed to
+ * have such rows for this long. During that time, the group does not count as caught up. The store has to
+ * assume this because later calls cannot see the row: to save them work, the first call takes the row out of
+ * the scanned index until its turn comes.
  */
 const waitingMemoryMs = 1000
 
@@ -143,8 +144,9 @@ async function leaseLine(context: LeaseContext, state: ScanState, request: LineR
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
     const { parked, suspects } = leased.header
-    // If there are tenant limits and `passesSuspects` is true, the lease statement does not report suspects,
-    // so the known ones are kept.
+    // Remembers the suspects that the statement has skipped. There is one case in which the statement ignores
+    // suspects and reports none: with tenant limits, while this process is running another suspect
+    // (`passesSuspects`). In that case, the previous list is kept.
     state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])
     if (leased.envelopes.length + parked > 0 || !leased.more || statements === maxStatements) return leased
   }
@@ -185,9 +187,10 @@ async function scan(
     maxPerKey: maxPerKeyOf(request),
     maxBytes: request.maxBytes ?? null,
     lineStart: tickets.line,
-    // The starting point of later scans advances only after a scan that had a transaction id, and PostgreSQL
-    // assigns none to a scan that leases nothing. With tenant limits, every scan requests an id, because the
-    // starting point has to move past the rows of limited tenants even while nothing is leased.
+    // The point at which scans start can advance only after a scan that had a transaction id. That id tells
+    // which open transactions may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a
+    // scan that leases nothing. With tenant limits, that can go on for long while a tenant's backlog waits for
+    // its limit, and each scan would read that backlog again. So with tenant limits, every scan requests an id.
     needsXid: tickets.needsXid || limits !== null,
     suspects: suspects ?? null,
     lastTenant: request.fairTenants === true ? state.lastTenant : null,
@@ -198,7 +201,9 @@ async function scan(
     tenantStarts: turns?.map(({ start }) => start) ?? null,
     runsPerTurn: request.runsPerTurn ?? 1,
     passesSuspects: request.passesSuspects === true,
-    // Earlier versions of this package expect only the number of attempts in the column `o_attempts`.
+    // Makes the SQL function append the number of aborted runs to the column `o_attempts`. This is opt-in
+    // because earlier versions of this package call the same function, and expect only the number of attempts
+    // there.
     reportsAbortedRuns: true,
     wakeUpsStart: tickets.wakeUps,
     lookAheadMs: request.lookAheadMs ?? null,
@@ -222,9 +227,10 @@ async function callLease(
   const call = { text: `${axis.fn('lease')}(${list})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
-  // If the tables can move between servers, as on Citus, the table's OID is part of the server's identity. A
-  // table that has moved away and back is a new table, whose rows are ordered by times from another server's
-  // clock.
+  // `server` is SQL for a value that identifies the server. When that value changes, scans start again at the
+  // beginning of their indexes. If the tables can move between servers, as on Citus, the value includes the OID
+  // of the queue table. A table that has moved away and back has a new OID, so that case restarts the scans
+  // too. That is necessary because rows may have got their times from the other server's clock.
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
@@ -248,9 +254,11 @@ interface FoundTenants {
 }
 
 /**
- * Adds the tenants of newly due rows to the rotation, the list of tenants that lease calls visit in turn. The
- * search goes back for rows that were committed after earlier searches had passed them, normally by at most
- * 500 rows. The first search after a sweep goes back without a limit.
+ * Adds the tenants of newly due rows to the rotation, the list of tenants that lease calls visit in turn.
+ *
+ * Each search continues in the index where earlier searches have ended. If a transaction has since committed
+ * rows before that point, the search starts further back to find them. Normally it starts at most 500 rows
+ * further back, but the first search after a sweep has no such limit.
  */
 async function findTenants(
   { database, axis }: LeaseContext,

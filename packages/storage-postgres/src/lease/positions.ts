@@ -8,22 +8,22 @@
  *
  * Terms.
  * - The place of a row is its key in the scanned index. For a message, that is the time in microseconds at
- *   which it became ready. For a wake-up, it is the id of the transaction that wrote it.
+ *   which it became ready. For a wake-up (a note that a waiting workflow may be able to continue), it is the id
+ *   of the transaction that wrote it.
  * - Each scan reports the place that it has reached: it saw no waiting row below that place.
  * - The position is the place at which scans start. It is kept in this process, and only increases.
  * - A writer is a transaction that was still open when the position moved, and so may have rows below the
  *   position. It is remembered together with the previous position.
  * - The lookback limits how far an ordinary scan goes back for a writer. It is measured in rows, and not in
- *   time: by default, a scan goes back only if scans have passed at most 20,000 rows since the writer's
- *   previous position was recorded. Older rows are left to the sweep (`sweep.ts`), which has a position of
- *   its own, without such a limit.
+ *   time. By default, a scan goes back by at most 20,000 rows. If the writer's previous position lies further
+ *   back, its rows are left to the sweep (`sweep.ts`). The sweep has a position of its own, and no such limit.
  *
  * The position moves in three scans:
  * 1. A scan reaches a place, which becomes the candidate.
  * 2. A later scan reports its own transaction id. Every transaction gets its id before its rows get their
- *    places, so each transaction that can still commit a row below the candidate has a smaller id than this
- *    scan. (The `xmax` of a snapshot cannot serve as this bound. It is one more than the highest id that has
- *    ended, and transactions with higher ids may be running.)
+ *    places. So a transaction with a row below the candidate got its id before this second scan did, and has a
+ *    smaller id. (The `xmax` of a snapshot cannot serve as this bound. It is one more than the highest id that
+ *    has ended, and transactions with higher ids may be running.)
  * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Each
  *    transaction with a smaller id than the second scan has either ended, so that the third scan has seen its
  *    rows, or is still open, and becomes a writer.
@@ -65,8 +65,9 @@ function hasEnded(xid: number, { xmax, open }: Snapshot): boolean {
 }
 
 /**
- * A dummy transaction id, for a starting point of scans that does not depend on the end of any transaction.
- * Every snapshot treats this id as ended.
+ * A dummy transaction id, which every snapshot treats as ended. Points in the index are stored by transaction
+ * id, and a scan goes back to a point once its transaction has ended. A point that is stored under this id
+ * therefore applies without waiting for any transaction.
  */
 const nobody = 0
 
@@ -83,16 +84,21 @@ export interface ScanTicket {
    */
   readonly writers: ReadonlyMap<number, number>
   /**
-   * The highest index key that earlier scans had reached when this scan began. Later scans may start there.
+   * The highest index key that any scan had reached when this ticket was issued. It is a candidate for a future
+   * `start`. It cannot be used yet, because open transactions may still commit rows below it, and it takes two
+   * more scans to identify those transactions.
    */
   readonly candidate: number | undefined
 }
 
 /**
- * Builds the argument list and the parameter values for the call of an SQL function. A {@link ScanTicket}
- * among the values becomes an expression for the start of the scan. That expression checks in the statement's
- * own snapshot which of the ticket's `writers` (transactions that may have inserted rows below its `start`)
- * have ended, and goes back for those. So the very first scan after such a late commit finds its rows.
+ * Builds the argument list and the parameter values for the call of an SQL function.
+ *
+ * A {@link ScanTicket} among the values becomes an SQL expression for the index key at which the scan starts.
+ * Normally that is the ticket's `start`. But the transactions in the ticket's `writers` may have inserted rows
+ * below `start`. If any of them has ended, the expression yields the lowest key that was recorded for an ended
+ * writer. The expression uses the statement's own snapshot, so the very first scan after a writer's commit
+ * finds that writer's rows.
  */
 export function callArguments(given: readonly unknown[]): {
   readonly list: string
@@ -122,8 +128,9 @@ export interface ScanReport {
   /** The index key that the scan has reached: it saw no waiting row with a lower key. */
   readonly value: number
   /**
-   * The number of rows that the scan has leased or may have skipped. The limit on how far later scans go back
-   * for a late commit ({@link Lookback}) is measured in these rows.
+   * An estimate of how many rows the scan has moved past. It includes the rows that the scan has leased, and
+   * those that other processes have leased or the filter excludes. {@link Lookback} measures distances in the
+   * index by adding up these numbers.
    */
   readonly leased: number
   /**
@@ -150,9 +157,9 @@ interface Position extends Point {
 }
 
 /**
- * How far a scan goes back for rows that were committed after earlier scans had passed them. It goes back
- * at most `rows` rows, and no further than where scans started `scans` scans ago. Rows that lie further back
- * are left to the sweep.
+ * Limits how far back a scan may start in order to find rows that were committed late, that is, after earlier
+ * scans had passed them. With `{ rows: 500, scans: 10 }`, a scan reads again at most the last 500 rows, and at
+ * most the range that the last 10 scans have covered. Rows that lie further back are left to the sweep.
  */
 export interface Lookback {
   readonly rows: number
@@ -160,9 +167,10 @@ export interface Lookback {
 }
 
 /**
- * The lookback of each kind of scan. Going back happens whenever a long transaction ends, and reads the dead
- * index entries on the way. With tenant limits, going back also fetches all waiting rows of the tenants that
- * are at their limits, so the lookback is much shorter.
+ * The lookback of each kind of scan. Whenever a long transaction ends, a scan starts further back, and has to
+ * read the dead index entries in that range. With tenant limits, that range also has live rows, which were left
+ * waiting because their tenants are at their limits. Fetching those rows costs more, so that lookback is much
+ * shorter.
  */
 export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
@@ -178,8 +186,9 @@ export class ScanPositions {
   #position: Position = { value: 0, xid: 0, leased: 0 }
   readonly #next: Position[] = []
   /**
-   * The writers by transaction id, each with the point to which scans go back. Writers that have ended
-   * without a scan going back for them are merged into one entry under `nobody`.
+   * The writers by transaction id, each with the point at which a scan has to start to find its rows. If a
+   * writer has ended, but no scan has started at its point, its entry moves to the dummy id 0 (`nobody`). That
+   * one entry keeps the lowest point of all such writers.
    */
   readonly #writers = new Map<number, Point>()
   #candidate: number | undefined
@@ -192,9 +201,9 @@ export class ScanPositions {
   }
 
   /**
-   * Returns where a new scan starts. The ticket lists the writers, each with the point to which the scan goes
-   * back once that writer has ended. A writer is left out if scans have passed more than `rows` rows since
-   * its point was recorded.
+   * Returns where a new scan starts. The ticket also lists the writers, each with the earlier point at which
+   * the scan starts if that writer has ended. A writer is left out if its point lies more than `rows` rows
+   * back. The rows of that writer are then left to the sweep, or to a scan with a longer lookback.
    */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()
@@ -216,12 +225,14 @@ export class ScanPositions {
   }
 
   /**
-   * Updates the remembered transactions (`#writers`) that have ended. Each has a point to which scans go back
-   * to find its rows.
+   * After a scan, updates the entries in `#writers` whose transactions have ended. Each entry has the point at
+   * which a scan has to start to find the rows of that transaction.
    *
-   * - If this scan went back that far, the point moves up to where the scan has stopped. Once that point is
-   *   at or beyond the normal start of scans (`#position`), the transaction is forgotten.
-   * - Otherwise the point is kept for a later scan, under the dummy transaction id `nobody`.
+   * - If this scan started after the point, it may have missed those rows, so the point is kept for a later
+   *   scan. The transaction's id no longer matters, so all such points are merged under the dummy id `nobody`.
+   * - If this scan started at or before the point, but stopped before the normal start of scans (`#position`),
+   *   the point advances to where the scan stopped.
+   * - If this scan covered the whole range from the point to `#position`, the entry is deleted.
    */
   #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {
     let { start } = ticket

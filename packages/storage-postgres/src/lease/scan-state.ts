@@ -5,24 +5,27 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * The point at which scans start (the position, see `positions.ts`) advances only after a scan that had a
- * transaction id. PostgreSQL assigns no id to a scan that leases nothing, because such a scan writes nothing.
- * So once scans have read more than two seconds' worth of the queue beyond their starting point, the next
- * scan explicitly requests a transaction id.
+ * The index of the queue is sorted by time. If scans have reached a time that is more than this far beyond the
+ * point at which they start, the next scan explicitly requests a transaction id.
+ *
+ * The starting point can advance only after a scan that had an id, because that id tells which open
+ * transactions may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases
+ * nothing, so without this request the starting point of an idle process would never advance.
  */
 const idleLeadMicros = 2_000_000
 
 /** Where each of the index scans of one lease call starts, and what was known when the call began. */
 interface ScanTickets {
   /**
-   * The object that held the starting points of scans when the lease call began. If that object is replaced
-   * during the call, as after a failover, the result of the call updates only this old object.
+   * The starting points of scans that were in use when the lease call began. The result of the call is recorded
+   * in this object. After a failover, `ScanState` switches to a new object, so a late result from the old
+   * server cannot move the new starting points.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
   readonly unscoped: ScanTicket
   readonly wakeUps: ScanTicket
-  /** The server state known when the lease began. */
+  /** The server state that was known when the lease call began. */
   readonly progress: DatabaseProgress
   readonly needsXid: boolean
 }
@@ -31,7 +34,7 @@ interface ScanTickets {
  * The server's identity, and two values that only increase on it: its clock in microseconds and the message sequence.
  */
 interface DatabaseProgress {
-  /** Empty before the first lease. */
+  /** Empty before the first lease call. */
   readonly server: string
   readonly now: number
   readonly sequence: number
@@ -45,11 +48,9 @@ export class PassedRows {
   readonly line: ScanPositions
   /** With `fairTenants`, the position among the rows without a tenant. */
   readonly unscoped: ScanPositions = new ScanPositions()
-  /**
-   * With tenant limits, the tenants that have due rows. `arrivals` is the position up to which rows have been
-   * searched for further tenants.
-   */
+  /** With tenant limits, the tenants that have due rows. */
   readonly rotation: TenantRotation = new TenantRotation()
+  /** With tenant limits, where the next search for tenants with newly due rows starts. */
   readonly arrivals: ScanPositions = new ScanPositions(lookbacks.tenantLimits)
   /**
    * `arrivedSequence` is the message sequence at the last search for tenants. `isSwept` tells whether a sweep
@@ -67,7 +68,7 @@ export class PassedRows {
    * continue. Wake-ups are ordered by the id of the transaction that wrote them.
    */
   readonly wakeUps: ScanPositions = new ScanPositions(lookbacks.unlimited)
-  /** The latest server state that a lease has reported. */
+  /** The latest server state that a lease call has reported. */
   progress: DatabaseProgress = { server: '', now: 0, sequence: 0 }
 
   /** The first scans start at the beginning of their indexes. */
@@ -95,8 +96,9 @@ export class ScanState {
   sweptInMs = 0
   nextRepairMs = 0
   /**
-   * The lane id of the last ordering key that the repair pass has checked. That pass looks for keys whose
-   * first row no scan would reach, a portion at a time, and continues after this key.
+   * Where the next repair pass continues: the lane id of the last ordering key that was checked. A repair pass
+   * is part of some sweeps. It checks a limited number of ordering keys for a first row that is hidden from
+   * scans by mistake, and makes that row visible again.
    */
   repairCursor = ''
   readonly #lookback: Lookback
@@ -186,9 +188,10 @@ export interface Leasing {
   /** Whether rows with an ordering key have been leased, so that the end of a lease may make another row ready. */
   usesKeys: boolean
   /**
-   * Whether this process has written a delayed row of the group in a caller's transaction, possibly that of a
-   * handler. No notification is sent for a delayed row, so after a handler has succeeded, the processor may
-   * have to poll to learn when that row is due.
+   * Whether this process has written a delayed row of the group in a caller's transaction. No notification is
+   * sent for a delayed row, so only a poll after the commit reveals when the row is due. The transaction may be
+   * a handler's, which commits when the handler succeeds. So once this flag is set, each success is reported to
+   * the group's work signal, which can then start a poll.
    */
   usesDelays?: boolean
   hasWaitingUntilMs: number

@@ -1,11 +1,12 @@
 /*
- * Two extra rules for leasing the requests that the SQL function `enqueue` stores. A worker turns each
- * request into a message. The requests of all contracts share one group, and run concurrently. Without these
- * rules, that would have two visible effects:
+ * Each call of the SQL function `enqueue` stores a row, which this file calls a request. A worker leases the
+ * request, and turns it into a message. The requests of all contracts share one group, and are processed
+ * concurrently. That causes two problems, which this file solves with two extra rules for leasing:
  *
  * - A backlog of one contract would delay all others. `inContractTurns` lets the contracts take turns.
- * - Of two requests with the same idempotency key, the later one (the repeat) could be sent before the
- *   earlier one (the first call), and its payload would win. `withoutEarlyRepeats` makes the repeat wait.
+ * - Two requests can have the same idempotency key. The later request (the repeat) could become a message
+ *   before the earlier one does, and the repeat's payload would win. `withoutEarlyRepeats` makes the repeat
+ *   wait.
  */
 import type { MessageStore } from '@litebus/core'
 import {
@@ -24,9 +25,9 @@ type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>
 type Leaser = Pick<MessageStore, 'lease' | 'release'>
 
 /**
- * After a full batch, `inContractTurns` searches for requests of the contracts that were not in it. If that
- * search does not fill a batch, the next search waits for this multiple of the last search's duration: 200 ms
- * after a search of 20 ms.
+ * Limits the time that `inContractTurns` spends on searches that find little. After a full batch, it searches
+ * for requests of the other contracts. If such a search does not fill a batch, its duration is multiplied by
+ * this factor, and no further search starts within that time. A search of 20 ms thus runs at most every 200 ms.
  */
 const restPerSearch = 10
 const repeatDelayMs = 500
@@ -45,9 +46,9 @@ export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): Le
   let served = new Set<string>()
   let searchAt = -Infinity
   /**
-   * Whether suspects are waiting, according to the last lease call that included all contracts. A call that
-   * leaves out contracts does not update this value, because suspects are leased with the filter that
-   * includes all contracts.
+   * Whether suspects are waiting, according to the last lease call that included all contracts. The store keeps
+   * a separate list of suspects for each set of contracts, and leases suspects only from the list for all
+   * contracts. So a call that leaves out contracts does not update this value.
    */
   let suspectsWaiting = false
   return async (request) => {
@@ -128,9 +129,11 @@ function firstCall({ message, dead }: AxisNames): string {
 }
 
 /**
- * Returns the ids of the requests in a batch that repeat the idempotency key of an earlier, unfinished
- * request. The same statement also ends the delay that `setRepeatsAside` puts on repeats: if the batch has
- * the first request of a key, the repeats of that key become due within `repeatDelayMs`.
+ * Returns the ids of the requests in a batch that repeat the idempotency key of an earlier, unfinished request.
+ *
+ * The same statement has a second job. While the first request of a key is waiting, `setRepeatsAside` may
+ * postpone the repeats of that key by a minute. If this batch has that first request, the statement shortens
+ * the delay of its repeats to `repeatDelayMs`.
  */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,
@@ -158,13 +161,14 @@ async function sortOutRepeats(
 }
 
 /**
- * Delays the repeats at the front of the queue, so that they do not fill every batch. A repeat is a request
- * with the idempotency key of an earlier request, and is delayed only if that first request is not leased
- * yet.
+ * Delays the repeats at the front of the queue by a minute, so that they do not fill every batch. A repeat is a
+ * request with the idempotency key of an earlier request. It is delayed only if that first request is not
+ * leased yet.
  *
- * The statement that delays the repeats also locks each first request. So the call that later leases a first
- * request sees its delayed repeats, and makes them due again. The delay ends after a minute anyway, in case
- * the first request is cancelled, or is leased by an earlier version of this package.
+ * When the first request is leased, `sortOutRepeats` shortens the delay again. It would miss a delay that is
+ * not committed yet, so this statement locks the first request, which keeps it from being leased in the
+ * meantime. The full minute passes only if the first request is cancelled, or is leased by an earlier version
+ * of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

@@ -29,10 +29,14 @@ function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
 }
 
 /**
- * Whether this process can skip its sweep. True while it leaves the group to a leader: another process with
- * the same filter, which finds every row by its own scans and sweeps. Always false for a request with
- * `except`. Also false with tenant limits, because each process needs its own sweeps to keep its list of
- * tenants with due rows complete.
+ * Whether this process can skip its sweep because another process, the leader, is serving the group. The leader
+ * leases the same tenants and contracts, and finds every row by its own scans and sweeps.
+ *
+ * The sweep is never skipped in two cases:
+ * - The request has `except`. Such a request searches for rows that no instance has a handler for, and the
+ *   leader's ordinary sweeps do not cover those rows.
+ * - There are tenant limits. Each process then needs its own sweeps to keep its list of tenants with due rows
+ *   complete.
  */
 function isLeftToLeader(context: LeaseContext, { group, except, tenantLimits }: LeaseRequest): boolean {
   return except === undefined && tenantLimits === undefined && context.standsBy(group)

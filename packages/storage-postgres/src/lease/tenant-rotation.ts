@@ -18,24 +18,29 @@ export interface Turn {
 const searchBreadth = 250
 
 /**
- * Searching the rows of one more tenant costs more than leasing one more row. So a large batch takes up to
- * `longestTurn` rows per tenant, and visits fewer tenants, though no fewer than `leastBreadth`. For example,
- * a batch of 100 rows may visit only 20 tenants.
+ * The most rows per tenant that a lease call is planned with. At first, a call visits one tenant for each row
+ * of its batch. But searching one more tenant costs more than leasing one more row, so while batches are full,
+ * calls take more rows from fewer tenants. A batch of 100 rows may then visit only 20 tenants.
  */
 const longestTurn = 5
+/** Taking several rows per tenant never reduces the number of tenants that a call visits below this. */
 const leastBreadth = 16
 
 /**
- * The most tenants that a lease call visits although they have used up their rate limits. The call skips all
- * further such tenants. It visits these few in order to notice tenants whose rows are gone.
+ * A lease call normally skips tenants that have used up their rate limits, but it visits up to this many of
+ * them anyway. The rows of such a tenant may be gone, for example because another process has leased them. Only
+ * a visit reveals that, and removes the tenant from the rotation.
  */
 const sampled = 4
 
 /**
- * The tenants that have rows in one line (one group and priority), in the order of their turns. The rotation
- * only chooses which tenants a lease call visits, that is, searches for rows; the database applies the
- * limits. A tenant stays in the rotation while it has due rows. Leased rows count too, because a released row
- * returns to its old position in the queue, where the search for newly due rows would not find it.
+ * The tenants that have rows in one line (one group and priority), in the order of their turns. A lease call
+ * searches the rows of only some tenants, which is called visiting them. The rotation chooses those tenants. It
+ * does not enforce their limits; the database does.
+ *
+ * A tenant stays in the rotation while it has due rows, even if all of them are leased. The reason is that a
+ * leased row can be released, and then returns to its old position in the queue. Tenants are added to the
+ * rotation only for rows at the end of the queue, so a removed tenant would not be added again for that row.
  */
 export class TenantRotation {
   /**
@@ -71,9 +76,9 @@ export class TenantRotation {
   }
 
   /**
-   * The tenants whose rows may be searched. `ahead` has the rotations of the priorities that were read
-   * earlier for the same batch. A tenant is left out if it has waiting rows of one of those priorities, so
-   * that the waiting rows run first when the tenant's limits allow another lease.
+   * The tenants whose rows may be searched. A batch is filled from one priority after another, and `ahead` has
+   * the rotations of the priorities that came before this one. A tenant is left out if it still has rows
+   * waiting to be leased at one of those priorities. Those rows then get the tenant's next free slot or token.
    */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
@@ -81,10 +86,10 @@ export class TenantRotation {
   }
 
   /**
-   * Chooses the tenants whose rows the next lease call searches. It takes tenants in the order of their
-   * turns, until it has enough tenants with ready rows to fill a batch of `limit` rows. Tenants that wait for
-   * one of their leases to end are included too, but do not count towards filling the batch. The list stays
-   * short, because each such tenant holds at least one lease.
+   * Chooses the tenants whose rows the next lease call searches. It takes tenants in the order of their turns,
+   * until it has enough tenants with ready rows to fill a batch of `limit` rows. Tenants that wait for one of
+   * their leases to end are included too, but do not count towards filling the batch. There are few such
+   * tenants: each holds at least one lease, and processors hold only a limited number of leases.
    */
   next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []
@@ -123,8 +128,9 @@ export class TenantRotation {
       const keepsTurn = state === 'ready' && header.isFull && !served.has(tenant)
       if (!keepsTurn) this.#turns.delete(tenant)
       if (start === null && tenant !== '') continue
-      // If the call reports no more work although a tenant had ready rows, the remaining rows are locked or
-      // are suspects. Polling again at once would not help.
+      // If the tenant had ready rows, but the call reports no more work, then the tenant's remaining rows are
+      // locked or are suspects. The tenant is recorded as `busy` instead of `ready`, so that it does not cause
+      // another poll at once, which could not lease those rows either.
       const isStuck = visit?.[2] === 'ready' && !header.more
       const tokenAtMs = waitMs === null ? undefined : nowMs + waitMs
       this.#turns.set(tenant, { tenant, start: start ?? 0, state: isStuck ? 'busy' : state, tokenAtMs })
