@@ -103,9 +103,10 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // If a message is still open after a second round, the insert has skipped it although its id and key are
-    // not taken. Its sequence number may be in use already, so this checks whether the sequence is behind its
-    // table.
+    // `open` now has the messages that were neither inserted nor found by the lookup, so their ids and keys are
+    // free. After the first iteration that can be normal. Later it suggests another cause: the insert also
+    // skips a message whose sequence number is in use already. So this checks whether the sequence is behind
+    // its table.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -117,12 +118,14 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
 }
 
 /**
- * Splits a batch into parts that are written one after another. Nearly every batch has a single part.
+ * Splits a batch into parts that are written one after another. Nearly every batch has a single part. A new
+ * part begins at a message that has the id of an earlier message, but another idempotency key. This keeps the
+ * sequence numbers in the order of the batch.
  *
- * A new part begins at a message that has the id of an earlier message, but another idempotency key. If the
- * earlier message turns out to be a duplicate by its key, it is not inserted, so its id stays free for the
- * later message. Beginning a new part ensures that the later message then gets its sequence number before the
- * messages that follow it.
+ * Example: the batch is A (id 1, key x), B (id 1, key y), C. If key x is stored already, A is a duplicate and
+ * is not inserted, so id 1 stays free for B. In a single part, B would be left out of the first insert because
+ * it shares its id with A, and would get its sequence number after C. With the parts [A] and [B, C], B gets its
+ * number before C.
  */
 function independentParts(messages: readonly NewMessage[]): readonly (readonly number[])[] {
   let part: number[] = []
@@ -216,12 +219,16 @@ async function insert(progress: Progress, indexes: readonly number[]): Promise<s
 }
 
 /**
- * Continues an insert that has found messages locked by other transactions. A lock alone does not prove that
- * a message is being written, because a transaction that sends a duplicate of a committed message also holds
- * the lock on that message's id or key. So the insert fails only if a locked message is not stored yet.
+ * Continues an insert that could not lock the id or key of some messages, because other transactions hold those
+ * locks. Each such message is looked up:
  *
- * `lockedOffsets` are offsets into `indexes`. If the list is empty, any message that takes a lock may be the
- * locked one.
+ * - If it is stored already, the other transaction is only sending a duplicate, which takes the same lock. The
+ *   message is resolved against the stored one, and the rest of the batch is inserted.
+ * - If it is not stored, the other transaction may be writing it right now, so this throws
+ *   `DuplicateInFlightError`.
+ *
+ * `lockedOffsets` identifies these messages, as offsets into `indexes`. The list is empty if the SQL function
+ * could not tell which they are. In that case, every message that needs a lock is treated as locked.
  */
 async function insertUnlocked(
   progress: Progress,
@@ -233,23 +240,28 @@ async function insertUnlocked(
   const locked = new Set(
     lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
-  // All messages that take a lock are looked up, and not only the locked ones. Otherwise each further try
-  // could run into the lock of another duplicate.
+  // The lookup covers every message that needs a lock (`locking`), and not only those whose lock was held by
+  // another transaction (`locked`). This removes all stored duplicates from the batch at once. A duplicate that
+  // stayed in the batch could make the repeated insert below fail on a lock again.
   const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = indexes.filter((index) => results[index] === undefined)
   return rest.length === 0 ? [] : insert(progress, rest)
 }
 
-/** Whether writing the message locks an id or a key. */
+/**
+ * Whether writing the message needs a lock. It does if the message has an idempotency key, or an id that was
+ * not freshly generated.
+ */
 export function takesLock(message: NewMessage | undefined): boolean {
   return message !== undefined && locksOf(message) > 0
 }
 
 function sqlOf(axis: AxisNames, { name, parameters, values }: AppendCall): Parameters<Write> {
-  // The write of a batch also records which transaction it runs in (`marks`). If the batch is refused later,
-  // this record lets the statement that deletes the batch's rows verify that the deletion runs in the same
-  // transaction. A single message never has to be undone.
+  // If one message of a batch turns out to be a conflict, the rows that were already inserted are deleted
+  // again. By that time, the caller may have ended its transaction. So the insert of a batch records which
+  // transaction it runs in (`marks`), and the delete checks that it runs in the same one. The insert of a
+  // single message never has to be undone.
   const marks = !name.startsWith('append_one')
   return [`${axis.fn(name)}(${parameters})`, values, { marks }]
 }

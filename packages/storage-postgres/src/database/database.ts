@@ -62,8 +62,9 @@ export interface Database {
    */
   readonly contended: RunContended
   /**
-   * Like `contended`, for a single statement that sets its own lock timeout, and whose caller tries again
-   * later. `work` gets the timeout to use.
+   * Like `contended`, but for a single statement, and without retries. `work` receives a lock timeout, which
+   * its statement has to apply. That timeout is `waitMs`, or only a few milliseconds if the pool cannot spare a
+   * connection for waiting. If the lock is not granted in time, the caller has to try again later.
    */
   withLockTimeout<T>(waitMs: number, work: (lockTimeoutMs: number) => Promise<T>): Promise<T>
   /**
@@ -88,8 +89,8 @@ export interface Database {
    */
   forgetGroups(): void
   /**
-   * Returns the transaction for which {@link Database.transactionOf} has lent this client. Undefined for any
-   * other client, and after the commit.
+   * If `client` is the client that {@link Database.transactionOf} has passed to its `work`, returns the
+   * transaction of that work. Returns undefined for any other client, and after the commit.
    */
   lentAs(client: object): LentTransaction | undefined
   /** Runs one statement at the default isolation level, for reads that do not depend on it. */
@@ -100,16 +101,19 @@ export interface Database {
    */
   readonly poll: Database['read']
   /**
-   * An SQL condition that is true until the statement timeout has passed, and raises an error after that. At
-   * that timeout, the client stops waiting and asks the server to cancel the statement, but the request can
-   * be lost. If the request were lost and this condition were absent, a statement that was blocked on a lock
-   * would later continue, and take leases that no processor receives.
+   * An SQL condition that is true until the statement timeout has passed, and raises an error after that. It
+   * makes a statement fail once the client has stopped waiting for the result.
+   *
+   * The client also sends a cancel request at that timeout, but a cancel request can be lost. Without this
+   * condition, a lease statement that was blocked on a lock could then continue, and lease messages that no
+   * processor receives.
    */
   readonly isAwaited: string
   /**
-   * An SQL column for the statement that follows the work of {@link Database.transactionOf}. It sets an idle
-   * timeout, so that the server ends the transaction if this client vanishes. Otherwise the transaction's row
-   * lock would keep other processes from leasing the message.
+   * A `set_config` call that sets the idle timeout of the current transaction. Add it to the select list of a
+   * statement that locks a message's row in {@link Database.transactionOf}, after the handler has finished. If
+   * this client vanishes before the commit, the server then ends the transaction, which releases the row lock.
+   * Without the timeout, that lock would keep other processes from leasing the message.
    */
   readonly endsWhenIdle: string
   /** Records that the default isolation level of sessions is not READ COMMITTED. */
@@ -225,18 +229,19 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // A chained commit also begins the next transaction on this connection. A plain commit is sent
-          // instead if a statement was refused because the handler had already ended. To decide what becomes
-          // of that statement, the outcome of this transaction is later read in the same session, and that
-          // query must not run inside the next transaction.
+          // A chained commit also begins the next transaction on this connection. It is not used if the handler
+          // has sent a statement after its own end (`hasLateStatement`), for example from a send that it did
+          // not await. The store repeats such a send if this transaction has committed. It finds that out with
+          // a query on this connection after the commit, and that query must not run inside the next handler's
+          // transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans
           .watch(connection, async () => {
             if (!link.isBegun) {
-              // TCP keepalive is enabled for the whole session only on connections that run handlers. A
-              // process that only sends may be suspended between requests, as in a serverless function, and
-              // with keepalive the server would close the connections of such a process.
+              // Enables TCP keepalive for the rest of the session, but only if this transaction runs a handler
+              // (then it has a `mark`). A process without handlers may be suspended between requests, as in a
+              // serverless function. With keepalive, the server would close the connections of such a process.
               if (mark !== undefined && source.ownsPool === true) await keepSessionAlive(connection)
               await connection.run(beginSql())
             }
@@ -291,9 +296,9 @@ export function createDatabase(source: ConnectionSource): Database {
         } finally {
           permit.release()
         }
-        // The server has refused a connection because it is full. The number of permits has therefore been
-        // reduced to fit the connections that this pool already has, and the transaction waits for a permit
-        // again.
+        // The server has refused a new connection because it is at its connection limit. On that error,
+        // `PoolGate` has lowered its limit to the connections that the pool already has, which also lowers the
+        // number of permits. So the transaction waits for a permit again, for the rest of its time limit.
         signal = given
         return withPermit(deadline - source.clock.monotonic())
       }

@@ -10,7 +10,10 @@ export interface Housekeeping {
    * Database access for background queries. {@link Database.transactionOf} runs application work and is still recorded.
    */
   readonly database: Database
-  /** Starts long-running work on a dedicated connection, unrecorded. */
+  /**
+   * Calls `work` with tracing turned off. Meant for long-running work that has its own connection, such as
+   * listening for notifications.
+   */
   apart<T>(work: () => T): T
   /** Adopts a processor's telemetry if the storage was given none. */
   recordedBy(telemetry: Telemetry): void

@@ -4,10 +4,17 @@ import { hedge } from './hedge.ts'
 
 type Read = (doing: string, text: string, values: readonly unknown[]) => Promise<readonly Row[]>
 
-/** After this time each query runs alone, so that a locked table holds up only its own reader. */
+/**
+ * If a combined statement has not returned after this time, each of its queries is also sent separately. A
+ * locked table then delays only the query that reads that table.
+ */
 const runAloneAfterMs = 500
 
-/** Answers the queries of one turn of the event loop with one statement, which starts after all of them. Columns must be text. */
+/**
+ * Creates a `read` function that combines all queries of one turn of the event loop into one statement. That
+ * statement is sent after the last of the queries was requested, so no caller gets a result that is older than
+ * its call. All columns of the queries must be of type text.
+ */
 export function createJointPoll(read: Read): Read {
   let batch:
     { readonly queries: Parameters<Read>[]; readonly due: Promise<void>; row?: Promise<Row> } | undefined

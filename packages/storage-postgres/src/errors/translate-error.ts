@@ -21,8 +21,8 @@ export const fullPoolerRemedy =
 /** SQLSTATE codes and classes that mean that the database is unavailable, with their descriptions. */
 const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['08', 'the connection failed'],
-  // A standby reports this code for a statement on an unlogged table, before it notices that the statement
-  // writes.
+  // If a statement writes to an unlogged table on a standby, the server reports this code (feature not
+  // supported) instead of the read-only error 25006.
   ['0A000', 'the server does not support the statement; it may be a read-only standby'],
   ['28', 'the database refused the login'],
   ['3D000', 'the database does not exist'],
@@ -42,8 +42,9 @@ const unavailable: readonly (readonly [prefix: string, meaning: string])[] = [
   ['42804', 'the schema is of another version'],
   ['53300', `the server allows no more connections: ${fullServerRemedy}`],
   ['53', 'the database has run out of a resource'],
-  // For example, the server accepts no writes to avoid a transaction id wraparound. The cause cannot be an
-  // oversized value, because such values are rejected before they are sent.
+  // The server reports this code, for example, when it refuses writes in order to prevent a transaction id
+  // wraparound. PostgreSQL uses the same code for an oversized value, which would be the caller's fault. That
+  // case cannot occur here, because the store rejects such values before it sends them.
   ['54000', 'the database has reached an internal limit'],
   ['55006', 'an object is in use'],
   ['55P03', 'a lock was not available in time'],
@@ -77,7 +78,8 @@ export function sqlStateOf(error: unknown): string | undefined {
  */
 export function isServerFull(error: unknown): error is Error {
   const state = sqlStateOf(error)
-  // PgBouncer has one SQLSTATE for all its errors, and does not translate their texts.
+  // PgBouncer uses the SQLSTATE 08P01 for all its errors, so the message has to be matched too. That is
+  // reliable, because PgBouncer's messages are always in English.
   return (
     state === '53300' ||
     (state === '08P01' && (error as Error).message.startsWith('no more connections allowed'))

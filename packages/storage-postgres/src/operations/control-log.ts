@@ -20,7 +20,10 @@ import type { Names } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'
 import { olderThan, milliseconds } from '../sql/time-sql.ts'
 
-/** A table of changes, of which the last of each group is in effect. */
+/**
+ * A table that logs either pauses and resumes, or changes of limits. For each group, the latest row is the
+ * setting that is in effect.
+ */
 interface Log<T> {
   readonly table: string
   /** The column with what was set. */
@@ -45,7 +48,10 @@ export function createControlLog(
   }
   const limits: Log<LimitChange> = { table: names.limitChange, value: 'override', decode: limitChangeOf }
 
-  /** `expression` computes the value from the group `$1` and the `argument` `$2`. */
+  /**
+   * Adds a change to a log, and deletes the group's changes that are past their retention. `expression` is the
+   * SQL for the new setting. In that SQL, `$1` is the name of the group, and `$2` is `argument`.
+   */
   const append = async (
     { table, value }: Log<unknown>,
     {
@@ -60,7 +66,9 @@ export function createControlLog(
     await migrated()
     const [column, parameter, more] =
       publishing === undefined ? ['', '', []] : [', publishing', ', $6::text', [publishing]]
-    // The last id decides, so ids must follow commit order, also after a move to another server.
+    // The row with the highest id is the one in effect, so ids must follow commit order. The advisory lock
+    // ensures that by serializing the writers. The id is `max(id) + 1` and not from a sequence, because a
+    // sequence can be behind its table after the data was moved to another server.
     await database.transaction('record a pause, resume or limit', async (run) => {
       await watch.along(run)('select pg_advisory_xact_lock(hashtextextended($1::text, 0))::text', [table])
       await run(
@@ -93,7 +101,7 @@ export function createControlLog(
       rows.filter((row) => row.at(-1) === value).map(decode)
     return { pauses: changesOf(states), limits: changesOf(limits) }
   }
-  // One statement answers the questions of all processors.
+  // Every processor polls for the current pauses and limits. Concurrent calls share one statement.
   const poll = coalesce(readCurrent)
   const patched = `nullif(jsonb_strip_nulls(coalesce(
     (select l.override from ${limits.table} l where l.group_name = $1::text order by l.id desc limit 1), '{}'
@@ -120,7 +128,11 @@ function columnsOf({ value, hasPublishing }: Log<unknown>): string {
     ${hasPublishing ? 'c.publishing' : 'null::text'}`
 }
 
-/** Every processor polls this, so it steps through the index from group to group instead of reading the history. */
+/**
+ * Returns SQL that selects the latest change of each group, if that change satisfies the condition
+ * `isInEffect`. Every processor runs this query periodically, so the query jumps through the index from one
+ * group to the next instead of reading the whole log.
+ */
 function latestOf(log: Log<unknown>, isInEffect: string): string {
   const last = (condition: string): string =>
     `(select * from ${log.table} l where ${condition} order by l.group_name desc, l.id desc limit 1)`

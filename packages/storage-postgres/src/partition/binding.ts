@@ -17,8 +17,8 @@ export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 export class UnboundPartitionError extends StoreUnavailableError {}
 
 /**
- * Remembers which partition, if any, this process takes a store to be, and makes each write verify that it
- * runs in the database of that partition.
+ * Remembers the name of the partition that this process has assigned to a store, if any. It also adds a check
+ * to every write, so that the write fails in any database other than that partition's.
  */
 export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /**
@@ -30,8 +30,8 @@ export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   /**
    * Checks a store that this process uses without `partitionedStorage`.
    *
-   * @throws UnboundPartitionError if the store is one of several partitions. Partitions without tenants do
-   * not count.
+   * @throws UnboundPartitionError if the store is a partition, and another partition of the service has
+   * tenants.
    */
   refuseUnbound(run: Run): Promise<void>
 }
@@ -40,9 +40,10 @@ export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
   /**
-   * Set if this process uses the store without `partitionedStorage`, although the service has other
-   * partitions, all of them still without tenants. While this is set, writes record their tenants in this
-   * partition too, because those tenants have to stay here.
+   * The binding that applies if `bind` was not called, although the store is a partition. Using a partition
+   * without `partitionedStorage` is allowed while no other partition has tenants. With this binding, each write
+   * still records its tenants as belonging to this partition. Their rows are stored here, so they must not be
+   * assigned to another partition later.
    */
   let implied: typeof bound
   return {

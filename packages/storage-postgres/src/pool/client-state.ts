@@ -16,7 +16,10 @@ export function statusOf(client: PostgresTransaction): string | null | undefined
   return isBusy(client) === false ? client.getTransactionStatus?.() : undefined
 }
 
-/** The last reported status of clients of `pg` 8.20 and older, which do not store it. */
+/**
+ * The last transaction status that the server has reported to each client. Needed for `pg` 8.20 and older,
+ * whose clients do not store that status.
+ */
 const lastStatuses = new WeakMap<PostgresTransaction, { status?: string }>()
 
 /** The object on which a client of `pg` emits the protocol messages of the server. */

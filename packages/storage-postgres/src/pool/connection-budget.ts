@@ -53,9 +53,10 @@ export const requestsGroup = '(application)'
 const leftFree = 1
 
 /**
- * Two limits, each a fraction of the connections that the application's work may occupy: at most this
- * fraction is reserved for groups that currently have no transaction, and at most this fraction is used by
- * calls that wait for locks.
+ * A fraction of all permits, which is used for two separate limits:
+ *
+ * - At most this fraction is reserved for groups that currently have no transaction.
+ * - At most this fraction is held by calls that wait for locks.
  */
 const part = 0.25
 
@@ -63,9 +64,9 @@ const part = 0.25
 const loanMs = 2000
 
 /**
- * A transaction can wait for an inner one on another connection, and each depth of such nesting has its own
- * reserve of connections. Transactions that are nested more deeply than this are counted as if they had this
- * depth.
+ * The deepest level of nested transactions that has its own reserved connection. A transaction is nested if it
+ * runs on a second connection while an outer transaction waits for it. Transactions at deeper levels are
+ * counted as if they were at this level.
  */
 const maxDepth = 3
 
@@ -185,9 +186,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Waits for a permit. A request (a `bus.transaction` outside handlers) that has waited for 90% of its time
-   * limit may borrow the connection that is kept free for the store. The request does not borrow that
-   * connection sooner, because the store can take that connection back, which aborts the transaction.
+   * Waits for a permit. If a request (a `bus.transaction` outside handlers) has waited for 90% of its time
+   * limit, it may borrow the connection that is kept free for the store. Borrowing is a last resort, because
+   * the borrower's transaction is aborted if the store needs its connection back.
    */
   async #wait(share: Share, waitLimit: WaitLimit): Promise<boolean> {
     if (share.name !== requestsGroup || this.takesAll) return waitIn(share.waiters, waitLimit)
@@ -201,11 +202,15 @@ export class ConnectionBudget {
   }
 
   /**
-   * Returns the function that decides whether a `bus.transaction` that has reached its time limit waits for
-   * the same time again. A server at its connection limit may grant a pool of 10 only a single connection, so
-   * that the waiting callers advance 10 times more slowly. While the server limits the pool in this way, a
-   * caller therefore waits for up to 10 such periods (the size of the pool), provided that in every period at
-   * least one other such caller got a permit.
+   * Returns a function that is called whenever a waiting `bus.transaction` reaches its time limit. If the
+   * function returns true, the time limit starts again. It returns true if all of these conditions hold:
+   *
+   * - The server is at its connection limit, so that the pool has fewer connections than its size.
+   * - The queue is moving: since the time limit last started, another `bus.transaction` has got a permit.
+   * - The total wait stays within the time limit multiplied by the size of the pool.
+   *
+   * For example, if a pool of 10 gets only one connection, its queue moves 10 times more slowly, and a caller
+   * waits up to 10 times as long.
    */
   #whileSlowed(share: Share): () => boolean {
     let { turns } = share
@@ -244,9 +249,11 @@ export class ConnectionBudget {
     // requests. It is reserved only if at least two permits then remain for the handler groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
-    // A group without any permit may use those that are reserved for idle groups, so that it does not wait
-    // for the long handlers of other groups. It may even take one permit that is reserved for inner
-    // transactions, since one inner transaction can borrow the connection that is kept free for the store.
+    // A share that holds no permit yet does not have to leave the reserve for idle groups free. That reserve
+    // exists so that such a share does not wait for the long handlers of other groups. The share may also take
+    // one of the permits that are reserved for inner transactions. That is safe, because an inner transaction
+    // that finds no permit can borrow the store's connection. Calls that wait for locks do not get this second
+    // exception.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
     // If there are at least four permits, calls of `bus.transaction` leave one of them free. Otherwise a
@@ -272,8 +279,11 @@ export class ConnectionBudget {
 
   /**
    * Whether a `bus.transaction` outside handlers may borrow the connection that is kept free for the store.
-   * True if all permits are taken and one of two conditions holds: a `bus.transaction` has almost timed out
-   * while waiting, or an inner transaction (one that another transaction waits for) holds a permit.
+   * True if all permits are taken and one of two conditions holds:
+   *
+   * - A `bus.transaction` has almost timed out while waiting.
+   * - An inner transaction (one that another transaction waits for) holds a permit. Inner transactions may take
+   *   the permit that is reserved for `bus.transaction`, and borrowing makes up for that.
    */
   get #lendsToRequests(): boolean {
     return (
