@@ -23,9 +23,9 @@
  *   the processor calls `MessageStore.lease` with that token.
  *
  * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
- * always correct, because a poll then finds the row. If the sender's notification was left out, this process
- * notifies the group after the commit. A claim that fails never fails the sender's commit: after a failed
- * claim, the store rolls back to a savepoint before the claim, and commits without the claim.
+ * always correct, because a poll then finds the row. If a declined row was written without a notification,
+ * this process notifies the group after the commit. A claim that fails never fails the sender's commit: after
+ * a failed claim, the store rolls back to a savepoint before the claim, and commits without the claim.
  *
  * Example. A processor has 10 free slots, and its group is caught up. In the same process, `bus.transaction`
  * sends a job, which is inserted as row 41 without a notification. One slot is reserved, and the commit is
