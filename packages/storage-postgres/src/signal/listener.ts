@@ -32,7 +32,7 @@ export interface ListenerClient {
   on(event: 'error' | 'end', listener: (error?: unknown) => void): unknown
 }
 
-/** A listening connection with no pooler in transaction mode in between. */
+/** A listening connection that does not pass through a pooler in transaction mode. */
 export interface DirectConnection {
   readonly query: (text: string, values?: unknown[]) => Promise<unknown>
   /** Aborts when the connection has ended. */
@@ -79,10 +79,12 @@ interface Connection {
 const echoPrefix = 'echo:'
 
 /**
- * Payload prefix of announcements, by which a process tells the others whether they can leave a group's new
- * rows to it (`wake-state.ts`). The prefix begins with `echoPrefix`, so that older versions of this package
- * ignore an announcement as another listener's test notification. Without `echoPrefix`, the version of this
- * package that uses schema version 2 would poll after every announcement.
+ * Payload prefix of announcements. With an announcement, a process tells the other processes that it will lease
+ * the new rows of a group, so that they need not poll, or that it has stopped doing so (`wake-state.ts`).
+ *
+ * The prefix begins with `echoPrefix` for the sake of older versions of this package, which do not know
+ * announcements. They take such a payload for the test notification of another listener, and ignore it. With
+ * any other prefix, the packages of schema version 2 would poll after every announcement.
  */
 export const announcementPrefix: string = `${echoPrefix}lead:`
 
@@ -116,9 +118,11 @@ export class Listener {
   #failures = 0
   /**
    * Whether the last test notification has shown the connection to be direct, that is, not to pass through a
-   * pooler in transaction mode. The value outlasts the connection. If it is true and the replacement
-   * connection has no pooler at all, the replacement counts as direct at once, without waiting for a test
-   * notification to be sent through the pool.
+   * pooler in transaction mode.
+   *
+   * The value is kept when the connection is lost, so that the next connection can count as direct without
+   * waiting for a test notification. The exception is a new connection that leads to a pooler in any mode: then
+   * the value is reset, and the connection has to pass the test first.
    */
   #isDirect = false
 
@@ -145,9 +149,11 @@ export class Listener {
   }
 
   /**
-   * Runs a short statement on the listening connection, or returns undefined if there is none. The statement
-   * has a lock timeout of 10 ms, so that it cannot hold up the periodic queries on that connection by which
-   * this process confirms that its leases are still safe.
+   * Runs a short statement on the listening connection, or returns undefined if there is none.
+   *
+   * The statement has a lock timeout of 10 ms, so that it cannot block the connection. `OwnerSession` sends
+   * regular queries on the same connection to confirm that this process still counts as alive, and those must
+   * not be delayed.
    */
   run(text: string, values: readonly unknown[]): Promise<readonly Row[]> | undefined {
     const connection = this.#connection
@@ -295,7 +301,11 @@ export class Listener {
     })
   }
 
-  /** Closes the connection and aborts pending waits: a client that is ended while connecting never responds. */
+  /**
+   * Closes the connection. It first aborts `connection.ended`, which rejects everything that is waiting for a
+   * response on that connection. Without the abort, `client.connect()` would never settle if the client is
+   * ended while it is connecting.
+   */
   async #end(): Promise<void> {
     const connection = this.#connection
     this.#connection = undefined

@@ -1,15 +1,21 @@
 import type { Clock } from '@litebus/core'
 
-/** The share of the time for which senders may hold the lock. */
+/** The fraction of the time for which senders may hold PostgreSQL's server-wide lock for notifications. */
 const maxShare = 0.25
-/** Notifications that may exceed that share. */
+/** The size of the bucket: how many notifications may arrive at once before they count as too frequent. */
 const burst = 8
-/** Applies until the first lease. */
+/** The assumed duration of a commit, until {@link NotificationBudget.leased} has supplied a measurement. */
 const assumedCommitMs = 3
 
 /**
- * A transaction that notifies holds a server-wide lock while it commits. This leaky bucket tells when that would slow
- * senders down. A lease that takes rows includes a commit, so the fastest recent one bounds the duration of a commit.
+ * Tells when notifications are so frequent that they would slow senders down.
+ *
+ * A transaction that notifies holds a server-wide lock while it commits, so each notification occupies that
+ * lock for the duration of one commit. This leaky bucket allows as many notifications as fit into `maxShare` of
+ * the time: with commits of 1 ms, that is 250 per second.
+ *
+ * The duration of a commit is estimated from the statements that lease rows. Each of them includes a commit, so
+ * the fastest recent one gives an upper bound.
  */
 export class NotificationBudget {
   readonly #clock: Clock
@@ -32,7 +38,7 @@ export class NotificationBudget {
     this.#level = Math.min(this.#drain() + 1, 2 * burst)
   }
 
-  /** Records the duration of a lease that took rows. */
+  /** Records how long a statement that leased rows took to execute, to estimate the duration of a commit. */
   leased(tookMs: number): void {
     this.#commitMs = Math.max(1, Math.min(tookMs, (this.#commitMs ?? tookMs) * 1.05))
   }

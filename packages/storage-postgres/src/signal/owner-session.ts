@@ -31,8 +31,8 @@ interface LockedConnection extends DirectConnection {
   readonly session: string
   readonly backend: string
   /**
-   * Whether the owner table names this connection's lock for the lease owners of this process. From then on,
-   * no other process ends their leases early while the connection lasts.
+   * Whether the lease owners of this process are registered in the owner table with the key of this
+   * connection's lock. While this is true and the connection lasts, no other process ends their leases early.
    */
   isRegistered: boolean
   /**
@@ -62,8 +62,9 @@ const trustedTicks = 8
  */
 const silentTicks = 3
 /**
- * Before a lease call, this process has to have shown recently that it is alive. This limits how many
- * statements the call sends and awaits for that purpose.
+ * The most statements that {@link OwnerSession.guard} sends and awaits to show that this process is alive,
+ * before messages are leased. One statement may not be enough, for example if its response comes so late that
+ * it no longer proves anything.
  */
 const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
@@ -84,9 +85,9 @@ const statesForPool = new Set<string | undefined>(['42501', '40001'])
  * owner's session missing for `timeoutMs`.
  *
  * This process regularly sends a statement as a sign of life: either a query on the connection that holds the
- * lock, or the write of a new row to the owner table. If the statement succeeds, any count of `timeoutMs` by
- * another process can only have begun after the statement was sent. So this process trusts its leases for
- * most of `timeoutMs`, measured from the time of sending.
+ * lock, or the write of a new row to the owner table. If a statement that was sent at time T succeeds, no other
+ * process can take this one for dead before T + `timeoutMs`. So this process trusts its leases until shortly
+ * before that time.
  *
  * When that trust expires, no more work starts. The trust can expire while the connection that holds the lock
  * is still open, for example because the event loop was blocked. Running work then continues, because the
@@ -100,8 +101,11 @@ export class OwnerSession {
   readonly #owners = new Set<string>()
   #connection: LockedConnection | undefined
   /**
-   * The key of the advisory lock of the listening connection. It is set before the lock is taken, because a
-   * write to the owner table that is sent in the meantime may reach the server after the lock was taken.
+   * The key of the advisory lock of the listening connection. A write to the owner table deletes the rows with
+   * this process's earlier keys, but keeps the rows with this key.
+   *
+   * The field is set before the lock is taken. A write that is sent in the meantime may reach the server late,
+   * when the lock is already held, and must not delete the rows of that lock.
    */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
@@ -123,10 +127,11 @@ export class OwnerSession {
   }
 
   /**
-   * Returns the guard for the leases of a call that starts now. The guard tells the processor when other
-   * processes may have taken this one for dead, and ended those leases. This process shows that it is alive
-   * by sending a statement (a sign of life). If the last successful one is older than 80% of `timeoutMs`,
-   * this method first sends another.
+   * Call this before leasing messages. Returns the `LeaseGuard` for the new leases, which tells the processor
+   * when other processes may have taken this process for dead, and ended its leases.
+   *
+   * This process regularly sends a statement as a sign of life. If the last successful sign of life is older
+   * than 80% of `timeoutMs`, this method first sends a new one, and waits for the response.
    *
    * @throws StoreUnavailableError if the sign of life cannot be sent.
    */
@@ -238,8 +243,9 @@ export class OwnerSession {
   async #confirm(connection: LockedConnection): Promise<void> {
     if (!connection.isRegistered || connection.isOutdated) {
       connection.isOutdated = false
-      // Before the first registration, the table has no rows that could make these owners look dead. So this
-      // connection protects their leases from the start.
+      // If this is the first registration (`#trustedUntil` is still infinite), `isRegistered` is set without
+      // waiting for the response, so that a slow response does not abort running handlers. That is safe,
+      // because the owner table has no earlier rows that could make this process look dead.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -258,9 +264,10 @@ export class OwnerSession {
   }
 
   /**
-   * Shows that this process is alive while there is no listening connection. It registers the owners through
-   * the pool under a new lock key, which no connection holds. The new key makes other processes begin
-   * counting `timeoutMs` anew.
+   * Shows that this process is alive while there is no listening connection to hold the advisory lock. It
+   * registers the lease owners through the pool under a new lock key. No connection holds that lock either. But
+   * other processes take this one for dead only after the lock has been missing for `timeoutMs`, and for a new
+   * key that period starts again.
    */
   #beatThroughPool(): Promise<void> {
     return (this.#throughPool ??= this.#register(this.#table.nextSession(), (statement) =>
@@ -283,8 +290,11 @@ export class OwnerSession {
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process. A new
-    // row in the owner table does not rule that out, so it cannot make those leases trusted again.
+    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process, so the
+    // new row cannot make those leases trusted again. There are two cases:
+    // - A registered connection still holds the lock. Its next query restores the trust.
+    // - Otherwise the existing leases are revoked. Future leases are trusted only if this write has waited for
+    //   all transactions that may have seen this process as dead (`awaitsTakeovers`).
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()

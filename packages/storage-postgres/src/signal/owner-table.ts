@@ -9,21 +9,36 @@ export type OwnerStatement = readonly [text: string, values: unknown[]]
 interface Registration {
   readonly owners: readonly string[]
   readonly session: string
-  /** The session whose lock this process holds or is taking, if any. Its rows are kept. */
+  /**
+   * The key of the advisory lock that this process holds or is taking, if any. The write deletes the rows with
+   * this process's earlier keys, but not the rows with this key.
+   */
   readonly locked: string | undefined
   /** Whether the statement runs on the connection that holds the lock of `session`. */
   readonly holdsLock: boolean
-  /** Whether to wait for transactions that may have seen these owners as dead. */
+  /**
+   * Whether the write waits for all transactions that are ending the leases of dead owners. Such a transaction
+   * may have seen these owners as dead, and could otherwise end the leases that they take after this write.
+   */
   readonly awaitsTakeovers: boolean
 }
 
-/** Beyond this, a session loses the rows of the owners that its process has forgotten. Each `runOnce` adds some. */
+/**
+ * If a session has more rows than this, a registration deletes its rows for owners that are no longer in
+ * `owners`. Without a limit the rows would pile up, because each call of `runOnce` adds new owners.
+ */
 const maxRowsPerSession = '300'
 
 /**
- * Builds one process's statements on the owner table. Its sessions are numbered consecutively and a registration deletes
- * only earlier ones, so a statement that arrives late cannot undo a newer one. One that holds its lock proves the
- * process alive when it runs, so it replaces all sessions that were numbered before it was sent.
+ * Builds one process's statements on the owner table. That table maps each lease owner to a session: the key of
+ * an advisory lock that shows that the owner's process is alive.
+ *
+ * A process numbers its sessions consecutively. A registration deletes only the rows of sessions with lower
+ * numbers than its own, so a statement that arrives late cannot undo a newer registration.
+ *
+ * The exception is a registration on the connection that holds the lock (`holdsLock`). It proves that the
+ * process is alive at the moment it runs. So it replaces all sessions that were numbered before it was sent,
+ * including those with higher numbers.
  */
 export class OwnerTable {
   readonly #names: Names
@@ -31,7 +46,10 @@ export class OwnerTable {
   readonly #first = randomBytes(8).readBigInt64BE() / 2n
   #last = this.#first
 
-  /** `timeoutMs`: how long the lock of a session may be missing. */
+  /**
+   * `timeoutMs` is how long other processes must have seen this process's advisory lock missing before they
+   * take this process for dead.
+   */
   constructor(names: Names, timeoutMs: number) {
     this.#names = names
     this.#timeoutMs = timeoutMs
@@ -43,7 +61,7 @@ export class OwnerTable {
     return String(this.#last)
   }
 
-  /** Registers owners under a session. Also deletes rows that have been dead for a day. */
+  /** Registers owners under a session. Also deletes the rows of any owners that have counted as dead for a day. */
   register({ owners, session, locked, holdsLock, awaitsTakeovers }: Registration): OwnerStatement {
     const { owner } = this.#names
     return [

@@ -9,17 +9,27 @@ import type { ListenerClient } from './listener.ts'
 interface Session {
   readonly settings: object
   readonly client: pg.Client
-  /** By table prefix. */
+  /**
+   * The storages and transports that share this connection, keyed by their table prefix. Each of these members
+   * receives its notifications, and the end of the connection, through its own emitter.
+   */
   readonly members: Map<string, EventEmitter>
   connected?: Promise<unknown>
-  /** The last statement. `pg` has deprecated its own queue. */
+  /**
+   * Resolves when the most recently queued statement has ended. Each new statement is chained to this promise,
+   * so that statements run one at a time. `pg` has deprecated its own queue for that purpose.
+   */
   last: Promise<unknown>
   /** Statements that are queued or running. */
   pending: number
   readonly readBackend: () => Promise<unknown>
 }
 
-/** Checks a connection. Members that send it together share one statement, which starts after all their calls. */
+/**
+ * Reads the process id of the server session, which shows that the connection works and still leads to the same
+ * session. If several users of a shared connection send this query at the same time, it runs only once. That
+ * run starts after all of them have asked, so none of them gets an outdated result.
+ */
 export const backendQuery = 'select pg_backend_pid()::text as backend'
 
 /** The process id in a result of {@link backendQuery}. */
@@ -29,12 +39,18 @@ export function backendOf(result: unknown): string {
 
 const sessions = new Set<Session>()
 
-/** Options that do not affect an open session. */
+/**
+ * Options that are ignored when deciding whether two clients can share a connection. They do not affect a
+ * connection that is already open.
+ */
 const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAlive|Client)$/u
 
 /**
- * A client on the same connection as others with these settings and another table prefix, such as a storage and its transport.
- * Services and partitions keep their own, since a failure of one member ends the connection for all.
+ * Returns a client that shares its connection with other clients where possible. Two clients share a connection
+ * if they have the same connection settings and different table prefixes, as a storage and its transport do.
+ *
+ * Different services and partitions keep separate connections, because a failure of one client ends the shared
+ * connection for all.
  */
 export function sharedClient(
   connection: PostgresConnection,
@@ -65,7 +81,8 @@ export function sharedClient(
     connect: () => (session.connected ??= client.connect()),
     query,
     isBusy: () => session.pending > 0,
-    // A pooler greets its clients with a process id of its own making.
+    // When a client connects, a pooler reports a made-up process id (`processID`). So there is a pooler if that
+    // id differs from the result of `pg_backend_pid()`.
     isPooled: async () =>
       Number(backendOf(await query(backendQuery))) !== (client as { readonly processID?: unknown }).processID,
     on: (event: string, listener: Parameters<EventEmitter['on']>[1]) =>
@@ -105,7 +122,10 @@ function enqueue(session: Session, text: string, values?: unknown[]): Promise<un
   return result
 }
 
-/** Members learn of it at once, since their advisory locks end with it. */
+/**
+ * Stops sharing a connection that is lost or being closed, and emits `end` to all clients that share it. They
+ * have to be told at once, because their advisory locks are released with the connection.
+ */
 function loseSession(session: Session, error?: unknown): void {
   if (sessions.delete(session)) for (const member of session.members.values()) member.emit('end', error)
 }

@@ -57,7 +57,10 @@ export class Sleeper {
     return leftMs <= 0 && this.isAsleep
   }
 
-  /** Adds a processor's filter. Only messages within a filter trigger a notification. */
+  /**
+   * Adds the contracts and tenants that a processor leases to the request for notifications. Senders notify
+   * only for messages that match the added contracts and tenants.
+   */
   addFilter({ contracts, handles, tenants }: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
     const before = this.#contracts.size + this.#tenants.size
     addAll(this.#contracts, contracts ?? handles?.map(({ name }) => name))

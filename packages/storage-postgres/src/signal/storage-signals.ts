@@ -16,7 +16,7 @@ import { GroupSignal } from './work-signal.ts'
  */
 export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
   readonly budget: NotificationBudget
-  /** The claims of each group. `lease/lease.ts` adds an entry when a group that may claim first polls. */
+  /** The claims of each group. `lease/lease.ts` adds a group at its first poll, if the group is allowed to claim. */
   readonly claims: Map<string, GroupClaims>
   of(group: string): GroupSignal
   /** The signal of a group, if this process polls it. */
@@ -44,9 +44,11 @@ interface SignalParts {
 }
 
 /**
- * Creates the signals of a storage, and routes notifications to them. A sender's payload is `axis`,
- * `axis:group` or `axis:group:sequence`. A process also announces whether the others can leave a group's new
- * rows to it (`wake-state.ts`). That payload is `announcementPrefix` followed by `axis:group:…`.
+ * Creates the work signals of a storage, and routes notifications to them. There are two kinds of notification:
+ * - A sender reports new messages, with the payload `axis`, `axis:group` or `axis:group:sequence`.
+ * - A process announces that it will lease the new rows of a group, so that other processes need not poll, or
+ *   that it has stopped doing so (`wake-state.ts`). The payload is `announcementPrefix` followed by
+ *   `axis:group:…`.
  */
 export function createStorageSignals(parts: SignalParts): StorageSignals {
   const budget = new NotificationBudget(systemClock)

@@ -15,9 +15,9 @@
  * - A recheck is an extra poll after 5, 20, 80 and 320 ms. It finds the rows of transactions that wrote
  *   before the subscription began, and so commit without a notification.
  * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not
- *   leased, for example from a notification, or from a poll that left rows behind. The success of a message
- *   can free the next row of its ordering key, which normally takes a poll. But if the epoch has not changed
- *   since that message was leased, there is no such row, and the poll is skipped.
+ *   leased, for example from a notification, or from a poll that left rows behind. When a message succeeds,
+ *   the next row of its ordering key becomes ready, so the process normally polls. It skips that poll if the
+ *   epoch has not changed since the message was leased, because no such row can exist then.
  *
  * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
  * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a
@@ -52,15 +52,23 @@ export interface WakeState {
   readonly mode: 'polling' | 'listening' | 'periodic'
   /** The id of the peer that leads the group. While there is a leader, this process stands by. */
   readonly leader: string | undefined
-  /** `signalled`: a poll is due. `quiet`: the last wait has timed out, so the next poll will probably find nothing. */
+  /**
+   * What the next poll is expected to find. `signalled`: there was a sign of work, so a poll is due. `quiet`:
+   * the processor's last wait for work has timed out, so the next poll will probably find nothing. `unknown`:
+   * neither applies.
+   */
   readonly activity: 'signalled' | 'quiet' | 'unknown'
-  /** Whether the last poll has left no row behind, so that new ones may be claimed. */
+  /**
+   * Whether the last poll has leased all ready rows. Only then may new rows be claimed, since a claim does not
+   * search the queue, and would overtake older rows.
+   */
   readonly isCaughtUp: boolean
   /** The wait before the next recheck: a poll for rows whose signal may have been missed. */
   readonly recheckMs: number
   /**
-   * Increases with each sign of a row that this process has not leased, and that may be waiting behind a
-   * message that it is running.
+   * A counter that increases whenever this process learns that rows may exist which it has not leased. Such a
+   * row may be waiting for a running message with the same ordering key. So when a message succeeds, the
+   * process polls if the counter has changed since that message was leased.
    */
   readonly epoch: number
   /** The number of notifications since this process or a peer last announced the lead. */
@@ -86,12 +94,15 @@ export type WakeEvent =
   | { readonly type: 'notified'; readonly sequence?: string | undefined }
   // Notifications slow the senders down.
   | { readonly type: 'overBudget' }
-  // There may be work that a leader was not notified of.
+  // This process has learned of possible work by itself, for example by releasing or redriving messages. The
+  // leader may not have been notified of that work, so this process polls even while it stands by.
   | { readonly type: 'localWork' }
-  // A row needs no poll now, but may need one when the running messages have ended.
+  // A claim did not get a row that a notification had named, for example because another call had locked the
+  // row. No poll is needed now. But the row may be waiting behind a running message, so the success of that
+  // message has to cause a poll.
   | { readonly type: 'rowLeftBehind' }
   | { readonly type: 'succeeded'; readonly leasedInEpoch: number }
-  // A claim has taken a notified row.
+  // A claim has leased a row that a notification had named.
   | { readonly type: 'claimed' }
   // A message has failed or was released.
   | { readonly type: 'failed' }
@@ -118,8 +129,9 @@ const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
 const resignMs = 1000
 /**
- * After this many notifications, a process takes the lead even though it has found no work. That happens if
- * all notified rows are for other handlers.
+ * After this many notifications, a process announces that it leads the group even though its polls have found
+ * no work, so that its peers stop polling in vain too. Polls find nothing if all the new rows are for handlers
+ * that these processes do not have.
  */
 const notificationsToLead = 3
 const pollingMs = 20
@@ -153,8 +165,9 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
   switch (event.type) {
     case 'pollStarted':
       if (state.activity !== 'signalled') return [state]
-      // This poll clears the signal, which may have been meant for another processor of the group. In that
-      // case, rechecks make up for it.
+      // This poll resets `activity`, so no other processor of this process will see the value `signalled`. If
+      // the group has other processors here (`isAlone` is false), the work may have been for one of them. So
+      // the extra polls (rechecks) start again, and let that processor find it.
       return [{ ...state, activity: 'unknown', recheckMs: event.isAlone ? state.recheckMs : recheck.firstMs }]
     case 'polled':
       return onPolled(state, event, now)
@@ -205,8 +218,9 @@ function onPolled(
 function onTimedOut(state: WakeState, waitedMs: number, isAlone: boolean, now: number): WakeState {
   if (state.leader !== undefined || now < state.mayListenAt) return state
   if (state.mode === 'polling') return { ...state, mode: 'listening', recheckMs: recheck.firstMs }
-  // With several processors, the rechecks never end, but only become rarer. A processor that has missed a
-  // signal may still be in a long poll.
+  // The rechecks end only if the group has a single processor in this process. With several, they just become
+  // rarer, because a processor may have missed a signal during a slow poll that is still running. That
+  // processor needs a recheck afterwards.
   const isLast = isAlone && waitedMs >= recheck.lastMs
   return { ...state, recheckMs: isLast ? Infinity : Math.max(state.recheckMs, waitedMs * recheck.factor) }
 }

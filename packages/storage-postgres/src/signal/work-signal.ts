@@ -11,13 +11,16 @@ import type { Announcement, WakeAction, WakeEvent, WakeState } from './wake-stat
 
 /** Dependencies of a {@link GroupSignal}. */
 interface GroupSignalParts {
-  /** Identifies this process when it announces to the others whether they can leave new rows to it. */
+  /**
+   * Identifies this process in its announcements, which tell other processes that it has started or stopped
+   * leasing the group's new rows on behalf of all.
+   */
   readonly id: string
   /** Times the waits of processors. */
   readonly clock: Clock
   /**
-   * The real clock, for the state machine. Other processes rely on its deadlines, so an injected clock must
-   * not change them.
+   * The real clock, for the state machine. Other processes rely on the state machine's timing, such as how long
+   * an announcement holds (`leadMs`), so an injected clock must not change that timing.
    */
   readonly realClock: Clock
   readonly listener: Pick<Listener, 'start' | 'isListening'> | undefined
@@ -73,10 +76,9 @@ export class GroupSignal {
   }
 
   /**
-   * Whether the last poll has leased all ready rows, and every new row will cause a notification that some
-   * process acts on. This process acts on the notification if it has asked for notifications. If it has a
-   * leader, the leader acts: that is another process with the same filter, to which this process currently
-   * leaves the group's new rows.
+   * Whether the last poll has leased all ready rows, and some process will be notified of every new row. That
+   * is either this process, if it has asked for notifications, or the group's leader. The leader is another
+   * process that leases the same rows, and has announced that it takes the new ones.
    */
   isWatched(): boolean {
     const { listener, sleeper } = this.#parts
@@ -114,27 +116,33 @@ export class GroupSignal {
   }
 
   /**
-   * Call this before a poll or claim, and pass the leased rows to the returned function. That function
-   * records for each lease the current `epoch`, a counter that increases whenever this process learns of rows
-   * that it has not leased. If the counter is unchanged when the message succeeds, no row can be waiting for
-   * that success, and no poll is needed.
+   * Call this before a poll or claim, and pass the leased rows to the returned function. That function records
+   * for each lease the value that `epoch` had when `trackLeases` was called.
+   *
+   * `epoch` is a counter that increases whenever this process learns of rows that it has not leased. If it is
+   * unchanged when a message succeeds, no row with the same ordering key can be waiting for that message, and
+   * no poll is needed.
    */
   trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
     const { epoch } = this.#state
     return (envelopes) => {
       if (envelopes.length === 0 || !this.isWatched()) return
       for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
-      // Renews the request for notifications. The request is normally renewed when a wait for work starts,
-      // but claims lease rows without ending the current wait, so no new wait starts.
+      // Renews the request for notifications. Normally a processor renews it each time it starts to wait for
+      // work. But a processor that gets its rows from claims stays in the same wait, so the request could
+      // expire.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
   }
 
   /**
    * Returns the abort signal that tells a relay to store the successes that it has collected
-   * (`LeaseBatch.settleBy`). It aborts after `settleWindowMs`, or as soon as this process learns of a row
-   * that it has not leased, which may be waiting for one of those successes. Call this before the claim
-   * starts, so that no such row is missed.
+   * (`LeaseBatch.settleBy`). The signal aborts after `settleWindowMs`. It aborts earlier if this process learns
+   * of a row that it has not leased, because that row may be waiting behind a message whose success is not
+   * stored yet.
+   *
+   * Call this before starting the claim that leases the batch, so that a row that arrives during the claim also
+   * aborts the signal.
    */
   settleBy(): AbortSignal {
     this.#settleWindow ??= {
@@ -178,8 +186,8 @@ export class GroupSignal {
     const { listener, sleeper } = this.#parts
     const { envelopes, more, withheld = false, limitedBy } = batch
     const hasRows = envelopes.length > 0
-    // A process that holds leases needs the listener even if it never waits, because that connection shows
-    // other processes that it is alive.
+    // Starts the listener here too, because a busy process may never call `wait`. A process that holds leases
+    // needs the listening connection, whose advisory lock shows other processes that this process is alive.
     if (hasRows) listener?.start()
     if (request.except !== undefined) return
     const keepsUp =
