@@ -34,8 +34,9 @@ export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): re
 }
 
 /**
- * Whether a completion has an ending to record: the result of a job, or the id of the message that replaces
- * the completed one (`movedTo`).
+ * Whether the lease of a succeeded message carries a value that has to be stored with the success. We call such
+ * a value an ending. It is either the result of a job, or `movedTo`: the id of the new message, if this message
+ * was forwarded to another group.
  */
 export function hasEnding({ result, movedTo }: Lease): boolean {
   return (result ?? movedTo) !== undefined

@@ -22,11 +22,14 @@ import {
 type Failed = Exclude<SettleOutcome, { readonly kind: 'succeeded' }>
 
 /**
- * Records outcomes in one statement if all succeeded or all failed. A mix takes two statements in one transaction, so
- * that a failed call records nothing and its retry does not find half of its leases gone. Results take a further one.
+ * Records the outcomes of leased messages. One statement is enough if all messages succeeded, or all failed. A
+ * mix takes two statements, and storing the results of jobs takes another. Several statements run in one
+ * transaction, so that nothing is recorded if this function rejects. Otherwise a retry would find half of its
+ * leases gone.
  *
- * The commit has to wait for its flush. Otherwise a crash of the server could lose the success of a key's first message after
- * the processor has moved on to the second. Only the first would then be repeated, and would arrive last.
+ * These writes must not use an asynchronous commit (`synchronous_commit = off`). A crash of the server could
+ * then lose the success of an ordering key's first message after the processor has moved on to the second. Only
+ * the first message would be repeated, so it would be processed after the second, out of order.
  */
 export async function settle(
   database: Database,
@@ -76,8 +79,9 @@ export async function settle(
 }
 
 /**
- * Each statement locks its rows in sequence order; with several in one transaction, all rows must be locked in that
- * order first.
+ * Locks the rows of all these leases in sequence order, to prevent deadlocks. Each settling statement locks its
+ * own rows in that order. But if a transaction has several such statements, the second could lock a lower row
+ * than the first has locked.
  */
 async function lockInOrder(run: Run, axis: AxisNames, leases: readonly Lease[]): Promise<void> {
   await run(`select q.seq from ${axis.queue} q where q.seq = any ($1::bigint[]) order by q.seq for update`, [
@@ -93,7 +97,11 @@ function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease
     : undefined
 }
 
-/** If two outcomes share a lease, only the first counts as applied: it removes the key from the set. */
+/**
+ * Returns the result for each outcome: `applied` if the key of its lease is in `stood`, the set of leases that
+ * were still valid, and otherwise `leaseLost`. Each key is removed from `stood` when it is found. So if two
+ * outcomes have the same lease, only the first is reported as applied.
+ */
 function answers(outcomes: readonly SettleOutcome[], stood: Set<string>): readonly SettleResult[] {
   return outcomes.map(({ lease }) => (stood.delete(leaseKey(lease)) ? 'applied' : 'leaseLost'))
 }

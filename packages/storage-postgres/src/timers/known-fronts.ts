@@ -1,27 +1,42 @@
 import type { TimerState } from '@litebus/core/adapter'
 
-/** After this time the fronts are searched from the start, which finds rows that were written with triggers off. */
+/**
+ * How long the results of `timer_fronts` are reused before that function has to search the timer indexes from
+ * their beginning again. Only such a full search finds rows that were written while PostgreSQL triggers were
+ * disabled.
+ */
 const trustedMs = 60_000
 
 type Fronts = Readonly<Record<'timers' | 'triggers', readonly { readonly at: number }[]>>
 
-/** The last result of `timer_fronts`. Any earlier one is as correct, so concurrent calls need no order. */
+/**
+ * Keeps the last result of the SQL function `timer_fronts`. A front is the earliest due time in one share of
+ * the pending timers (see `share` in `timer-tables.ts`). Given an earlier result, the function searches from
+ * those fronts instead of from the beginning of the index.
+ *
+ * The function also finds all rows that were written since that result, however old the result is. So it does
+ * not matter in which order concurrent calls store their results here.
+ */
 export class KnownFronts {
   readonly #monotonic: () => number
   #text: string | null = null
   #trustedUntil = -Infinity
 
-  /** Knows none at first. */
+  /** Starts without a result, so the first call of `timer_fronts` makes a full search. */
   constructor(monotonic: () => number) {
     this.#monotonic = monotonic
   }
 
-  /** The argument for the next call. */
+  /** The argument for the next call of `timer_fronts`: its last result, or null if a full search is due. */
   get text(): string | null {
     return this.#monotonic() < this.#trustedUntil ? this.#text : null
   }
 
-  /** Keeps the result of a call that had the argument `given`. */
+  /**
+   * Stores `text`, a result of `timer_fronts`, and returns the earliest due time in that result. `given` is the
+   * argument of that call. If it was null, the call has made a full search, so the next one is due in
+   * `trustedMs`.
+   */
   learn(given: string | null, text: string): Pick<TimerState, 'nextTimerAt' | 'hasTriggers'> {
     if (given === null) this.#trustedUntil = this.#monotonic() + trustedMs
     this.#text = text

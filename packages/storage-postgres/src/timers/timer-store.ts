@@ -51,23 +51,31 @@ const triggerCall = (timers: readonly NewTimer[]): Call => ({
   rows: timers.map(({ message }) => message),
 })
 
-/** Builds the timers and schedules of an installation. */
+/** Builds the store of timers and schedules. */
 export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransaction> {
   const { database, names, lateCalls, binding, ready, migrated, append, wake } = parts
   const { timer, timerFiring, timerCall, schedule, inbox } = names
   const doing = 'change a timer'
   const read: Run = (text, values) => database.read('read timers', text, values)
-  /** By transaction id, since a handle can stand for many transactions, and a transaction can have many handles. */
+  /**
+   * Keeps the timer calls of one transaction in the order in which they were made. The key of the queue is the
+   * transaction id and not the client object, because one client can run many transactions, and one transaction
+   * can be reached through many client objects.
+   */
   const inOrder = createKeyedQueue()
 
-  /** Makes a call in the caller's transaction, or else through `runAlone`. */
+  /**
+   * Runs a statement that sets, triggers or cancels timers in the caller's `transaction`. `runAlone` runs the
+   * statement in a transaction of the store instead. It is used if `transaction` is undefined, or has already
+   * committed when the statement is ready.
+   */
   const call = async (
     textOf: GuardedText,
     prepared: Call | Promise<Call>,
     transaction: PostgresTransaction | undefined,
     runAlone: (call: Call) => ReturnType<Run>,
   ): Promise<string> => {
-    // Avoids an unhandled rejection before the call has its turn.
+    // `prepared` is only awaited further down. This avoids an unhandled rejection if it rejects before then.
     Promise.resolve(prepared).catch(() => undefined)
     const alone = async (): Promise<string> => {
       const given = await prepared
@@ -77,7 +85,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     if (transaction === undefined) return alone()
     const held = lateCalls.hold(transaction, { doing, atOnce: false })
     try {
-      // Does not wait for earlier writes: the savepoint of this call may be holding them back.
+      // Waits until the earlier timer calls of this transaction have been prepared, but not until their writes
+      // have finished. This call may be inside a savepoint, and writes from outside a savepoint can be queued
+      // until it ends. Waiting for them would then deadlock.
       const { values, rows } = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
       return await held.write(...binding.guard([textOf, values], rows, 'callers'))
@@ -128,7 +138,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   const expire = (table: string, column: string, before: string, condition = 'true'): string =>
     `delete from ${table} where ctid = any (array(select ctid from ${table} t where ${column} < ${before} and ${condition}
       order by ${column} limit ${String(pruneBatch)} for update skip locked)) returning 1`
-  // A cancelled firing has to outlast its message, which a pause or a dead letter can hold for any time.
+  // The creation time of the oldest inbox message that is still queued or is a dead letter. `pruneSql` keeps
+  // all rows of `timerFiring` that are not older. Such a row may record that a timer was cancelled after it had
+  // fired, which keeps the timer's message from being handled. So the row has to outlast that message, which
+  // can stay paused or dead-lettered for any length of time.
   const oldestUnfinished = `(select created_at from ${inbox.message}
     where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
   const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`
@@ -149,7 +162,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     set,
     setWhenReady: set,
     async trigger(given, transaction) {
-      // Beside an older worker, a trigger locks its timer.
+      // A trigger is a request for a unique or debounced job, and normally just inserts a row. But while a
+      // worker of an older version is running, the statement locks the job's timer instead. It may then have to
+      // wait for a transaction of the application, so it runs through `database.contended`.
       const answers = await call(sql.trigger, andThen(given, triggerCall), transaction, (prepared) =>
         database.contended({ doing }, (run) => writeAlone(run, sql.triggerAlone, prepared)),
       )
@@ -202,7 +217,8 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     },
     async advance({ name, expression, nextAt, lastAt, checkedAt, outcome }, expectedAt, messages) {
       const isAdvanced = await database.transaction('advance a schedule', async (run) => {
-        // Two expressions of one name may write the same tick.
+        // Serialises all advances of this schedule, by its name. During a deployment, the schedule can have two
+        // rows with different cron expressions, and both may write the same tick.
         await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [schedule + name])
         const rows = await run(
           `with replaced as (

@@ -33,7 +33,10 @@ const forSession = `select ${keepAliveSettings.map(([name, value]) => `set_confi
 /** For each client, whether its session has the `keepAliveSettings`. */
 const hasKeepAlive = new WeakMap<object, boolean>()
 
-/** Sets the keepalive of a direct connection once, which saves two statements per transaction. */
+/**
+ * Sets the TCP keepalive for the whole session, once per connection. That saves the two `set local` statements
+ * that each transaction would need otherwise. Behind a pooler, it changes nothing.
+ */
 export async function keepSessionAlive({ client, run }: OwnConnection): Promise<void> {
   if (hasKeepAlive.has(client)) return
   const { processID } = client as { readonly processID?: unknown }
@@ -136,11 +139,12 @@ export function createOrphans(logger: Logger): Orphans {
 }
 
 /**
- * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A
- * healthy process ends such transactions itself.
+ * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A healthy
+ * process ends such transactions itself.
  *
  * Each handler transaction is recognized by a mark in its `application_name`. The mark names the lease owner
- * and not the lease, because a commit can begin the next transaction before its lease is known.
+ * and not the lease. The reason is that the store can begin a transaction together with the commit of the
+ * previous one, before it knows which message the new transaction will handle.
  */
 export interface StaleTransactions {
   /**
@@ -149,9 +153,10 @@ export interface StaleTransactions {
    */
   markOf(owner: string): string
   /**
-   * Starts a search for stale transactions in the background. The search can read the whole queue, so pass
-   * the value `'all'` only after a lease call or sweep has ended leases that had expired, or whose owner was
-   * dead. With the value `'blocking'`, only transactions that block another session are considered.
+   * Starts a search for stale transactions in the background. With `'blocking'`, it examines only transactions
+   * that block another session. With `'all'`, it examines the handler transactions of all other stores, which
+   * can read the whole queue. So pass `'all'` only when expired leases, or the leases of a dead owner, have
+   * just been ended.
    */
   end(which: 'all' | 'blocking'): void
 }
@@ -170,9 +175,9 @@ const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 type Activity = typeof activityAsRole
 
 /**
- * SQL that finds the handler transactions whose lease owner, which their `application_name` identifies, has
- * no live lease. Transactions younger than a second are left out, because they may have begun before their
- * lease was taken. For a session that this role may not see, the start time is null.
+ * SQL that finds the handler transactions of lease owners that have no live lease. The `application_name` of a
+ * transaction identifies its owner. Transactions younger than a second are left out, because they may have
+ * begun before their lease was taken. For a session that this role may not see, the start time is null.
  */
 function findSql({ queue }: AxisNames, activity: Activity): string {
   return `with a as materialized (

@@ -11,7 +11,9 @@
  *
  * A call follows the rule in three steps:
  *
- * 1. If the handle is known to have ended, the call sends nothing. Its library or its scope (`scope.ts`) says so.
+ * 1. The application passes its transaction as a handle: a `pg` client, or the transaction object of a database
+ *    library. If the library or the handle's scope (`scope.ts`) already reports that the transaction has ended,
+ *    the call sends nothing.
  * 2. Otherwise the call marks the transaction, before it awaits anything: it reads the transaction id, and
  *    adds a unique value to a session setting (`marks.ts`). Its write carries a condition that is true only
  *    in the marked transaction, so the write does nothing anywhere else.
@@ -20,16 +22,17 @@
  *
  * Example. Kysely accepts statements until the server has answered its ROLLBACK:
  *
- *     application                          server
- *     BEGIN, INSERT an order               transaction 700 begins
- *     a branch throws: ROLLBACK is sent    700 is rolled back
- *     another branch calls send: the mark  the mark runs alone, as transaction 701, and commits
- *     the write                            Kysely refuses it by now
+ *     application                            result
+ *     BEGIN, INSERT a customer               transaction 700 begins
+ *     a branch throws, ROLLBACK is sent      700 is rolled back
+ *     another branch calls `send`:
+ *       `send` marks the transaction         the statement runs alone, as transaction 701, and commits
+ *       `send` writes its message            Kysely refuses the statement by now
  *
- * Transaction 701 has committed, but that proves nothing about the order. So the mark also reports whether it ran inside an
- * older transaction. In this example, the mark did not run inside an older transaction, so only the library's
- * own report of a commit counts. Kysely reports a rollback, and the send is rejected. After a COMMIT in the
- * same place, Kysely would report a commit, and the message would be stored.
+ * Transaction 701 has committed, but that does not prove that the customer was stored. So the marking statement also
+ * reports whether a transaction was already open when it ran. Here none was open, so only the library's own report of
+ * a commit counts. Kysely reports a rollback, and the send is rejected. If the application had sent COMMIT instead of
+ * ROLLBACK, Kysely would report a commit, and the message would be stored.
  */
 import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
@@ -44,9 +47,9 @@ import { createMark, isInTransactionColumn, type Guard, type Mark } from './mark
 import { scopeOf } from './scope.ts'
 
 /**
- * The caller's transaction as of the start of a call. A caller that does not await the call may end the transaction
- * before the write; without a check, the client's next statement would autocommit or run in an unrelated
- * transaction.
+ * Binds one call of the store, such as an append, to the transaction that was open on the caller's client when
+ * the call began. A caller that does not await the call may end that transaction before the call writes. The
+ * write would then autocommit, or run in an unrelated transaction. `write` detects this, and writes nothing.
  */
 export interface HeldTransaction {
   /**
@@ -59,13 +62,14 @@ export interface HeldTransaction {
    * Runs a statement that writes, and returns its value.
    *
    * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
-   * @throws HeldTransactionUnknown when the transaction id is not recorded yet and the client was, at any statement
-   * of this call, busy or not in an open transaction; nothing was written.
+   * @throws HeldTransactionUnknown when the client may have left the transaction, and no transaction id has
+   * been read by which to verify that. The client may have left it if, before this or an earlier statement of
+   * this object, it was busy or outside an open transaction. Nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
   id(): Promise<string | undefined>
-  /** Has to be called at the end of the call. */
+  /** Frees what this object uses to track the transaction. Call it once, after the last `run` or `write`. */
   release(): void
 }
 
@@ -86,9 +90,9 @@ export function evaluate(expression: string): GuardedText {
 /** Options of a write. */
 export interface WriteHow {
   /**
-   * Makes the write also return the transaction id and set a mark in the session, so that a later write of
-   * the same call can verify that it runs in the same transaction, whatever else the client is doing at the
-   * time of that write. Adds about 10% to a write.
+   * Makes this write also read the transaction id, and store a unique value (a mark) in a session setting.
+   * Later writes through the same {@link HeldTransaction} use these to verify that they run in the same
+   * transaction, even if other code uses the client in between. Makes this write about 10% slower.
    *
    * @defaultValue false
    */
@@ -108,8 +112,9 @@ export interface DecidingTransaction {
 /** The held transaction has ended. Internal only. */
 export class HeldTransactionEnded extends Error {
   /**
-   * The transaction whose outcome decides whether the write is still stored. Undefined if no outcome could
-   * show that the caller's work has committed, so that the write is always rejected.
+   * The transaction whose outcome decides about the write: the write is still stored if this transaction has
+   * committed. If this is undefined, the write is always rejected. That is the case when even a commit would
+   * not prove that the caller's work was kept, for example after a rollback to a savepoint.
    */
   readonly deciding: DecidingTransaction | undefined
   /** The error for the caller, if the write is not stored. */
@@ -126,11 +131,14 @@ export class HeldTransactionEnded extends Error {
 /** It cannot be determined whether the client is still in the transaction. Internal only. */
 export class HeldTransactionUnknown extends Error {}
 
-/** How a transaction is held. */
+/** Options of {@link holdTransaction}. */
 export interface HoldOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
-  /** The first statement is a write that is sent before anything is awaited. */
+  /**
+   * Whether the store call begins with a write, and sends it before awaiting anything. If so, the caller cannot
+   * end the transaction first, which can save the extra statement that identifies the transaction.
+   */
   readonly atOnce: boolean
 }
 
@@ -178,10 +186,14 @@ export function holdTransaction(
   const watch = library?.watchSavepoints()
   const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
   /**
-   * Builds the error for a write that came after the end of its transaction. The error names the marked
-   * transaction as `deciding` only if a commit of the marked transaction would prove that the caller's work
-   * has committed (step 3 at the top of this file). `refusal` is the error with which the database library
-   * has refused a statement, if it has.
+   * Builds the error for a write that came after the end of its transaction. The first argument describes the
+   * transaction that was open when this call read the transaction id. The error names that transaction as
+   * `deciding`, so that the write is still stored if it has committed, only if all of these hold:
+   * - It was the caller's transaction (`isOwn`).
+   * - Its commit proves that the caller's writes were kept (`isWhole`).
+   * - No rollback of the transaction, or of a savepoint around this call, is known.
+   *
+   * `refusal` is the error with which the database library has refused a statement, if it has.
    */
   const ended = ({ transactionId, wasInTransaction }: Marked, refusal?: LibraryTransactionOver): Error => {
     const isOwn = wasInTransaction || watch?.isCommitted?.(refusal?.cause) === true
@@ -230,9 +242,10 @@ export function holdTransaction(
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // The handler has ended, so the same session is asked afterwards how its transaction has ended. If
-          // the session can no longer be queried, the write is treated as it is behind a pooler: it counts as
-          // late, and is stored only if the server reports that the transaction has committed.
+          // `client` is the transaction that the store gave to a handler, and that handler has returned or
+          // thrown. So the write was not sent. This query asks the same session how the transaction has ended.
+          // If the session can no longer be queried, the write counts as late: it is stored only if the server
+          // reports that the transaction has committed. The same rule applies behind a pooler.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -265,10 +278,12 @@ function withoutTransaction(options?: { readonly cause: unknown }): HeldTransact
 }
 
 /**
- * Called after a statement ran outside the caller's transaction. Usually that transaction has ended, and the
- * library's handle refuses further statements. If the handle still accepts a statement, its transaction is
- * still open and may yet roll back, but the library runs statements outside it. In that case, this function
- * throws.
+ * Throws if the database library runs statements outside a transaction that is still open. Called after a
+ * statement was found to have run outside the caller's transaction.
+ *
+ * Usually the reason is that the transaction has ended. To find out, this function sends a test statement,
+ * which the library refuses after the end of a transaction. If the library accepts the statement, the
+ * transaction is still open and may yet roll back, so the write must not be stored.
  */
 async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
@@ -292,11 +307,13 @@ async function markTransaction(
   mark: Mark,
   { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
 ): Promise<Marked> {
-  // The statement that marks the transaction has to find out whether it runs inside the caller's transaction.
-  // On a plain client, it sets a savepoint, which the server refuses outside a transaction. Through a
-  // database library, that test would take two more round trips, so a column of the result answers instead.
-  // If `isWhole` is false, not even a commit would prove that the caller's writes were kept. The answer then
-  // cannot matter, so the column is a constant.
+  // The statement that marks the transaction also has to find out whether it runs inside the caller's
+  // transaction. There are three cases:
+  // - On a plain client, it first sets a savepoint, which the server refuses outside a transaction.
+  // - A database library sends statements one by one, so setting and releasing a savepoint would take two more
+  //   round trips. Instead, the `select` gets the column `isInTransactionColumn`, which computes the answer.
+  // - If `isWhole` is false, the library cannot guarantee that a commit has kept the caller's writes. A late
+  //   write is then rejected whatever the answer is, so the column is a constant.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

@@ -31,7 +31,10 @@ interface Claimer {
   notify(): void
 }
 
-/** The messages that one transaction of the store writes without a notification, because its commit is to claim them. */
+/**
+ * Collects the messages that one transaction of the store writes, and that this process intends to claim when
+ * it commits. They are written without a notification, since no other process needs to poll for them.
+ */
 export class WrittenMessages {
   /**
    * The messages to claim for each group. An entry becomes undefined once a statement has written messages of
@@ -61,8 +64,8 @@ export class WrittenMessages {
   }
 
   /**
-   * Starts a claim for each group that can still accept its messages, for example because it still has enough
-   * free slots. The commit has to follow at once.
+   * Starts a claim for each group whose messages can still be claimed. A group is skipped if, for example, its
+   * processor no longer has enough free slots. The commit has to follow at once.
    */
   claim(): readonly Claim[] {
     return [...this.#groups].flatMap(([claimer, messages]) => {
@@ -73,8 +76,9 @@ export class WrittenMessages {
   }
 
   /**
-   * Notifies the groups for which no claim has started. Call this however the transaction has ended, even
-   * after an error, since the application may have sent its own `COMMIT` before that.
+   * Notifies the groups for which no claim has started. Always call this when the transaction has ended, even
+   * if it ended with an error. The application may have sent its own `COMMIT` before the error, and the
+   * messages are then stored.
    */
   end(): void {
     for (const claimer of this.#groups.keys()) claimer.notify()
@@ -93,16 +97,20 @@ export function runWithClaims(
   const all = [...values]
   const columns = claims.map((claim) => claim.sql((value) => `$${String(all.push(value))}::text`))
   return conclude(claims, run([text, ...columns].join(', '), all), (error) => {
-    // Repeats the `select` without the claims, since a claim may have caused the error. If the error was
-    // raised in an append function, it is rethrown instead, because a repeat would double a timeout, or
-    // defeat a cancellation.
+    // Repeats the `select` without the claims, since a claim may have caused the error. The exception is an
+    // error from the SQL functions that write the messages (`inbox_append…`, `outbox_append…`), which is
+    // rethrown. That error may be a timeout or a cancellation, and a repeat would wait a second time, or run a
+    // statement that was meant to be cancelled.
     const { where = '' } = ((error as Error).cause ?? error) as { readonly where?: string }
     if (where.includes('box_append')) throw error
     return run(text, values)
   })
 }
 
-/** Sends `before`, the claims and `commit` in one round trip. Such a query cannot have parameters. */
+/**
+ * Sends three things in one round trip: the SQL text in `before`, the claims, and the SQL text in `commit`. A
+ * query with several statements cannot have parameters, so the values of the claims are inlined.
+ */
 export async function commitWithClaims(
   run: Run,
   claims: readonly Claim[],
