@@ -108,8 +108,9 @@ export interface PostgresStorage extends AsyncDisposable {
 }
 
 /**
- * Declares `BusStorage.savepoint` separately. If the method were a member of {@link PostgresStorage}, it
- * would become required in the return type of `postgresStorage`, and break the fakes of applications.
+ * Declares `BusStorage.savepoint` outside {@link PostgresStorage}. `postgresStorage` returns
+ * `Required<PostgresStorage>`, so even an optional member would be required there. Test doubles that
+ * applications have written for that type would then no longer compile.
  */
 interface Savepoints {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
@@ -135,13 +136,13 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
 }
 
 /**
- * Describes a store whose tables can move between servers, as on Citus. The caller installs its schema, and
- * supplies a pool that follows the tables.
+ * Describes a store whose tables can move between servers, as on Citus. The caller has to install the store's
+ * schema, and to supply a pool that always connects to the server that currently has the tables.
  */
 export interface Placement {
   /** The names of the store's tables, which are the same on every server. */
   readonly relocations: Relocations
-  /** Creates a client for the current server, which ends when the tables move. */
+  /** Creates a client for the server that currently has the tables. The client ends when the tables move. */
   readonly openListener: () => ListenerClient
   /** Returns a value that changes whenever the tables move. */
   readonly epoch: () => unknown
@@ -251,8 +252,10 @@ function openStorage(
   }
   const checkAll = async (run: Run): Promise<void> => {
     await checkVersion(run)
-    // On a read-only database, this calls `nextval` to provoke an error, which closes the connection.
-    // Otherwise the connection could stay attached to a former primary for as long as it is used.
+    // If the database is read-only, as a former primary is after a failover, this query calls `nextval` to
+    // provoke a read-only error. The store closes a connection that has had such an error, so that its
+    // replacement can reach the new primary. Without the error, the connection could stay on the former primary
+    // for as long as it is used.
     const [row] = await run(
       `select current_setting('default_transaction_isolation'),
         case when current_setting('transaction_read_only') = 'on' then nextval(${literal(names.dedupGeneration)}::regclass)::text end,
@@ -390,9 +393,10 @@ function openStorage(
     const own = hasChosenNames
       ? storage
       : openStorage({ ...source, schema: ownNames.schemaName }, { hasChosenNames: true })
-    // Until `locate` has run, calls go to the service's own schema. `locate` may find that the service still
-    // uses the default schema, from the time before it had a name. In that case its own schema does not
-    // exist, so earlier calls fail instead of writing to the wrong place.
+    // `current` is the storage to which all calls are forwarded. It starts as `own`, which uses the schema
+    // `litebus_<service>`. `locate` switches it to the default schema if the service stored messages there
+    // before it had a name. For such a service, `litebus_<service>` does not exist, so a call that is made
+    // before `locate` fails instead of writing to the wrong schema.
     let current = own
     const forwarded = forwardTo(() => current)
     shareAbsence(pool, [forwarded.inbox, forwarded.outbox, forwarded.schema])
@@ -455,8 +459,9 @@ function openStorage(
 }
 
 /**
- * Timeout for the cleanup on close. Cutting the cleanup short is harmless: requests for notifications expire,
- * and listening ends with the process.
+ * How long `close` waits for the storage to withdraw its requests for notifications, and to stop listening.
+ * Giving up is harmless: the requests (rows in the table `sleeper`) expire by themselves, and listening ends
+ * with the process.
  */
 const longestTidyingMs = 1000
 

@@ -138,8 +138,8 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       if ((delayMs ?? 0) === 0) {
         const group = groups.groupOf(leases[0])
         signals.raise(group)
-        // Notifies the other processes too. If the released rows were claimed at their commit, no
-        // notification has been sent for them yet.
+        // Notifies the other processes too. They may not know of the released rows: when this process writes
+        // rows and claims them in the same transaction, it sends no notification for them.
         claims.get(group)?.notify()
       } else wakeNextOfKey(leases[0])
     },
@@ -230,8 +230,9 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       for (const { group = defaultGroup } of messages) signals.raise(group)
       return result
     },
-    // Uses the short statement timeout. A processor calls `get` when the statement that stores an outcome got
-    // no response, and after such a failure other connections of the pool may be dead too.
+    // Uses the normal statement timeout, and not the longer one of `maintenance`. A processor calls `get` after
+    // it has tried to store an outcome and received no response. Other connections of the pool may then be dead
+    // too, and the shorter timeout detects that sooner.
     get: async (id) => get(parts.database, axis, normalizeUuid(id)),
     query: async (messageQuery, queryOptions) =>
       query(maintenance, axis, {

@@ -38,7 +38,9 @@ export interface ConnectionSource {
    */
   readonly logger: Logger
   /**
-   * Whether the caller itself tries again if the server refuses a connection because of its connection limit.
+   * Decides what happens when the server refuses a connection because of its connection limit. If true, the
+   * check-out rejects, and the caller of `withConnection` has to try again. By default, the check-out keeps
+   * waiting for a connection until `connectTimeoutMs` has passed.
    */
   readonly handlesRefusal?: boolean
   /** Finds the locks that statements wait for, to name them in timeout errors. */
@@ -61,7 +63,11 @@ export interface OwnConnection {
   readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
   /** Cancels whatever runs on the connection, and closes it; the server rolls back what was open. */
   breakOff(reason: Error): void
-  /** Declares that the next statement of `run` commits a transaction of the application. */
+  /**
+   * Declares that the next statement of `run` commits a transaction of the application. If the connection has
+   * to be closed during that statement, `withConnection` does not wait for the statement to be cancelled,
+   * because a commit can wait for a synchronous standby for any length of time.
+   */
   expectCommit(): void
   /** Whether the connection was lost or closed. */
   isBroken(): boolean
@@ -229,9 +235,10 @@ async function checkOutIdle(
     }
     let fault: unknown
     try {
-      // The client learns its transaction status only from a response. So an empty statement is sent if the
-      // store has only just begun to record the status of this client, or if a statement that nobody awaited
-      // is still running.
+      // A client learns its transaction status only from a response of the server. An empty statement is sent
+      // to get such a response in two cases:
+      // - The store sees this client for the first time, and has recorded no status for it yet.
+      // - A statement that nobody awaited is still running, and may change the status.
       if (startTrackingStatus(client) || isBusy(client) === true) {
         const onLate = (): Error =>
           new StoreUnavailableError(
@@ -329,8 +336,9 @@ type Waits = Set<(found: string) => void>
 const waitsByPool = new WeakMap<PostgresPool, Waits>()
 
 /**
- * Returns the functions that fail the pending check-outs of a pool. A pool of `pg` that is ending never
- * answers its waiting callers, so those check-outs are failed when the pool's last connection is removed.
+ * Returns the pending check-outs of a pool, each as a function that rejects that check-out. After `pool.end()`,
+ * `pg` never answers the callers that are waiting for a connection. So this function also adds a listener that
+ * rejects all pending check-outs when the ending pool removes its last connection.
  */
 function waitsFor(pool: PostgresPool): Waits {
   const known = waitsByPool.get(pool)

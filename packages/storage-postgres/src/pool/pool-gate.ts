@@ -17,8 +17,9 @@ type Callback = Parameters<PostgresPool['connect']>[0]
 const busyRate = 100
 const turnMs = 100
 /**
- * A pool also counts as busy if statements have been queueing without a break for this long. Statements that
- * take turns on a single connection to a distant server would be too slow ever to reach `busyRate`.
+ * A pool also counts as busy if statements have been queueing without a break for this long. `busyRate` alone
+ * is not enough for a distant server: with a round trip of 20 ms, one connection runs only 50 statements per
+ * second, however many are waiting.
  */
 const busyLineMs = 250
 /**
@@ -99,8 +100,10 @@ export class PoolGate {
   }
 
   /**
-   * The error of the last login, while logins fail. A gate that an earlier version of this package has
-   * created lacks this member.
+   * The error of the last login if that login has failed, and otherwise undefined.
+   *
+   * All copies of this package in a process share one gate per pool. If an earlier version has created the
+   * gate, this getter is missing, and callers always read undefined.
    */
   get loginFailure(): Error | undefined {
     return this.#logins.failure
@@ -137,9 +140,11 @@ export class PoolGate {
   }
 
   /**
-   * Returns a client to the pool, or closes it if `error` is given. The pool runs the next waiter's callback
-   * synchronously, so the release happens outside the current async context, to keep that waiter out of the
-   * store's trace.
+   * Returns a client to the pool, or closes it if `error` is given.
+   *
+   * `client.release` synchronously runs the callback of the next caller that waits for a connection. That
+   * callback would inherit the current async context, including the store's tracing span. So `client.release`
+   * is called outside that context.
    */
   giveBack(client: PostgresPoolClient, error?: Error): void {
     outside(() => {
@@ -157,9 +162,9 @@ export class PoolGate {
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
-    // Gives up no further connection until this pool has had time to reopen the last one that it gave up. The
-    // server may be refusing the other pool because of a limit on that pool's role or database, and then
-    // giving up more connections would not help.
+    // After giving up a connection, this pool gives up no other until it has had time to reopen the first. The
+    // other pool may be unable to use a freed connection, because the limit may be on its own role or database.
+    // Without this pause, this pool would then close one connection after another in vain.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined
@@ -251,9 +256,9 @@ export class PoolGate {
    */
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return
-    // Raises `limit` to the number of connections that the pool has now. The limit did not count the
-    // connections that the application held when the server refused, and the application may have returned
-    // them since.
+    // Raises `limit` to the number of connections that the pool has now. The gate cannot count connections that
+    // the application has checked out directly, so `limit` may have been set too low. Such connections are
+    // counted once the application has returned them, and they are idle.
     if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
     if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
     else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))

@@ -12,7 +12,7 @@ import { textArray, type Run } from '../sql/statement.ts'
 import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
 import { LentTransactionOver } from '../transaction/lent-transaction.ts'
 
-/** Builds the subscriptions of an installation. `ready` rejects while its schema is not migrated. */
+/** Builds the store of subscriptions. `ready` rejects while the database schema is not migrated. */
 export function createSubscriptionStore(
   database: Database,
   { subscription: table, lineage: lineageTable, streamNote }: Names,
@@ -66,14 +66,17 @@ export function createSubscriptionStore(
       try {
         return await read(held.run)
       } catch (error) {
-        // The caller has not awaited its write, and no longer holds a connection.
+        // The caller's transaction has ended, because the caller did not await the write that needs these
+        // subscriptions. So they are read through the pool. That cannot deadlock on a full pool, since the
+        // caller no longer holds a connection.
         if (error instanceof HeldTransactionEnded || error instanceof LentTransactionOver) return await read()
         throw error
       } finally {
         held.release()
       }
     },
-    // Sorted, so that instances that start together cannot deadlock.
+    // Both inserts sort their rows (`order by 1, 2`), so that instances that start together lock the rows in
+    // the same order, and cannot deadlock.
     add: (rows) =>
       change(
         `with lineages as (
@@ -93,7 +96,10 @@ export function createSubscriptionStore(
   }
 }
 
-/** Builds the notes of an installation. */
+/**
+ * Builds the store of stream notes. A note is a named integer that the service records about a stream or queue,
+ * such as a stream's number of subscribers.
+ */
 function createStreamNotes(database: Database, table: string): StreamNotes {
   const write = async ({ stream, fact, value, by }: StreamNote, newValue: string): Promise<void> => {
     await database.run(

@@ -22,8 +22,9 @@ export interface AxisNames {
   /** The steps and signals of workflows. Undefined for the outbox. */
   readonly step: string | undefined
   /**
-   * One row for each busy ordering key: the range of its messages that was last leased together, and the
-   * sequence number from which the search for its next messages starts.
+   * Positions that speed up the leasing of ordering keys with many messages. Such a key has one row, with two
+   * facts: which of its messages were last leased together, and the sequence number at which the search for its
+   * next messages starts.
    */
   readonly lane: string
   /** Token buckets and concurrency slots of tenants. */
@@ -39,7 +40,8 @@ export interface AxisNames {
   readonly generation: string
   /**
    * A sequence whose value is used as a bit mask of the contracts for which idle processes have requested
-   * notifications. Senders can read it without a query.
+   * notifications. A sender reads the mask with a cheap function call, and queries the table `sleeper` only if
+   * the mask shows that a notification may be needed.
    */
   readonly sought: string
   /** Class of the advisory locks that serialise the leasing of one ordering key. */
@@ -68,7 +70,10 @@ export interface Names {
   readonly migration: string
   /** Idle processes that have requested notifications. */
   readonly sleeper: string
-  /** Periodic work that one instance does for all. */
+  /**
+   * Periodic tasks that one instance runs on behalf of all instances. Each row records which instance has taken
+   * a task, until when, and the task's last result.
+   */
   readonly chore: string
   /**
    * For each lease owner, the key of the advisory lock that its process holds. Other processes detect a crash
@@ -80,8 +85,8 @@ export interface Names {
   /** Fired timers for which no handler has started. */
   readonly timerFiring: string
   /**
-   * The outcomes of the `schedule` and `cancel` calls of handlers, which keep a retry from applying a call
-   * twice.
+   * The outcome of each `schedule` or `cancel` call that a handler has made. When the handler is retried, the
+   * stored outcome prevents the call from being applied twice.
    */
   readonly timerCall: string
   /** Qualifies a function that belongs to no axis. */
@@ -107,15 +112,16 @@ export interface Names {
   /** The subscriptions: which contracts each handler group gets. */
   readonly subscription: string
   /**
-   * The lineage of each current or former subscription: the name from which the ids of its inbox rows are
-   * derived. It is the name of the group by default, and stays the same when the handler moves to another
-   * group.
+   * The lineage of each current or former subscription. The id of a group's copy of a message is derived from a
+   * name, the lineage, which is the name of the group by default. When a handler moves to another group, its
+   * lineage stays the same, so that a redelivered message gets the same id and is recognized as a duplicate.
    */
   readonly lineage: string
   /**
-   * Named integers that the service records about its streams and queues, such as a stream's number of
-   * subscribers, or that a queue has existed. These records outlive the running instances, so an instance can
-   * compare them with the broker, and notice that the broker has lost a queue or a subscriber.
+   * Named integers that the service records about its streams and queues. One example is a stream's number of
+   * subscribers. Another is a flag that records that a queue has existed. These records outlive the running
+   * instances, so an instance can compare them with the broker, and notice that the broker has lost a queue or
+   * a subscriber.
    */
   readonly streamNote: string
   /** Running buses. */
@@ -136,7 +142,11 @@ export interface Names {
   readonly redrive: string
   /** The audit and progress of replays. */
   readonly replay: string
-  /** An empty table whose writes make Citus use two-phase commit. */
+  /**
+   * A table that is always empty. On Citus, triggers run a `delete` on it whenever LiteBus writes. Citus
+   * manages this table, so it then counts the coordinator as a participant of the transaction, and uses
+   * two-phase commit.
+   */
   readonly citusMarker: string
   /** The keys by which consumers without an inbox recognize duplicate deliveries. */
   readonly dedup: string
@@ -148,7 +158,10 @@ export interface Names {
   readonly channel: string
   /** Advisory lock that serialises migrations. */
   readonly migrationLock: string
-  /** Advisory lock that serialises the creation of the schema, which installations with different prefixes share. */
+  /**
+   * Advisory lock that serialises the creation of the schema. Its key does not depend on the table prefix,
+   * because installations with different prefixes can share one schema.
+   */
   readonly schemaLock: string
   readonly inbox: AxisNames
   readonly outbox: AxisNames
@@ -180,7 +193,10 @@ export function literal(text: string): string {
   return escaped.includes('\\') ? ` E'${escaped.replaceAll('\\', '\\\\')}'` : `'${escaped}'`
 }
 
-/** Quotes code on lines of its own. The tag is lengthened if a name in the code contains it. */
+/**
+ * Wraps code in dollar quotes (`$tag$`), with each delimiter on a separate line. If the code itself contains
+ * the delimiter, for example in a schema name, underscores are appended to the tag.
+ */
 export function dollarQuoted(tag: string, code: string): string {
   return code.includes(`$${tag}$`) ? dollarQuoted(`${tag}_`, code) : `$${tag}$\n${code}\n$${tag}$`
 }

@@ -16,17 +16,22 @@ export function storedGroup(group: string = defaultGroup): string {
 }
 
 /**
- * Builds the lane id, which identifies an ordering key within its group and tenant. The length of the tenant
- * is included, so that different pairs of tenant and key cannot give the same text. Because that length
- * follows the group's prefix, and digits sort before `:`, queries can use the prefix plus `:` as the upper
- * bound of a group's lane ids.
+ * Builds the lane id, which identifies an ordering key within its group and tenant. For the group `mail`, the
+ * tenant `acme` and the key `k1`, it is `@mail|4|acmek1`. The default group has no prefix: `4|acmek1`.
+ *
+ * The number is the length of the tenant. It ensures that different pairs of tenant and key cannot give the
+ * same text. It also means that a digit always follows the prefix. Digits sort before `:`, so queries can use
+ * `@mail|:` as the upper bound of that group's lane ids.
  */
 export function laneIdOf(tenantId: string | undefined, orderingKey: string, group?: string): string {
   const tenant = tenantId ?? ''
   return `${prefixOf(group)}${String(tenant.length)}|${tenant}${orderingKey}`
 }
 
-/** {@link laneIdOf} in SQL, for a message `m` and its stored group. */
+/**
+ * {@link laneIdOf} in SQL. The surrounding query must have the message table under the alias `m`. `group` is an
+ * SQL expression for the name of the group, with the empty string for the default group.
+ */
 export function laneIdSql(group: string): string {
   return `coalesce('@' || nullif(${group}, '') || '|', '')
     || ${utf16Length('m.tenant')} || '|' || m.tenant || m.ordering_key`

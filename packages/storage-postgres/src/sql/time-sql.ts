@@ -1,6 +1,6 @@
-/** The interval of a number of milliseconds. */
+/** SQL that converts a number of milliseconds to an `interval`. */
 export const ms = (value: string | number): string => `${String(value)}::float8 * interval '1 millisecond'`
-/** The time of a number of milliseconds since the epoch. */
+/** SQL that converts milliseconds since the Unix epoch to a `timestamptz`. */
 export const timeOf = (value: string): string => `to_timestamp(${value}::float8 / 1000)`
 
 /**

@@ -3,9 +3,14 @@ import { failureRecord, leasingSettings, onePlan, withFailure } from './function
 import { isOver, place } from './line.ts'
 
 /**
- * The dead owners, as `text[]`: the locks of all their sessions have been missing for their timeout. Rows from an earlier
- * run of the server do not count, since a restart releases the locks of live owners too. Neither do rows written by
- * packages of schema version 2, which trust a lease until it expires.
+ * SQL for the lease owners that count as dead, as `text[]`. Each row of the owner table names an advisory lock
+ * that the owner's process holds while it is alive. An owner is dead if, in each of its rows, that lock has
+ * been missing (since `missed_at`) for at least `timeout`.
+ *
+ * The condition on `server_started_at` ignores two kinds of rows:
+ * - Rows from before the last restart of the server, since a restart releases the locks of live owners too.
+ * - Rows written by packages of schema version 2, which leave that column null. Those packages assume that a
+ *   lease stays valid until it expires, so their leases must not be ended early.
  */
 export function goneOwners({ owner }: Names): string {
   return `array(select o.owner from ${owner} o where o.server_started_at = pg_postmaster_start_time() group by o.owner
@@ -13,16 +18,20 @@ export function goneOwners({ owner }: Names): string {
 }
 
 /**
- * Arguments of the advisory lock that transactions share while they end the leases of dead owners. An owner that returns
- * takes it exclusively, so that no transaction which saw it as dead can end its new leases.
+ * Arguments of the advisory lock that guards the takeover of leases. A transaction holds this lock in shared
+ * mode while it ends the leases of dead owners. An owner that may have been taken for dead takes the lock
+ * exclusively when it registers again, and so waits for those transactions. Otherwise one of them could still
+ * end the owner's new leases.
  */
 export function takeoverLock({ inbox }: Names): string {
   return `${String(inbox.laneLockClass)}, -1`
 }
 
 /**
- * Selects the leased rows of a lane from a sequence on, last first. The search ends with the latest run if the lane has a
- * position, but not before `through`.
+ * SQL that selects the leased rows of a lane whose `seq` is at least `from`, highest `seq` first.
+ *
+ * If the table `lane` has a row for this lane, the search also has an upper bound: the greater of `through` and
+ * `run_to`. `run_to` is the highest `seq` among the rows of the lane that were last leased together.
  */
 export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, through: string): string {
   const end = `coalesce((select greatest(t.run_to, ${through}) from ${names.lane} t where t.lane = ${lane}), 9e18::bigint)`
@@ -33,8 +42,14 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
 }
 
 /**
- * Ends the lost leases of some rows and of their runs, and returns their number. The rows keep their turn. One
- * without an ordering key keeps its owner, who can still settle or renew it until it is leased again.
+ * Builds the function `end_leases`, which ends the lost leases among the rows `p_seqs`, and returns how many
+ * leases it has ended. The rows keep their place in the queue. A row without an ordering key also keeps its
+ * owner, who can still settle or renew it until it is leased again.
+ *
+ * Rows of one ordering key that were leased together are called a run. For a row with an ordering key, the
+ * function ends the lost leases of its run, starting with the last row. It stops before the first row that the
+ * owner has renewed or is settling, because a row may only be repeated if all later rows of its run are
+ * repeated too.
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
@@ -80,7 +95,11 @@ begin
 end $litebus$`
 }
 
-/** Statement that parks the locked rows `v_exhausted`, which lost their last attempt, and adds them to `v_parked`. */
+/**
+ * PL/pgSQL statement that turns the rows in `v_exhausted` into dead letters, and adds their number to the
+ * counter `v_parked`. These are rows whose lease was lost during their last allowed attempt. They must be
+ * locked already.
+ */
 export function parkExhausted(names: AxisNames): string {
   return `with x as (
       delete from ${names.queue} q where q.seq = any (v_exhausted)
