@@ -30,7 +30,7 @@ import { writeBatch } from './append/write-batch.ts'
 import { createDatabase } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { createStandbyCheck } from './database/standby-wait.ts'
+import { createCommitCheck } from './database/commit-check.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -169,7 +169,7 @@ function openStorage(
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
   ignoreIdleErrors(pool)
-  const database = createDatabase({ ...source, waitsForStandby: () => waitsForStandby() })
+  const database = createDatabase({ ...source, isCommitUnderWay: () => isCommitUnderWay() })
   const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
   const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
@@ -238,7 +238,7 @@ function openStorage(
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
-  const waitsForStandby = createStandbyCheck(lifeline)
+  const isCommitUnderWay = createCommitCheck(lifeline)
   const binding = createPartitionBinding(names)
   const watch = createPartitionWatch(names, clock)
   let checked = false

@@ -23,18 +23,18 @@ export interface Abandonment {
   /** The option `stream` with which the client was created. */
   readonly createStream?: unknown
   /**
-   * Set if the statement commits a transaction of the application. Cancelling its wait for a synchronous standby would make
-   * a transaction visible that a failover can still lose, and its messages would be published. The connection is therefore
-   * kept for as long as this reports such a wait. If it resolves with undefined, the connection is closed without a request.
+   * Set if the statement commits a transaction of the application. Such a commit is not cancelled while it is working, or is
+   * waiting for a synchronous standby. The connection is kept for as long as this function resolves with true. After false,
+   * the commit is cancelled. After undefined, which means unknown, the connection is closed without a cancel request.
    */
-  readonly waitsForStandby?: (() => Promise<boolean | undefined>) | undefined
+  readonly isCommitUnderWay?: (() => Promise<boolean | undefined>) | undefined
 }
 
 /** The limit of two seconds is counted in rounds, so that a blocked event loop does not use it up. It is in real time. */
 const roundMs = 250
 const rounds = 8
-/** How often the server is asked whether a commit still waits for a standby. */
-const standbyCheckMs = 1000
+/** How often the server is asked whether a commit is still under way. */
+const commitCheckMs = 1000
 
 /** Shared, because another copy of this package may have created the client, whose `end` then comes here again. */
 const abandoned = processWide('abandonedConnections', () => new WeakSet<object>())
@@ -54,7 +54,7 @@ export function abandonStatement(
 
 async function cancelAndClose(
   client: CancellableClient & PostgresTransaction,
-  { createStream, waitsForStandby }: Abandonment,
+  { createStream, isCommitUnderWay }: Abandonment,
 ): Promise<void> {
   const { connection } = client
   const { stream } = connection
@@ -68,7 +68,7 @@ async function cancelAndClose(
   }
   try {
     stream.cork()
-    if (waitsForStandby === undefined || (await mayCancelCommit(answered, waitsForStandby))) {
+    if (isCommitUnderWay === undefined || (await mayCancelCommit(answered, isCommitUnderWay))) {
       do await awaitRounds(requestCancel(client, createStream))
       while (roundsLeft > 0 && !(await happensWithin(answered, roundMs)) && --roundsLeft > 0)
     }
@@ -82,14 +82,14 @@ async function cancelAndClose(
   }
 }
 
-/** Waits while a commit waits for a standby. Resolves with true if it is known to wait for something else. */
+/** Waits while a commit is under way. Resolves with true if the commit is known to be stuck, as on a lock. */
 async function mayCancelCommit(
   answered: Promise<unknown>,
-  waitsForStandby: () => Promise<boolean | undefined>,
+  isCommitUnderWay: () => Promise<boolean | undefined>,
 ): Promise<boolean> {
-  while (!(await happensWithin(answered, standbyCheckMs))) {
-    const waits = await Promise.race([waitsForStandby(), answered.then(() => undefined)])
-    if (waits !== true) return waits === false
+  while (!(await happensWithin(answered, commitCheckMs))) {
+    const isUnderWay = await Promise.race([isCommitUnderWay(), answered.then(() => undefined)])
+    if (isUnderWay !== true) return isUnderWay === false
   }
   return false
 }

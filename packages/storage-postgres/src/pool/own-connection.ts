@@ -51,8 +51,8 @@ export interface ConnectionSource {
   readonly onReadOnly?: () => void
   /** Called with the cause when a login fails on a pool that has connected before. */
   readonly onFailedLogin?: (fault: string) => void
-  /** See {@link Abandonment.waitsForStandby}. */
-  readonly waitsForStandby?: Abandonment['waitsForStandby']
+  /** See {@link Abandonment.isCommitUnderWay}. */
+  readonly isCommitUnderWay?: Abandonment['isCommitUnderWay']
 }
 
 /** One connection of the pool while the store uses it. */
@@ -120,8 +120,8 @@ export async function withConnection<T>(
     } else if (isCommitting) {
       // Closes the connection in the background, without making the caller wait. The commit may be waiting
       // for a synchronous standby, which can be absent for any length of time.
-      const { waitsForStandby = () => Promise.resolve(undefined) } = source
-      void discard(client, { pool, reason, onError, waitsForStandby })
+      const { isCommitUnderWay = () => Promise.resolve(undefined) } = source
+      void discard(client, { pool, reason, onError, isCommitUnderWay })
     } else closing = discard(client, { pool, reason, onError })
   }
   const breakOff = (reason: Error): void => {
@@ -185,7 +185,7 @@ export async function withConnection<T>(
   }
 }
 
-interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
+interface Discarding extends Pick<Abandonment, 'isCommitUnderWay'> {
   readonly pool: PostgresPool
   readonly reason: Error
   /** The error listener that was attached at the check-out. */
@@ -199,7 +199,7 @@ interface Discarding extends Pick<Abandonment, 'waitsForStandby'> {
  */
 function discard(
   client: PostgresPoolClient,
-  { pool, reason, onError, waitsForStandby }: Discarding,
+  { pool, reason, onError, isCommitUnderWay }: Discarding,
 ): Promise<void> | undefined {
   const release = (): void => {
     client.off('error', onError)
@@ -209,7 +209,9 @@ function discard(
   // `abandonStatement` cancels the running statement. It is skipped if `reason` is an error from the server,
   // because the statement has then already ended.
   const abandoning =
-    sqlStateOf(reason) === undefined ? abandonStatement(client, { createStream, waitsForStandby }) : undefined
+    sqlStateOf(reason) === undefined
+      ? abandonStatement(client, { createStream, isCommitUnderWay })
+      : undefined
   if (abandoning === undefined) release()
   return abandoning?.then(release)
 }

@@ -74,6 +74,17 @@ export const activityAsLogin = (pid: string): string =>
   `pg_stat_get_activity(case when set_config('role', 'none', true) is not null then ${pid} end)`
 const activityAsRole = (pid: string): string => `pg_stat_get_activity(${pid})`
 
+/**
+ * SQL condition on the activity of a session: it is running a commit that has to be left to finish. That is the case
+ * in two situations:
+ * - The commit waits for a synchronous standby. Interrupting it would make the transaction visible before it is replicated.
+ * - The commit is working, for example on deferred constraints. Each retry would be interrupted at the same point.
+ *
+ * The condition is false for a commit that waits for a lock, because such commits could pile up on the server.
+ */
+export const commitIsUnderWay = `(wait_event is not distinct from 'SyncRep'
+  or (state = 'active' and query ~ '(^|;)[[:space:]]*commit(;|$)' and wait_event_type is distinct from 'Lock'))`
+
 const maxOrphans = 1000
 /** Process ids are reused, so a session is identified by its start too. */
 const sessionStart = 'extract(epoch from backend_start)::text'
@@ -104,12 +115,10 @@ export function createOrphans(logger: Logger): Orphans {
   const endAll = async (connection: OwnConnection): Promise<void> => {
     for (let session = orphans.pop(); session !== undefined; session = orphans.pop()) {
       try {
-        // A session that waits for a synchronous standby is not ended, because that would make its commit
-        // visible before it is replicated.
         await tryRun(
           connection,
           `select pg_terminate_backend(pid)::text from ${activityAsLogin('$1::integer')}
-          where ${sessionStart} = $2 and wait_event is distinct from 'SyncRep'`,
+          where ${sessionStart} = $2 and ${commitIsUnderWay} is not true`,
           session,
         )
       } catch (error) {

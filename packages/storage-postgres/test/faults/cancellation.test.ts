@@ -135,6 +135,59 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
     expect(await count("orders where id = 'queued'")).toBe(0)
   })
 
+  /** Lets the commit of a row time out while its deferred check waits for a row in the table `approvals`. */
+  async function timeOutCommit(scope: AsyncDisposableStack, isCommitHeld: () => Promise<unknown>) {
+    await admin.query(`create table imports (id text);
+      create function approve() returns trigger language plpgsql as $$
+      begin while not exists (select from approvals) loop perform pg_sleep(0.02); end loop; return null; end $$;
+      create constraint trigger approve after insert on imports initially deferred for each row execute function approve()`)
+    const clock = manualClock()
+    const pool = scope.adopt(new pg.Pool(place()), (one) => one.end())
+    const storage = scope.use(postgresStorage({ pool, listen: false, clock, logger: silentLogger }))
+    const failed = storage
+      .transaction((transaction) => transaction.query("insert into imports values ('large')"))
+      .catch(asValue)
+    await isCommitHeld()
+    await clock.advance(timeoutMs)
+    expect(await failed).toMatchObject(unavailable)
+    return pool
+  }
+
+  async function createApprovals(scope: AsyncDisposableStack): Promise<void> {
+    await admin.query('create table approvals (id text)')
+    scope.defer(async () => {
+      await admin.query('drop table approvals, imports; drop function approve')
+    })
+  }
+
+  it('is not cancelled while it commits for the application and checks deferred constraints', async () => {
+    await using scope = new AsyncDisposableStack()
+    await createApprovals(scope)
+    const pool = await timeOutCommit(scope, () =>
+      until(async () => (await sessions("wait_event = 'PgSleep'")) === 1),
+    )
+    let checks = 0
+    pool.on('release', () => (checks += 1))
+    await until(async () => checks >= 3 || (await sessions("query = 'commit' and state = 'active'")) === 0)
+
+    await admin.query("insert into approvals values ('yes')")
+    await until(() => pool.totalCount === pool.idleCount)
+    expect(await count('imports')).toBe(1)
+  })
+
+  it('is cancelled while it commits for the application and waits for a lock', async () => {
+    await using scope = new AsyncDisposableStack()
+    await createApprovals(scope)
+    await admin.query("insert into approvals values ('yes')")
+    {
+      await using locked = new AsyncDisposableStack()
+      locked.use(await lock('approvals'))
+      await timeOutCommit(scope, untilBlocked)
+      await until(async () => (await sessions("wait_event_type = 'Lock'")) === 0)
+    }
+    expect(await count('imports')).toBe(0)
+  })
+
   it('is not cancelled while it commits for the application and waits for a standby', async () => {
     const requireStandby = async (name: string): Promise<void> => {
       await admin.query(`alter system set synchronous_standby_names = '${name}'`)
