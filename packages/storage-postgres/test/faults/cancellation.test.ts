@@ -42,6 +42,7 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
       await startPostgresNode({ settings: { ...settings, unix_socket_directories: socketDirectory } }),
     )
     admin = resources.adopt(new pg.Pool({ connectionString: node.url }), (pool) => pool.end())
+    admin.on('error', () => undefined)
     await using storage = postgresStorage({ connection: node.url, listen: false })
     await storage.schema.migrate()
     await admin.query('create table orders (id text)')
@@ -193,7 +194,6 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
       await admin.query(`alter system set synchronous_standby_names = '${name}'`)
       await node.restart()
     }
-    admin.on('error', () => undefined)
     await requireStandby('absent')
     const clock = manualClock()
     await using scope = new AsyncDisposableStack()
