@@ -50,7 +50,10 @@ export interface Bus<TTransaction> extends Host {
  * releases add no required members to this type, so your implementation keeps compiling.
  */
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
-  /** The storage that the bus works on. With the option `service`, that is the service's own part of the given storage. */
+  /**
+   * The storage that the bus uses. If the option `service` is set, this is the storage of that service, which the bus
+   * derives from its option `storage`, and which is separate from the storage of other services.
+   */
   readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
@@ -78,7 +81,9 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   drain(timeoutMs?: number): Promise<Backlog>
   /** Returns the objects that `service` needs on the broker, for use in infrastructure code. Does not connect. */
   topology(): readonly TopologyResource[]
-  /** Runs only the first step of `start`, which prepares the storage, so that messages can be sent before handlers run. */
+  /**
+   * Prepares the storage, as `start` does first, but starts no handlers. Use it to send messages before handlers run.
+   */
   prepare(): Promise<void>
   /**
    * Stops receiving and lets running handlers finish, while sending and publishing continue until `stop`. For frameworks
@@ -93,7 +98,9 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
  * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, this type
  * accepts a bus on any storage. Minor releases add members, so type a fake as {@link LiteBus}, or as a `Pick` of this type.
  */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
+// The default is `any` because a bus both accepts transactions (in `send`) and hands them out (in `transaction`).
+// With `unknown`, a bus with a concrete transaction type would therefore not be assignable to `MessageBus`.
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 export interface MessageBus<TTransaction = any>
   extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
   /**
@@ -108,9 +115,9 @@ export interface MessageBus<TTransaction = any>
    *
    * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
    */
-  // The type is written as a method and then extracted with `['find']`, because TypeScript checks the
-  // parameters of methods less strictly. An implementation whose `id` is only a `string` is therefore accepted
-  // too.
+  // The type is written as a method and then extracted with `['find']`, because TypeScript checks the parameters of
+  // methods less strictly. This lets an implementation of `jobOf` declare its parameter as `id: string`, although the
+  // type here is `string | JobKey`.
   readonly jobOf: {
     find<TResult>(contract: JobContract<unknown, TResult, unknown, never>, id: string | JobKey): Job<TResult>
   }['find']

@@ -49,8 +49,9 @@ export interface Task {
 }
 
 /**
- * The period for tasks that poll the storage. A task with exactly this period shares its timer with the polls
- * of the worker and the relay, so that the storage can answer all of these polls with one statement.
+ * The period for tasks that poll the storage. A task with exactly this period wakes at the same moment as the polls
+ * of the worker and the relay (see `pollingClock`). Because these polls then arrive together, the storage can combine
+ * them into one statement.
  */
 export const tickMs = 1000
 const longestRetryMs = 60_000

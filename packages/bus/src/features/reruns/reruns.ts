@@ -7,21 +7,22 @@
  * message.
  *
  * Terms.
- * - A rerun is one request of an operator, identified by a `rerunId`. It leaves each original inbox row as it
- *   is, apart from a link, and inserts a copy: a new row with the same payload and the `rerunId`.
- * - `sends` is the operator's list of the contracts that the copies may send (`--send`). A message of any
- *   other contract is withheld: it is not stored, and its sender gets the receipt `alreadySent`. A rerun
- *   without a list withholds nothing, and its sends are deduplicated as in a retry.
- * - The scope holds the list, and the counts of withheld messages, while the handler of one copy runs.
+ * - A rerun is one request of an operator, identified by a `rerunId`. For each original inbox row, it inserts a copy:
+ *   a new row with the same payload and the `rerunId`. The original row only gets a link to its copy.
+ * - `sends` is the operator's list of the contracts that the copies may send (`--send`). A message of any other
+ *   contract is withheld: it is not stored, and its sender gets the receipt `alreadySent`. A rerun without a list
+ *   withholds nothing, and its sends are deduplicated as in a retry.
+ * - A scope (`RerunScope`) is an object that applies while the handler of one copy runs. It holds the `sends` list,
+ *   and counts the withheld messages.
  *
  * This file creates the scope, and stores its counts. `send/rerun-sends.ts` applies the scope to each send. A
  * workflow can also be rerun from a step; `features/steps/reruns.ts` then gives a scope to each step that
  * repeats.
  *
- * Invariant. While a scope applies, only the listed contracts are sent, whether through the context or
- * through the bus. The ids that are derived for sends through the context include the `rerunId`, so they
- * differ from those of the original run, but are the same in each attempt of the copy. (A send with its own
- * `messageId` or idempotency key is still a duplicate of the original.)
+ * Invariant. While a scope applies, only the listed contracts are sent, whether the handler calls `context.send` or
+ * `bus.send`. The ids that are derived for `context.send` include the `rerunId`, so they differ from those of the
+ * original run, but are the same in each attempt of the copy. (A send with its own `messageId` or idempotency key is
+ * still a duplicate of the original.)
  *
  * Example. The handler of row 17 has sent `invoice` with a wrong tax, and `email`. After the fix, an operator
  * runs `litebus rerun --send invoice`, which inserts the copy as row 90. Its handler sends both contracts

@@ -15,8 +15,11 @@ import {
 } from './recorded-times.ts'
 
 /**
- * For this long after its creation, a bus deletes messages as cautiously as a short-lived script does. A bus
- * counts as a script once `drain` is called, and a new bus may just not have reached that call yet.
+ * For this long after its creation, a bus is treated as a short-lived script when it deletes old messages. A script
+ * is recognized by its call of `drain`, but a new bus may be a script that has not called `drain` yet.
+ *
+ * The difference matters if another bus has recorded that retention is off. A script without retention options then
+ * deletes nothing, whereas a long-running bus applies the default retention times.
  */
 const scriptMs = 60_000
 

@@ -66,8 +66,8 @@ export async function runAttempts<TTransaction>(
       await parts.checkCancellation()
     }
     if (isAborted(call)) await rejectionOf(call)
-    // With `storeAttemptFirst`, an attempt is logged before its work starts. So if the last logged attempt
-    // has no end time, that attempt was cut short by a crash, a stop or a lost lease.
+    // With `storeAttemptFirst`, an attempt is stored in the step's `attemptLog` before its work starts. So if the
+    // last entry of `attemptLog` has no end time, that attempt was cut short by a crash, a stop or a lost lease.
     const last = step.attemptLog?.at(-1)
     const lost = last?.endedAt === undefined ? last : undefined
     const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)
@@ -209,9 +209,9 @@ async function tryAttempt<TTransaction>(
     return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)
   } catch (error) {
     if (error instanceof StepResult) {
-      // The store records each call of the timer methods `schedule` and `cancel`, and ignores the same call in
-      // a retry. After `postpone`, however, the next attempt continues the work instead of repeating it, and
-      // its timer calls have to take effect. So the records of this attempt's timer calls are deleted.
+      // The store records each call of the timer methods `schedule` and `cancel`, and ignores the same call when a
+      // retry repeats it. If the step has returned `postpone`, however, its next execution is not a retry, and its
+      // calls of `schedule` and `cancel` have to take effect. So the records that this attempt has left are deleted.
       const calls = 'isPostponed' in error.result ? entered.flatMap(timerCallsOf) : []
       if (calls.length > 0) await parts.reach(parts.forgetTimerCalls(calls))
       return { result: error.result }

@@ -14,8 +14,8 @@ export interface Wait {
   /** The time at which the wait ends. */
   readonly dueAt: number
   /**
-   * The time at which the awaited event happened: the signal was sent, or the last child ended. Waits that have
-   * this field end first, in the order of this time. Waits that have only a `dueAt` end after them.
+   * The time at which the awaited signal was sent, or at which the last awaited child ended. If several waits can
+   * end, the run first ends the waits with a `happenedAt`, earliest first, and then the waits with only a `dueAt`.
    */
   readonly happenedAt?: number
   /**
@@ -25,8 +25,9 @@ export interface Wait {
    */
   readonly polls?: boolean
   /**
-   * If true, the run ends at this wait even if the wait is already due. The next attempt of the step then
-   * needs a new lease, so the limits of the group apply to each attempt.
+   * If true, the run ends at this wait even if the wait is already due. This is set for the backoff between two
+   * attempts of a step. The message then has to be leased again for the next attempt. The concurrency and rate limits
+   * of the group are checked at each lease, so they apply to each attempt.
    *
    * The flag has no effect while the run has to stay alive for another reason, such as a running step.
    */
@@ -71,8 +72,8 @@ export interface Call extends Omit<CallTerms, 'isReplay'> {
    */
   isReplay: boolean
   /**
-   * True if the call must not start, because a parallel branch has made it after the workflow's function had
-   * ended. Steps, calls with a stored outcome, and calls with `mustFinish: true` are never dropped in this way.
+   * True if the call must not start, because the workflow's function had already ended when a parallel branch made
+   * the call. Always false for steps, for calls with a stored outcome, and for calls with `mustFinish: true`.
    */
   readonly isDropped: boolean
   /**
@@ -96,7 +97,9 @@ export function isAborted({ abortedBy }: Call): boolean {
 }
 
 /**
- * Waits without a deadline until the run handles the abort of this call, and then rejects with `Aborted`.
+ * Rejects with `Aborted`, for a call that is aborted. It does not throw at once, because the run decides when an
+ * aborted call may reject: after a cancellation, for example, the running steps have to end first. Until then, the
+ * call waits without a deadline.
  */
 export async function rejectionOf({ waitFor }: Call): Promise<never> {
   for (;;) await waitFor({ dueAt: Infinity })

@@ -40,8 +40,8 @@ export function createCancellations(
     }
   })
   const checkAll = async (): Promise<void> => {
-    // A failure is ignored here: the processor reports the outage, and the next call of the workflow checks
-    // again.
+    // A failed read is ignored here, because the inbox worker already reports an outage of the store. No cancellation
+    // is lost: a workflow checks for one again before it starts its next step or other call.
     if (watchers.size > 0) await read([...watchers].map(({ id }) => id)).catch(() => undefined)
   }
   const poll = (): void => {

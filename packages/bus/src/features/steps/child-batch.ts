@@ -1,10 +1,10 @@
 /*
- * Handles child jobs that exist before their step has sent them.
+ * Handles the case that a step sends child jobs, and the store already has jobs with the same ids.
  *
  * The ids of children are derived from the id of their parent. If a parent is purged and then sent again, its
- * children get the same ids as before, so the store reports them as duplicates. The purge has cancelled the
- * children that were unfinished at that time. In place of each cancelled child, the parent sends a new child
- * with another id. The parent adopts every other existing child.
+ * children get the same ids as before, so the store reports them as duplicates. The purge has cancelled the children
+ * that were unfinished at that time. In place of each cancelled child, the parent sends a new child with another id.
+ * The parent treats every other existing child as if it had just sent that child.
  */
 import { InvalidOperationError, type SendReceipt } from '@litebus/core'
 import type { JobRecord } from '@litebus/core/adapter'
@@ -18,8 +18,9 @@ interface Entry {
 export class ChildBatch {
   /**
    * The entries to send. When a cancelled child is replaced, its entry stays in this list, and a new entry is
-   * appended. The reason is that the ids of children with equal payloads are derived from their count: first,
-   * second, and so on. Removing an entry would change the ids of the later children with the same payload.
+   * appended. The reason is that children with equal payloads are numbered in the order of this list, and the id of
+   * each is derived from its number. Removing an entry would renumber the later children with the same payload, and
+   * so change their ids.
    */
   readonly entries: Entry[]
   /** For each child, the index of its current entry in `entries`. */

@@ -17,9 +17,9 @@ export function hasResult(end: ChildEnd | null | undefined): end is Result {
 }
 
 /**
- * Adds the field `accepted` to the result of a child, which records what the result's schema has returned for
- * it. Returns the argument `end` unchanged if that field is already present, if the contract has no schema
- * for results, or if this instance cannot decode the result.
+ * Decodes a child's result with the contract's `result` schema, and records the schema's output in the field
+ * `accepted`. Returns `end` unchanged if that field is already present, if the contract has no `result` schema, or if
+ * the result cannot be decoded, for example because it has a newer version than `contract`.
  */
 export async function withAccepted(
   contract: MessageContract<unknown>,

@@ -66,12 +66,12 @@ export async function runChildren<TTransaction>(
       if (areCancelled) await awaitCleanup(parts, unfinished)
       else areCancelled = await awaitChange(parts, record, unfinished)
     } else {
-      // All children have ended. Before the step stores its outcome, `waitFor` lets another call go first if
-      // that call's signal was sent earlier, or its children ended earlier. This decides the order in which the
-      // function gets the outcomes.
+      // All children have ended. Other calls of the workflow may be ready too, and the function has to get the
+      // outcomes in the order in which they happened. So `waitFor` delays this step while another call has an earlier
+      // `happenedAt`, for example a `receive` whose signal was sent before the last of these children ended.
       //
-      // With `hasFailures`, the step has ended once before, and is only reading its failed children again after
-      // a redrive. Such a step keeps its former place in that order, so it does not wait.
+      // This wait is skipped if `hasFailures` is set. The step has then ended once before, and is only reading its
+      // failed children again after a redrive, so it keeps its former place in the order of outcomes.
       if (record.hasFailures !== true) {
         await checkCancellation()
         await call.waitFor({ dueAt: 0, happenedAt, onAbort: 'ignore' })
@@ -90,8 +90,8 @@ export async function runChildren<TTransaction>(
 }
 
 /**
- * Sends the children in the same transaction as the step that lists them, so that a cancellation of the
- * parent finds them all.
+ * Sends the children, and stores the step's record with their ids. Both happen in one transaction, so that a
+ * cancellation of the parent finds every child in that record.
  */
 async function sendChildren<TTransaction>(
   parts: Parts<TTransaction>,
@@ -260,8 +260,8 @@ async function readEnds<TTransaction>(
   { name, hasFailures, children = [] }: StepRecord,
   ends: ChildEnds['ends'],
 ): Promise<{ readonly unfinished: readonly string[]; readonly happenedAt: number }> {
-  // If an operator reruns the workflow from this step, all children are read, since a child may have a new
-  // result from a rerun of its own.
+  // If an operator reruns the workflow from this step, even the children that already have a result are read again.
+  // The operator may have rerun such a child separately, which gives that child a new result.
   const readsAll = hasFailures === true && log.repeated.has(name)
   const open = [...children.entries()].filter(([index]) => readsAll || !hasResult(ends[index]))
   const unfinished: string[] = []
@@ -287,7 +287,9 @@ async function readEnds<TTransaction>(
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         const [former, version] = [ends[index], record.resultVersion]
-        // An unchanged result keeps its entry, which includes the recorded output of its schema.
+        // Replace the child's entry in `ends` only if its result has changed. The old entry may have the field
+        // `accepted`, which records what the `result` schema returned at the first read, and a new entry would lose
+        // it.
         if (!hasResult(former) || former.text !== text || former.version !== version)
           ends[index] = { text, version }
         length += text.length
@@ -295,9 +297,9 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // `happenedAt` is still 0 if no child had ended when `measureChildren` ran, although `jobs.read` may have
-  // found them ended just afterwards. The largest number then stands in for the unknown end time, so that this
-  // step is ordered after all calls whose signal or children have a known time.
+  // `happenedAt` is the time at which the last child ended. It is still 0 if all children ended only between the
+  // calls of `measureChildren` and `jobs.read`. The largest number then stands in for the unknown time. The run ends
+  // waits in the order of their `happenedAt`, so this step comes after every wait with a known time.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

@@ -9,7 +9,10 @@ import {
 import { isRetryOrReject } from '@litebus/core/internal'
 import type { RunParts, StepRules } from './run-parts.ts'
 
-/** How often the running step is recorded. A run that ends sooner needs no such write. */
+/**
+ * The interval at which a run writes the name of its running step to the store, if that name has changed. A run that
+ * is shorter than this interval never writes a running step.
+ */
 const checkMs = 1000
 const maxNameLength = 1000
 

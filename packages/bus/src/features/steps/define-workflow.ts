@@ -48,12 +48,12 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly onCancel?: 'throw' | 'stop'
   /**
-   * What a job does if, after a change to the code, the function no longer calls a step that the job has
-   * stored. With `warn`, the job logs a warning and continues. With `wait`, the job waits until you deploy a
-   * release that calls the step again.
+   * What a job does if a change to the code has removed a step that the job has already stored. With `warn`, the job
+   * logs a warning and continues. With `wait`, the job waits until you deploy a release that calls the step again.
    *
-   * Do not choose `wait` if the order of the function's calls depends on an `await` outside a step, for example
-   * on a concurrency limiter. The order can then differ between runs, which looks like a change to the code.
+   * Do not choose `wait` if the order of the function's calls depends on an `await` outside a step. For example, a
+   * concurrency limiter starts its next step when an earlier step finishes, and that timing differs between runs. The
+   * function can then make its calls in another order than before, which looks like a change to the code.
    *
    * @defaultValue 'warn'
    */

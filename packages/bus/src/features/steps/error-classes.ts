@@ -40,9 +40,11 @@ export function listedClasses(errors: ErrorClasses): readonly ErrorClass[] {
 }
 
 /**
- * Returns the names of a value's class and base classes, except `Object`. A class that is not in `listed` is
- * also left out if a different class in `listed` has the same name, so that the error is not restored with the
- * wrong class.
+ * Returns the names of a value's class and base classes, except `Object`.
+ *
+ * An unlisted class is left out if it has the same name as a class in `listed`. For example, if `listed` has the
+ * application's `TimeoutError`, and a library throws its own `TimeoutError`, that name is not returned. Otherwise the
+ * library's error would later be restored as an instance of the application's class.
  */
 export function classNamesOf(thrown: unknown, listed: readonly ErrorClass[] = []): string[] {
   const names: string[] = []

@@ -18,24 +18,25 @@ export type Named = <T>(
   work: (step: NewStep, call: Call) => Promise<StepOutcome<T>>,
   options?: unknown,
   /**
-   * Called before an abort of the call is stored, even if `work` was never called. If this callback returns
-   * an outcome, the call gets that outcome instead of the abort.
+   * Gives an aborted call a last chance to end normally. `receive` uses this to take a signal that has already
+   * arrived. The callback runs before the abort is stored, even if `work` has never started. If it returns an
+   * outcome, that outcome replaces the abort.
    */
   beforeAbort?: (step: NewStep, call: Call) => Promise<StepOutcome<T> | undefined>,
 ) => Promise<T>
 
 /**
- * Creates the function that `step`, `sleep` and the other methods of a workflow's context use to start a call.
- * That function checks the step name, and handles an abort of the call. If the call has no stored outcome, it
- * is also held back until the workflow has received the outcomes that earlier runs have stored.
+ * Creates the {@link Named} function, through which the methods of a workflow's context (`step`, `sleep` and so on)
+ * start their calls. That function checks the step name, and handles an abort of the call. It also holds back a call
+ * without a stored outcome until the workflow has received the outcomes that earlier runs have stored.
  */
 export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,
   rules: StepRules<TTransaction>,
 ): Named {
   return (given, kind, work, options, beforeAbort) => {
-    // Steps cannot be nested, because the outer step could never finish if the inner one had to wait. The
-    // error is thrown into the outer step's work, and ends the run from there.
+    // Steps cannot be nested. If the inner call had to wait, the run would have to end, but a run cannot end while
+    // the outer step is still running. The error is thrown into the outer step's work, and ends the run from there.
     if (isInStep(context))
       throw invalidStep(
         `expected the step "${given}" in the handler, found it inside another step; move it out`,

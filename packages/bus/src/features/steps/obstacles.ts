@@ -24,15 +24,19 @@ export interface Obstacles extends Pick<
    */
   readonly unavailable: (error: unknown) => RunEnd
   /**
-   * Called if the engine has ended a run too early. That happens if the workflow's function was awaiting
-   * something outside a step, such as a `fetch`, and continues after its message has been postponed.
+   * Called if a run turns out to have ended too early. The engine cannot see an `await` outside a step, such as a
+   * `fetch`, so it may end the run and postpone the message while that `fetch` is pending. It notices the mistake
+   * when the workflow's function continues afterwards.
    *
-   * Makes the message due again, and remembers `grace` for the message's next run in this process. `grace` is
-   * extra time for which that run stays alive, so that the awaited work can finish. `run.ts` has an example.
+   * Makes the message due again, and remembers `grace` for the message's next run in this process. `grace` is extra
+   * time for which that run stays alive, so that the awaited work can finish. `run.ts` has an example.
    */
   readonly onLate: (grace: Grace) => void
   readonly grace: Grace | undefined
-  /** Postpones a job that is locked by the open transaction of a signal's sender. */
+  /**
+   * Postpones a job that another transaction has locked. A transaction that sends a signal to a job holds a lock on
+   * that job until it commits or rolls back.
+   */
   readonly locked: () => RunEnd
   /** Postpones a job until an instance has this later revision of the workflow. */
   readonly needsRevision: (revision: number) => RunEnd

@@ -1,6 +1,7 @@
 /*
- * Loads the steps of a message at the start of a run. For a workflow, the statement that loads the steps also
- * records options such as `revision` and `onCancel`, and what the schema has returned for the payload.
+ * Loads the steps of a message at the start of a run. For a workflow, the SQL statement that loads the steps also
+ * records two things: options such as `revision` and `onCancel`, and the output of the contract's validation schema
+ * for the payload.
  */
 import type { HandlerContext } from '@litebus/core'
 import type { Lease, OpenedJob, StepRecord, WorkflowTerms } from '@litebus/core/adapter'
@@ -21,8 +22,8 @@ export interface Job extends Omit<OpenedJob, 'accepted'> {
   /** The key that encrypts the values that this run stores. */
   readonly key: DataKey | undefined
   /**
-   * What the schema returned for the payload in the first run. Later runs reuse the defaults that it
-   * generated.
+   * What the contract's validation schema returned for the payload in the first run. If that schema generated
+   * defaults, such as a random id, later runs reuse those values.
    */
   readonly accepted: Accepted
 }
@@ -33,8 +34,8 @@ interface Opening<TTransaction> {
   readonly lease: Lease
   readonly context: HandlerContext
   /**
-   * The options of the workflow, and the host that provides the message's payload. Undefined for a resumable
-   * handler, for which opening a job only reads the steps.
+   * `terms` has the options of the workflow. `host` comes from the inbox worker, and provides the message's payload.
+   * Undefined for a resumable handler, for which opening a job only reads the steps.
    */
   readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost } | undefined
 }

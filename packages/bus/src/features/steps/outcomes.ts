@@ -106,7 +106,7 @@ export class Outcomes {
     return this.#rejected.get(error)?.promise.isAwaited === true
   }
 
-  /** Whether this call has both failed and been awaited more than once by the function. */
+  /** True if this call has failed, and the function has awaited the call's promise in more than one place. */
   isShared(name: string): boolean {
     return [...this.#rejected.values()].some((call) => call.name === name && call.promise.isShared)
   }

@@ -36,8 +36,9 @@ export function receiveMethod<TTransaction>(
   /** The latest `receive` call for each signal name. */
   const waits = new Map<string, Call>()
   /**
-   * A `receive` with `last: true` takes an already stored signal even if the call is aborted. This is the
-   * promise of that work. Later calls of `receive` await it first, so that they do not take the same signal.
+   * Set when an aborted `receive` with `last: true` begins to take a signal that has already arrived. The promise
+   * resolves when that `receive` has finished taking the signal. Any other `receive` that starts in the meantime
+   * awaits the promise first, so that it does not take the same signal.
    */
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {
@@ -78,9 +79,9 @@ export function receiveMethod<TTransaction>(
         return outcome
       },
       options,
-      // Runs before an abort is stored. An aborted call with `last: true` still receives a signal that is
-      // already stored. Otherwise that signal would be lost: its sender has got the result `sent`, and no
-      // later call is expected to receive it.
+      // Runs when the call is aborted, before the abort is recorded. With `last: true`, the workflow declares that no
+      // later call will receive these signals. So if such a signal has already arrived, this call receives it despite
+      // the abort. Otherwise the signal would be lost, although `sendSignal` has told its sender that it was `sent`.
       async (step, call) => {
         if ((Object(options) as ReceiveOptions).last !== true) return undefined
         const choices = choicesOf(name, given)
@@ -145,9 +146,11 @@ async function awaitSignal<TTransaction>(
     parts
   const read = (): Promise<SignalRecord | undefined> => readSignal(parts, step.signals)
   /**
-   * Returns true if an uncommitted transaction is sending a signal to this job. For a `receive` with
-   * `last: true`, the check also closes the job to further signals with these names. Otherwise a signal could
-   * be accepted after this last `receive` has ended, and would never be read.
+   * Returns true if an uncommitted transaction is sending a signal to this job.
+   *
+   * For a `receive` with `last: true`, this function also makes the job refuse further signals with the names in
+   * `step.signals`. If the job kept accepting them, a signal could arrive after this last `receive` has ended, and
+   * would never be read.
    */
   const awaitsSender = async (): Promise<boolean> => {
     const isOpen = isLast
@@ -176,8 +179,8 @@ async function awaitSignal<TTransaction>(
 }
 
 /**
- * A received signal. `accepted` records what the schema returned for it at first, and with which version of
- * the contract.
+ * A received signal. `accepted` records the output of the contract's schema from the time when the signal was first
+ * received. `accepted.version` is the version that the contract had at that time.
  */
 interface ReceivedSignal extends StoredSignal {
   readonly accepted?: Accepted & { readonly version: number }

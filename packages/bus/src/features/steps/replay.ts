@@ -1,10 +1,11 @@
 /*
- * Holds back new work until the function has received all stored outcomes, because those outcomes may make
- * the function abort a call, or may reveal that the function's code has changed.
+ * Holds back new work until the workflow's function has received the outcomes that earlier runs have stored. There
+ * are two reasons. The function may react to a stored outcome by aborting a new call, for example the loser of a
+ * `Promise.race`. And its reaction may reveal that its code has changed.
  *
- * A stored step records in `follows` which outcome was delivered last before the step was called. An
- * unchanged function calls the step again right after that outcome. If that call does not come, the function
- * has changed.
+ * Changes are detected as follows. An outcome is delivered when the function's promise for it settles. Each stored
+ * step has a field `follows`, which names the call whose outcome was delivered just before the step was called. An
+ * unchanged function calls the step again right after that outcome. If it does not, the function has changed.
  */
 import type { StepRecord } from '@litebus/core/adapter'
 import type { Call } from './call.ts'
@@ -25,8 +26,8 @@ export interface Change {
 export class Replay {
   readonly #outcomes: Outcomes
   /**
-   * The stored steps that the function has yet to call. Each name maps to the name of the call whose outcome
-   * the step follows.
+   * The stored steps that the function has not called yet in this run. Maps the name of each step to its `follows`.
+   * For example, `ship` maps to `pay` if an earlier run called `ship` right after it got the outcome of `pay`.
    */
   readonly #uncalled: Map<string, string | undefined>
   readonly #held: { readonly call: Call; readonly start: () => void }[] = []
@@ -34,8 +35,8 @@ export class Replay {
   isActive: boolean
 
   /**
-   * The stored steps that began after the failure of a step that a redrive now retries. Each entry pairs one
-   * such later step with the failed step.
+   * Empty unless a redrive is retrying a failed step. It then lists the stored steps that began after that step had
+   * failed, each paired with the failed step.
    */
   readonly #afterFailure: readonly (readonly [step: StepRecord, failed: StepRecord])[]
 
@@ -108,13 +109,15 @@ export class Replay {
 }
 
 /**
- * Finds the stored steps that began after a failure that a redrive has cleared, and pairs each with the failed
- * step.
+ * If a redrive is retrying a failed step, finds the stored steps that began after the failure, and pairs each with
+ * the failed step.
  *
- * A redrive resets a failed step, but keeps its record. So a step without attempts, due time and end time is
- * such a failed step. If there are several, the one that failed first is used, which has the lowest `position`.
- * Another step counts as later if the outcome that preceded its start (`follows`) has a higher position than
- * the failure.
+ * A redrive keeps the record of a failed step, but clears its attempts, due time and end time. That is how the failed
+ * step is recognized. `position` numbers the outcomes in the order in which the function got them, so if several
+ * steps have failed, the lowest `position` marks the first failure, and that one is used.
+ *
+ * For example, `ship` failed at position 3, `notify` ended at position 4, and the function then called `refund`. The
+ * field `follows` of `refund` names `notify`, whose position is above 3, so `refund` is returned.
  */
 function stepsAfterReopenedFailure(steps: readonly StepRecord[]): (readonly [StepRecord, StepRecord])[] {
   const reopened = steps.filter(

@@ -9,11 +9,11 @@ import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
 /**
- * Returns the limit on sends that the steps inherit from their message. A message has such a limit if a rerun
- * has created it, and the operator has listed the contracts that it may send (`sends`).
+ * Returns the `RerunScope` that the steps inherit from their message, which lists the contracts that they may send. A
+ * message has a scope if a rerun has created the message, and the operator has given such a list (`sends`).
  *
- * Returns undefined if the message has no limit. Also returns undefined if a later rerun from a step has
- * replaced the message's list (`overridesCopy`), since each repeated step then has its own list.
+ * Returns undefined if the message has no scope. Also returns undefined if `overridesCopy` is set. In that case, an
+ * operator has since rerun the workflow from a step, and the list of that second rerun replaces the message's list.
  */
 function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
@@ -21,8 +21,8 @@ function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>):
 }
 
 /**
- * Sets which contracts a step may send. A step that is repeated by a rerun with a `sends` list gets that
- * list. Any other step is limited only if the whole message is the copy of such a rerun.
+ * Sets which contracts a step may send. If a rerun with a `sends` list repeats this step, the step gets that list.
+ * Any other step inherits the list of its message. A message has a list only if a rerun with `sends` has created it.
  */
 export function limitSends<TTransaction>(
   parts: RunParts<TTransaction>,
@@ -33,8 +33,8 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // Here one rerun has both created this copy of the message and made the step repeat. The step shares the
-  // message's `RerunScope`, because only the withheld sends that are counted in that object are stored.
+  // Here the same rerun has created this copy of the message and made the step repeat. The step shares the message's
+  // `RerunScope`, because the counts of withheld sends are stored only from that object.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
@@ -60,13 +60,13 @@ export function closeSends(
 }
 
 /**
- * Handles a step with child jobs if a rerun withholds the contract of these jobs, so that no child is sent. The
- * step then returns the outcomes that its children had when the workflow last succeeded. A made-up outcome,
- * such as `cancelled`, could make the workflow run a compensation.
+ * Handles a `run` or `runAll` in a rerun that does not allow the contract of the child jobs to be sent. No child is
+ * sent in that case, but the step still needs outcomes. It gets the outcomes that its children had when the workflow
+ * last succeeded. Inventing an outcome instead, such as `cancelled`, could make the workflow run a compensation.
  *
- * Returns undefined if the contract is not withheld. Otherwise resolves with a function that builds the
- * finished step. That function takes the ids of the withheld children, and looks up their former outcomes by
- * these ids.
+ * Returns undefined if the children may be sent. Otherwise loads the steps of the original message, and resolves with
+ * a function. Call that function with the ids of the withheld children. It looks up their former outcomes, and
+ * returns the finished step.
  */
 export function formerChildren<TTransaction>(
   parts: RunParts<TTransaction>,

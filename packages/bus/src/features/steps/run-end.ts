@@ -18,7 +18,10 @@ export class RunEnd extends Error {
     return new RunEnd(() => postpone({ afterMs }))
   }
 
-  /** Makes the message a dead letter, for faults where a retry would only repeat effects. */
+  /**
+   * Makes the message a dead letter at once. This is for faults that a retry cannot fix: the retry would repeat side
+   * effects, and then fail in the same way.
+   */
   static rejected(code: string, reason: string): RunEnd {
     return new RunEnd(() => reject({ code, reason }))
   }

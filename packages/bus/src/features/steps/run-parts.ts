@@ -9,7 +9,7 @@ import type { NewStep, StepLog } from './step-log.ts'
 import type { StepTelemetry } from './step-telemetry.ts'
 import type { OpenTransaction, StepContext } from './types.ts'
 
-/** What a workflow or resumable handler passes to the bus to run for one message. */
+/** The arguments with which the bus runs a workflow or resumable handler for one message. */
 export interface WorkflowCall<TTransaction> {
   /** The payload of the message. */
   readonly message: unknown
@@ -17,8 +17,8 @@ export interface WorkflowCall<TTransaction> {
   readonly handle: (message: unknown, context: object) => unknown
   readonly open: OpenTransaction<TTransaction> | undefined
   /**
-   * Whether a call of `bus.send` inside a step counts as a send of that step, like a call on the step's
-   * context.
+   * Whether `bus.send` inside a step behaves like `send` on the step's context. If so, the id of the message is
+   * derived from the step, so a retry of the step does not send the message twice.
    */
   readonly hasBusSends: boolean | undefined
   readonly errors: readonly ErrorClass[] | undefined
@@ -28,12 +28,12 @@ export interface WorkflowCall<TTransaction> {
 /** Runs the workflows and resumable handlers of one bus. */
 export interface Steps<TTransaction> {
   /**
-   * Runs a handler's function once, on the stored steps of its message. `context` may be a copy that a
-   * wrapper of the handler has made.
+   * Calls a handler's function once. Steps that earlier runs have stored for the message return their stored
+   * outcomes. `context` may be a copy that a wrapper of the handler has made.
    *
-   * A resumable handler, the deprecated predecessor of a workflow, follows different {@link StepRules}, and
-   * passes a function that creates them as `earlierRules`. A job that a workflow has already run keeps the
-   * rules of workflows, so `earlierRules` is ignored for such a job.
+   * A resumable handler, the deprecated predecessor of a workflow, follows different {@link StepRules}, and passes a
+   * function that creates them as `earlierRules`. `earlierRules` is ignored if a workflow has already run the job,
+   * for example before a deployment was rolled back. Such a job keeps the rules of workflows.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -85,13 +85,14 @@ export interface RunParts<TTransaction> {
    */
   readonly checkCancellation: () => Promise<void> | undefined
   /**
-   * Cancels the unfinished children of one step or, without `step`, of all steps. If `waits` is true, a child
-   * that is running ends only after its current attempt.
+   * Cancels the unfinished children of one step or, without `step`, of all steps. If `waits` is true, a running child
+   * is told to stop, but counts as unfinished until its current attempt has ended, so that the parent can wait for
+   * it. Otherwise the store does not wait for that attempt.
    */
   readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
   /** Runs `work`, and calls `onLost` if a `bus.transaction` within it loses its connection. */
   readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
-  /** Whether the storage fails to answer now. */
+  /** Probes the storage, and resolves with true if the probe fails. */
   readonly isStorageDown: () => Promise<boolean>
   /**
    * Returns true if the job `id` must keep waiting although its timeout was due at `dueAt`. That happens after
@@ -99,19 +100,23 @@ export interface RunParts<TTransaction> {
    * awaited signal.
    */
   readonly holdsTimeout: (id: string, dueAt: number) => Promise<boolean>
-  /** Records for operators whether a wait cannot end because the sender of a signal has not committed yet. */
+  /**
+   * Records for operators why a `receive` of the job `id` is still waiting. `isOpen` is true while an uncommitted
+   * transaction is sending a signal to the job, and false once there is no such transaction.
+   */
   readonly recordSender: (id: string, isOpen: boolean) => void
   /** Records for operators at which step the job is running, waiting or has failed. */
   readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
   /**
-   * Deletes the store's records of these calls of the timer methods `schedule` and `cancel`. While such a
-   * record exists, the store ignores a repeat of the call.
+   * The store records each use of the timer methods `schedule` and `cancel` under an id, so that it can ignore a
+   * repeat. This deletes the records with the given ids, so that a repeat takes effect.
    */
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
   /** Reads and decrypts the steps of another inbox row. */
   readonly stepsOf: (id: string) => Promise<readonly StepRecord[]>
   /**
-   * Returns a `RunEnd` that postpones the message until an instance knows this later version of a contract.
+   * Returns a `RunEnd` for a signal or child result whose contract `version` is newer than this instance knows. It
+   * postpones the message until an instance with that version runs it.
    */
   readonly needsVersion: (contractName: string, version: number) => RunEnd
   readonly warn: (text: string, fields?: LogFields) => void
@@ -202,8 +207,8 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * True if this step has failed for good, and a redrive of the job would retry neither this step nor any
-   * other. A redrive retries a failed step only if `beforeStep` has not marked the failure as permanent.
+   * True if a redrive of the job would retry nothing. That is the case if this step has had its final failure, and
+   * `beforeStep` has marked every step failure of the job as permanent. A redrive retries only unmarked failures.
    *
    * @defaultValue false
    */

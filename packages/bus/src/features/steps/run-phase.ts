@@ -52,9 +52,11 @@ export function isOver({ name }: Phase): boolean {
 }
 
 /**
- * Returns the phase after an event. A parallel branch can continue after the function has ended, in the phase
- * `lingering`. If such a branch is interrupted or has to wait, the function's outcome is discarded, so that a
- * later run can finish that branch before the message ends.
+ * Returns the phase after an event.
+ *
+ * A parallel branch can continue after the function has ended, in the phase `lingering`. If such a branch is
+ * interrupted or has to wait, the function's outcome is discarded, and the message stays unfinished. A later run then
+ * calls the function again, and finishes the branch.
  */
 export function nextPhase(phase: Phase, event: RunEvent): Phase {
   const { name, outcome } = phase

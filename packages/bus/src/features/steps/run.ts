@@ -25,14 +25,16 @@
  *    the promises of this run never settle.
  *
  * Two rules adjust the times in 3 and 4:
- * - Head start. After an outage, several waits can be overdue. If all ended at once, a deadline would beat
- *   work that would have finished in time. So the later waits keep their original distance from the first
- *   one, up to a minute, for as long as a step is running.
- * - Grace. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
- *   sleep, so it may end the run too early. Suppose that this happens after the function's second call, and
- *   that the `fetch` returns 300 ms later. The function then makes a third call, by which the engine notices
- *   its mistake, and wakes the message. The next run in this process gets a grace: after the second call, it
- *   stays alive for a second plus twice the observed delay, here 1600 ms, so that the third call is in time.
+ * - Head start. Suppose that one sleep is due at 10 s and is followed by a step, and that a second sleep is a
+ *   deadline at 30 s. After an outage, both are overdue. If both ended at once, the deadline would win, although the
+ *   step should have had 20 s. So the first sleep ends now, and the second is put off by those 20 s. This delay is at
+ *   most a minute, and applies only while a step is running.
+ * - Grace. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending sleep,
+ *   so it may end the run too early. Suppose that this happens after the function's second call, and that the `fetch`
+ *   returns 300 ms later. The function then makes a third call although its run is over. This shows the engine its
+ *   mistake, so it makes the message due again. The next run in this process gets a grace: after the second call, it
+ *   stays alive for a second plus twice the observed delay, here 1600 ms. That gives the `fetch` time to return, and
+ *   the function time to make its third call.
  *
  * Invariant. An outcome is stored before it is delivered, and every run delivers the outcomes in the order of
  * their positions. An unchanged function therefore takes the same path in each run, and each race has the
@@ -72,8 +74,8 @@ const changeGraceMs = 1000
  */
 export interface Grace {
   /**
-   * How many calls the function had made when the earlier run ended too early. The extra time ends as soon as
-   * the function makes more calls than this.
+   * How many calls the function had made when the earlier run was ended. Once the function makes one more call than
+   * this, it has got past the `await` outside a step, so the extra time ends.
    */
   readonly calls: number
   readonly forMs: number
@@ -145,8 +147,9 @@ export class WorkflowRun {
   /** Names of the calls that were still waiting when the run ended. */
   waitingSteps: readonly string[] = []
   /**
-   * Name of a call in a parallel branch that stays unfinished because the function has ended. A call that
-   * sets `mustFinish`, to either true or false, is not reported here.
+   * Name of a call that will never finish, because it belongs to a parallel branch and the function has ended. The
+   * name is used for a warning, which asks the developer to set `mustFinish`. So a call that already sets this
+   * option, to true or to false, is not reported here.
    */
   droppedStep: string | undefined
   /**
@@ -202,9 +205,9 @@ export class WorkflowRun {
   }
 
   /**
-   * Applies a cancellation of the job that was stored at the time `at`: aborts all current and future calls,
-   * except those with `mustFinish: true`. A call that waits for a signal or for children first reads the
-   * store again, because an event from before the cancellation still counts.
+   * Applies a cancellation of the job that was stored at the time `at`: aborts all current and future calls, except
+   * those with `mustFinish: true`. A call that waits for a signal or for children first reads the store again. If its
+   * signal was sent or its children ended before `at`, the call gets that outcome instead of the abort.
    */
   cancel(at: number): void {
     if (this.#cancellation.controller.signal.aborted || isOver(this.#phase)) return
@@ -232,8 +235,9 @@ export class WorkflowRun {
       this.#markNotRunning(call)
     }
     const interrupt = (error: unknown): void => {
-      // During a stop of the bus, the function gets no chance to catch this error. Reporting the stop in
-      // place of the error keeps the error from using up an attempt of the message.
+      // While the bus is stopping, a step's error may result from the stop, so it ends the run instead of being
+      // passed to the function. The run then throws the reason of the stop in place of `error`. The worker treats
+      // that reason as an interruption, whereas `error` would use up an attempt of the message.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
@@ -381,9 +385,9 @@ export class WorkflowRun {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
-    // A waiting call is resumed only if no call other than a step is running. A running `sleep`, `receive`,
-    // `run` or `runAll` is only reading or writing the store. It may find a signal or a finished child there,
-    // and that outcome has to be delivered first.
+    // Waiting calls are resumed only if every running call is a step. A running `sleep`, `receive`, `run` or `runAll`
+    // is only reading or writing the store, and may find a signal or a finished child there. That outcome has to be
+    // delivered before a wait ends, or a deadline could win against a signal that arrived in time.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
@@ -399,11 +403,11 @@ export class WorkflowRun {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // A stored step is missing, and the function may also have failed. There are two cases:
-    // - The error came from the function's own code. The other branches stop, and the message is retried as
-    //   usual.
-    // - The error came from a call (`failedStep` is set). Passing that error on would end the job for good,
-    //   before the other branches have run their steps. So the code below postpones the job as changed instead.
+    // The function has not called one of the stored steps. If the function has also failed, there are two cases:
+    // - The error came from the function's own code. The other branches stop, and the message is retried as usual.
+    // - The error came from a call (`failedStep` is set). Passing that error on would end the job for good, before
+    //   the other branches have run their steps. So the code below treats this as a change to the workflow's code,
+    //   and postpones the job until matching code is deployed.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false
@@ -477,8 +481,9 @@ export class WorkflowRun {
     const calls = [...this.#waiting].map(({ call }) => call)
     const [first] = waits
     this.waitingSteps = waits.map(({ call }) => call.name)
-    // An interrupted run, for example during a stop of the bus, does not store that a waiting call was aborted.
-    // So if there is such a call, the message is postponed by 0 ms, and the next run stores the abort at once.
+    // While the run is interrupted, for example by a stop of the bus, `#serveAbort` does nothing, so an aborted call
+    // may still be waiting. In that case, postpone the message by 0 ms, so that the next run handles the abort at
+    // once.
     if (this.isInterrupted && calls.some(isAborted))
       this.#dispatch({ type: 'waiting', end: RunEnd.postponed(0) })
     else if (first !== undefined)
@@ -510,7 +515,8 @@ export class WorkflowRun {
       graceMs > 0 ? graceMs : Infinity,
     )
     if (pollAt <= now) for (const wait of polling) this.#resume(wait, 'poll')
-    // The timer lasts at most a second, so that no long timer remains if a step hangs while the bus stops.
+    // The timer lasts at most a second. If a step hangs while the bus stops, nothing cancels the timer, and a long
+    // timer would keep the Node.js process from exiting.
     else if (delayMs < Infinity) this.#timer = clock.schedule(Math.min(delayMs, 1000), this.#scheduleTurn)
   }
 

@@ -52,7 +52,8 @@ export interface SignalOptions<TTransaction = unknown> {
   /**
    * Deduplicates the signal: a job accepts each key only once per signal contract.
    *
-   * @defaultValue in a handler or step, a key that is the same in each attempt; otherwise a new key
+   * @defaultValue a generated key. Inside a handler or step, that key is the same in each attempt, so a retry does
+   * not send the signal twice. Anywhere else, each call generates a new key.
    */
   readonly key?: string
   /** The tenant of the job. @defaultValue the tenant of the calling handler or step, or else none */

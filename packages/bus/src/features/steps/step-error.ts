@@ -13,7 +13,7 @@ const marker = Symbol.for('litebus.stepError')
  * that class in `errors`.
  */
 export interface StepError extends Error {
-  /** The name of the original error, or of its class if that name is only `Error`. */
+  /** The `name` of the original error. If that `name` is just `'Error'`, this is the name of the error's class. */
   readonly name: string
   /** The name of the step. */
   readonly step: string
@@ -48,9 +48,11 @@ export interface StoredFailure {
 }
 
 /**
- * Returns the final failures of a step. Such a step has no `endedAt`, and its `value` is a JSON array of
- * these failures. While the step waits for a retry, that value is an object `{ lastError }` instead, and the
- * result is empty.
+ * Returns the final failures that are stored in a step's record. There can be several, because a resumable handler
+ * may call a failed step again under the same name, and stores the failure of each call in the same record.
+ *
+ * The record of a failed step has no `endedAt`, and its `value` is a JSON array of the failures. While a step waits
+ * for a retry, its `value` is an object `{ lastError }` instead, and this function returns an empty array.
  */
 export function failuresOf(
   step: Pick<StepRecord, 'kind' | 'endedAt' | 'value'> | undefined,

@@ -35,9 +35,11 @@ export interface TransactionTerms {
    */
   readonly signal?: AbortSignal
   /**
-   * If true, two errors count as a failure of the step's work: the database has refused the commit, or the
-   * transaction was idle for too long. A commit can report an error although it has succeeded. That does no
-   * harm here, because the step is then stored as finished, and the store refuses to save a failure for it.
+   * Decides what happens if the database refuses the commit, or if the transaction was idle for too long. If true,
+   * these two errors count as a failure of the step's work. Otherwise they end the run.
+   *
+   * A commit can report an error although it has succeeded, and the step would then wrongly count as failed. That
+   * does no harm: the commit has stored the step as finished, so the store refuses to save a failure for it.
    */
   readonly failsWithCommit?: boolean
 }
@@ -65,8 +67,8 @@ interface LogParts<TTransaction> {
 }
 
 /**
- * The stored steps of one message, as one run reads and writes them. Its methods pass on the errors of the
- * application's work, and throw a {@link RunEnd} for any other error.
+ * Reads and writes the stored steps of one message during one run. If the application's work throws, the methods of
+ * this class rethrow that error unchanged. They turn any other error into a {@link RunEnd}.
  */
 export class StepLog<TTransaction> {
   readonly #parts: LogParts<TTransaction>
@@ -145,8 +147,8 @@ export class StepLog<TTransaction> {
    * this one is written.
    */
   expectOutcome(name: string): number {
-    // After a redrive, a step with failed children reads their results again. The step keeps its position in
-    // the order of outcomes, so that a race has the same winner as before.
+    // After a redrive, a step with failed children reads their results again. The step keeps its position in the
+    // order of outcomes, so that a `Promise.race` in the workflow has the same winner as before.
     const stored = this.find(name)
     const position = stored?.hasFailures === true ? stored.position : this.nextPosition()
     this.#parts.onOutcome(name, position)
@@ -206,7 +208,7 @@ export class StepLog<TTransaction> {
     const prepare = async (transaction: TTransaction): Promise<StepRecord> => {
       // The run may have been interrupted while this step was waiting for a connection.
       if (signal.aborted || context.stopping.aborted) throw RunEnd.postponed(0)
-      // An ORM may retry its transaction and so call this function again, which resets the state.
+      // Reset `reached`, because an ORM may retry its transaction and so call `prepare` a second time.
       Object.assign(reached, { isOpen: true, hasFailed: false, record: undefined })
       announceCommit(transaction, committed.promise)
       const step = await work(transaction).catch(async (error: unknown) => {

@@ -6,8 +6,8 @@ import type { StepOutcome } from './call.ts'
 import type { NewStep, TransactionTerms } from './step-log.ts'
 
 /**
- * Calls the work of a step once, and stores its value. If `terms` is given, the work runs and its value is
- * stored in one transaction.
+ * Calls the work of a step once, and stores its value. `terms` is given for a transactional step, and has the options
+ * of its transaction. That one transaction then covers both the work and the write of the value.
  *
  * @throws the error of the work, a {@link StepResult}, or a {@link RunEnd} if the work is not at fault.
  */

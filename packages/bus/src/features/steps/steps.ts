@@ -40,7 +40,7 @@ import { createStepTelemetry } from './step-telemetry.ts'
 import type { StepContext } from './types.ts'
 import { workflowRules } from './workflow-rules.ts'
 
-/** A leased message that a handler with steps runs for. */
+/** The leased message for which a workflow or resumable handler is about to run. */
 interface Leased<TTransaction> {
   readonly store: CompleteSteps<TTransaction>
   readonly lease: Lease
@@ -114,9 +114,9 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // If this job is a child, and its parent cancels it, the cancellation aborts this separate signal instead
-    // of `context.signal`. The run can then still wait for its running steps, and enforce their timeouts. An
-    // abort of `context.signal` would end both.
+    // If this job is a child, and its parent cancels it, the cancellation aborts this separate signal instead of
+    // `context.signal`. The run can then still wait for its running steps, and enforce their timeouts. After an abort
+    // of `context.signal`, the run could do neither.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -168,9 +168,9 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // Once a step is stored with the field `writer`, only handlers with the option `acceptsSteps` can lease
-        // its message. A wrapper around this handler may have dropped that option. In that case `writer` is
-        // left out, because the handler could otherwise no longer lease its own message.
+        // `writer` records in each step which kind of handler has stored it. Once a message has such a step, only
+        // handlers with the option `acceptsSteps` can lease the message. If a wrapper around this handler has dropped
+        // that option, storing `writer` would lock the handler out of its own message, so the field is left out.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),

@@ -49,9 +49,12 @@ export interface ResumableContext<TTransaction = unknown> extends Omit<
   keyof MessageSender<TTransaction> | 'transaction'
 > {
   /**
-   * Runs `work` at least once, and stores its value as JSON of up to `maxMessageBytes`. If `work` throws, the
-   * handler gets a new `Error` that has the text, number and boolean fields of the original, but neither its
-   * class nor its nested objects. That failure is stored if the handler catches it and continues.
+   * Runs `work` at least once, and stores its value as JSON of up to `maxMessageBytes`. If `work` throws, the handler
+   * gets a new `Error` that has the text, number and boolean fields of the original, but neither its class nor its
+   * nested objects.
+   *
+   * If the handler catches that error and continues, the failure is stored, and later runs get the same error without
+   * running `work` again. If the error fails the handler, the next attempt runs `work` again.
    */
   readonly step: <T>(
     name: string,

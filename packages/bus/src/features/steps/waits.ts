@@ -11,9 +11,11 @@ import { Aborted } from './run-end.ts'
 const pollMs = { min: 250, perWait: 25 }
 
 /**
- * The longest time by which an overdue wait is put off. If several waits are overdue, the earliest ends
- * first, and each later wait is put off by its original distance from the earliest. `run.ts` calls this delay
- * a head start, and has an example.
+ * The longest time by which an overdue wait is put off.
+ *
+ * Suppose that two sleeps were due 20 s apart, and both are overdue after an outage. The first ends at once, and the
+ * second is put off by 20 s. The step that follows the first sleep thus keeps its head start of 20 s over the second
+ * sleep, which may be its deadline.
  */
 const maxHeadStartMs = 60_000
 
@@ -22,8 +24,8 @@ export interface Waiting extends Wait {
   readonly call: Call
   readonly since: number
   /**
-   * The new due time of an overdue wait that was put off to keep its distance from an earlier wait. It
-   * replaces `dueAt` while a step is running.
+   * A later due time for an overdue wait, which replaces `dueAt` while a step is running. For example, if this wait
+   * was due 20 s after another overdue wait, it is now due 20 s after that other wait has actually ended.
    */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -31,11 +33,13 @@ export interface Waiting extends Wait {
 }
 
 /**
- * Returns the waits that can end normally, sorted by which ends first. Leaves out waits without a due time, and
- * waits that the cancellation of the job is going to reject.
+ * Returns the waits that can end normally, sorted by which ends first. Leaves out waits without a due time, and waits
+ * that the cancellation of the job is going to reject.
  *
- * `isLingering` is true after the workflow's function has ended. The result is then limited to the waits of
- * aborted calls, and the waits that continue after the function (see `outlastsFunction`).
+ * `isLingering` is true after the workflow's function has ended. Of the remaining waits, only two kinds are then
+ * returned:
+ * - Waits that continue after the function (see `outlastsFunction`).
+ * - Waits of an aborted call that still has to finish something, such as waiting for its cancelled children to stop.
  */
 export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLingering: boolean): Waiting[] {
   return [...all]
@@ -45,15 +49,15 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
 }
 
 /**
- * Picks the next waiting call that has to be resumed because it was aborted. The result has an `error` if the
- * wait is to reject with that error, and none if the call is only to check the store again.
+ * Picks the next waiting call that has to be resumed because it was aborted. If the result has an `error`, the caller
+ * rejects the wait with that error. Without an `error`, the caller lets the call check the store again.
  *
- * An abort by the call's option `signal` rejects the wait at once. A cancellation of the job rejects it only
- * when:
- * - all aborted step attempts and children have ended, and
- * - the workflow has received all signals that were sent before the cancellation.
+ * If the `AbortSignal` in the call's option `signal` has aborted, the wait is rejected at once. After a cancellation
+ * of the job, the wait is rejected only when both of these conditions hold:
+ * - All aborted step attempts and children have ended.
+ * - The workflow has received everything that `sendSignal` had sent to it before the cancellation.
  *
- * If the wait rejected earlier, the function's cleanup could run before the effect that it is meant to undo.
+ * Without these conditions, the function's cleanup could run before the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,
@@ -83,10 +87,11 @@ export function nextPollAt(polling: readonly Waiting[]): number {
 }
 
 /**
- * Gives the wait that ends now its head start: each other overdue wait is put off by its original distance
- * from that wait, but by at most a minute. For example, if sleeps were due at 10 s and 30 s, and the first
- * ends at 100 s, the second is put off until 120 s. Without this, an overdue deadline would win its race
- * against any step that follows the first wait.
+ * Called when an overdue wait (the first argument) is about to end. Puts off the other overdue waits, so that the
+ * original gaps between the due times are preserved, up to a minute.
+ *
+ * For example, if sleeps were due at 10 s and 30 s, and the first ends only at 100 s, the second is put off until 120
+ * s. Without this, an overdue deadline would win its race against any step that follows the first wait.
  */
 export function keepHeadStart(
   { dueAt, happenedAt = dueAt }: Wait,
@@ -115,7 +120,8 @@ function hasEarlierEvent({ happenedAt = Infinity }: Waiting, cancelledAt: number
  * Decides whether a wait continues after the workflow's function has ended.
  *
  * - If the call sets `mustFinish`, that option decides.
- * - Otherwise a step continues if it is waiting for a retry, or if the function has never awaited it.
+ * - Otherwise a step continues if it is waiting for a retry. A step also continues if the function has never awaited
+ *   it, since such a step cannot be the loser of a `Promise.race`.
  * - Any other wait is abandoned. It may be the loser of a `Promise.race`, and might never end.
  */
 function outlastsFunction({ call, isRetry }: Waiting): boolean {

@@ -41,8 +41,8 @@ export type RunSteps<TTransaction> = (
 ) => Promise<unknown>
 
 /**
- * Turns a workflow or resumable handler into an ordinary handler. `runnerOf` finds, from a context, the
- * function with which the bus runs steps.
+ * Turns a workflow or resumable handler into an ordinary handler. For each message, that handler passes its context
+ * to `runnerOf`, which returns the bus's function for running steps.
  */
 export function withSteps<T, TTransaction>(
   label: 'workflow' | 'resumable handler',

@@ -1,7 +1,7 @@
 /*
- * The rules in which workflows differ from resumable handlers. Their aim is that crashes and restarts do not
- * change how a workflow ends. Its function behaves like ordinary code that runs once, in a process that never
- * crashes, with a retry loop around each step.
+ * The rules in which workflows differ from resumable handlers. These rules ensure that crashes and restarts do not
+ * change how a workflow ends. A workflow's function behaves like ordinary code that runs once, in a process that
+ * never crashes, with a retry loop around each step.
  */
 import { reject } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
@@ -54,14 +54,16 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
-   * Returns true if a new call only continues a parallel branch, and so cannot be a compensation for the failed
-   * step named `failure`. All of these conditions must hold:
+   * Returns true if a new call only continues a parallel branch, and so cannot be a compensation for the failed step
+   * named `failure`. Such calls occur with `Promise.all`: one failed step ends the function, while the other branches
+   * keep running. All of these conditions must hold:
    *
-   * - The function has already ended with the error of that step.
-   * - The call does not directly follow the failure, that is, `follows` names another call.
+   * - The function has already ended with the error of the failed step.
+   * - The call is not a direct reaction to the failure. (`follows` names the call whose outcome the function got
+   *   last.)
    * - The call does not have `mustFinish: true`, which cleanup steps use.
-   * - The call's branch cannot have learned of the failure indirectly: the promise of the failed step was not
-   *   awaited in several places, and no call was aborted.
+   * - The promise of the failed step was not awaited in several places, so no other branch has got its error.
+   * - No call was aborted. The failed branch could use an abort to tell another branch about the failure.
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
     run.cause === 'failed' &&
@@ -73,12 +75,12 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   return {
     resolve(given) {
       const calls = failedCalls.get(given) ?? 0
-      // Chooses the name under which the call is stored. If a step `pay` has failed for good and is called
-      // again, the calls are stored as `pay`, `pay #2`, and so on.
+      // Chooses the name under which the call is stored. If a step `pay` has failed for good and is called again, the
+      // calls are stored as `pay`, `pay #2`, and so on.
       //
-      // The exception is a job that began under a resumable handler, which stores all failures of `pay` in the
-      // one step `pay`. If that step holds three failures, the first three calls use the name `pay`, and each
-      // gets one of the stored failures.
+      // The exception is a job that began under a resumable handler. Such a handler stores all failures of `pay` in a
+      // single record named `pay`. If that record holds three failures, the first three calls use the name `pay`, and
+      // each gets one of the stored failures.
       const isFirst = calls === 0 || calls < failuresOf(log.find(given)).length
       const name = isFirst ? given : `${given} #${String(calls + 1)}`
       givenNames.set(name, given)
@@ -134,8 +136,9 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const result = await running
         const waits = run.cause === 'waiting' ? run.waitingSteps.map((name) => log.latest(name)?.kind) : []
         if (run.cause === 'succeeded') await afterSuccess(parts)
-        // With `onWait: 'releaseKey'`, a waiting job releases its ordering key here. The release is skipped
-        // while any step waits for a retry, even if a sleep is waiting too.
+        // With `onWait: 'releaseKey'`, a job that waits for a sleep, a signal or children now lets the later messages
+        // of its ordering key run. If any step is waiting for a retry, the job keeps its key, even if a sleep is
+        // waiting too.
         else if (waits.length > 0 && !waits.includes('step')) await parts.releaseKey()
         return result
       } catch (error) {
@@ -175,8 +178,8 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
  * The function's cleanup cannot have undone the effect of such a step. This happens with `Promise.all`, which
  * rejects at the cancellation without waiting for a parallel step with `mustFinish: true`.
  *
- * Only the run that ends the job warns. Every run replays the stored value of the step, so the warning would
- * otherwise be repeated.
+ * The warning is logged only in the job's last run. Every run replays the stored value of the step, so the warning
+ * would otherwise be repeated.
  */
 function warnOfLateSteps<TTransaction>(
   { run, log, warnOfLoss }: WorkflowParts<TTransaction>,
@@ -240,10 +243,12 @@ async function endAsCancelled<TTransaction>(
 }
 
 /**
- * Decides how the children of a step are sent. The id of each child is derived from the parent's id, the step
- * name, and the child's `key`, or its payload if there is no `key`. A rerun can keep the parent's id, which
- * would lead to the same children as before. So `rerunId` is appended to the step name, and the parent gets new
- * children.
+ * Decides how the children of a step are sent. The id of each child is derived from the parent's id, the step name,
+ * and the child's `key`, or its payload if there is no `key`.
+ *
+ * In a rerun, the parent can have the same `messageId` as before. Its children would then get their old ids, and the
+ * store would drop them as duplicates instead of running them. So `rerunId` is appended to the step name, which gives
+ * the children new ids.
  */
 function planChildren(
   name: string,
