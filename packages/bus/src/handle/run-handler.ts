@@ -1,7 +1,9 @@
 /*
- * Wraps each handler in what a bus does around it. The inbox processor calls the wrapped handler in
- * `dispatch.ts` of `@litebus/inbox`. For a transactional handler, that call is inside the transaction that
- * also completes the message.
+ * Wraps each handler with what a bus adds to it: the middleware, the storing of job results, and context methods such
+ * as `send`.
+ *
+ * The wrapped handler is called by the inbox processor (see `dispatch.ts` in `@litebus/inbox`). For a transactional
+ * handler, that call is inside the transaction that also completes the message.
  */
 import {
   withMiddleware,
@@ -23,7 +25,7 @@ import type { BusPlan } from '../plan/plan.ts'
 type Contexts<TTransaction> = readonly HandlerContext<TTransaction>[]
 type Batch<TTransaction> = NonNullable<AnyMessageHandler<TTransaction>['batch']>
 
-/** With a partitioned storage, the partition whose messages these handlers run. */
+/** Binds handlers to the partition from which their messages come. Used only with a partitioned storage. */
 export interface HandlerPartition<TTransaction> {
   /**
    * Records the partition in each context. If a message's tenant belongs to another partition, returns the
@@ -101,8 +103,9 @@ export function createHandlerWrapper<TTransaction>(
   }
 
   return (given) => {
-    // The wrapper that stores the result of a job runs inside the application's middleware. So the middleware
-    // sees an ordinary success instead of the result.
+    // `jobs.withResult` takes the value that a job's handler returns, stores it, and returns nothing itself. The
+    // application's middleware is wrapped around `withResult`, so it sees an ordinary success, and never the job's
+    // result.
     const handler = withMiddleware(
       jobs.withResult(omittedVersions?.watch(given) ?? given),
       options.middleware,

@@ -48,8 +48,9 @@ export function describeInstance<TTransaction>(
     schedules: [],
     holdsTimers: false,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
-    // Instances compare `handles` to detect a second service that would take their messages from the same tables. A
-    // worker with the filter `contracts` leases only the listed contracts, so it is no such risk, and reports none.
+    // Instances compare their `handles` lists to detect a second service that would take their messages from the same
+    // tables. A worker with the option `contracts` leases only the listed contracts, so it cannot take the messages
+    // of another service. Its instance therefore reports an empty list.
     handles: sendOnly || worker?.contracts !== undefined ? [] : valuesOf(plan.handled, 'name'),
     sends: transport === undefined ? [] : valuesOf([...plan.routed, ...plan.commands, ...publishes], 'name'),
   })
@@ -73,11 +74,12 @@ export function describeInstance<TTransaction>(
 }
 
 /**
- * Wraps the last part of a bus, so that the line "bus started" is logged once that part has started.
+ * Wraps the component (part) of a bus that starts last, so that the line "bus started" is logged once that component
+ * has started.
  *
- * The line has the level `info`, which the default logger does not print. If the application has called `run` and
- * uses the default logger, the level is `warn` instead. So a service prints the line, while scripts and tests that
- * call `start` stay silent.
+ * The line has the level `info`, which the default logger does not print. A service is normally started with
+ * `bus.run`, while scripts and tests call `bus.start`. So after `bus.run` with the default logger, the level is
+ * `warn` instead. A service then prints the line, and scripts and tests stay silent.
  */
 export function withStartLine<TTransaction>(
   part: HostedPart,

@@ -27,7 +27,8 @@ import type { Task } from '../background/tasks.ts'
 const healthMs = 15_000
 const surveyMs = 30_000
 /**
- * The interval of the search for problems. It is long because those checks scan tables and catalogs, which is costly.
+ * How often the monitor runs the checks of `litebus doctor`, whose findings are called problems. The interval is long
+ * because these checks scan tables and catalogs, which is costly.
  */
 const inspectionMs = 900_000
 const timingWindowMs = 300_000
@@ -55,12 +56,15 @@ interface Survey {
 }
 
 /**
- * The problem that is counted while the store cannot be read. `litebus doctor` reports the same for an unreadable
- * partition.
+ * While the store cannot be read, the gauges show one problem, with the check `schema` and the severity `error`. This
+ * matches `litebus doctor`, which uses that check and severity for a partition that it cannot read.
  */
 const unavailable: Tally = { 'schema error': 1 }
 
-/** Watches the health of an instance and the progress of its service, and stores the history. */
+/**
+ * Watches the health of an instance and the progress of its service. Also stores message counts and samples of the
+ * backlog at intervals, as the history of the inbox and the outbox.
+ */
 export interface Monitor {
   /**
    * Wraps a part, so that the monitor's gauges are registered while that part runs. While work is stalled, the health
@@ -142,8 +146,9 @@ export function createMonitor<TTransaction>(
   const compareWithHome = async (): Promise<Kind[]> => {
     if (!control || !homeControl || control === homeControl) return []
     const own = await controlsOf(control)
-    // If the home partition cannot be read, no difference is reported, because home's own monitor reports that
-    // outage.
+    // Reports a warning if the operators' controls, such as pauses, differ between this partition and the home
+    // partition. If the home partition cannot be read, the controls count as equal. Each partition has its own
+    // monitor, so the monitor of the home partition reports that outage.
     return own === (await controlsOf(homeControl).catch(() => own))
       ? []
       : [{ check: 'workers', severity: 'warning' }]
@@ -154,9 +159,10 @@ export function createMonitor<TTransaction>(
       tallyOf([...(await findProblems(source, { skipsLive: true })), ...(await compareWithHome())]),
     )
     inspected = result?.value ?? {}
-    // If another instance has run the search and found problems, this instance reads the stored result again after a
-    // minute instead of `inspectionMs`. Otherwise its gauges would keep an alert active long after a newer search has
-    // found the problems solved.
+    // Returns the delay until this task runs again; `undefined` means `inspectionMs`. If the result comes from
+    // another instance and contains problems, the delay is only a minute. That instance repeats the search on its own
+    // schedule, and may soon find the problems solved. With the full delay, the gauges here would keep an alert
+    // active long after that.
     return result?.isOwn === true || Object.keys(inspected).length === 0 ? undefined : 2 * surveyMs
   }
   const problemsOf = (kind: keyof Tally): number =>

@@ -25,8 +25,9 @@ export interface ServicePart {
    */
   readonly task: Task
   /**
-   * Resolves when the latest renewal of the registration has ended. A renewal can add work for this instance: it
-   * moves messages that were left in a handler's former group to the handler's current group.
+   * Resolves when the latest renewal of the registration has ended. Each renewal also looks for messages that were
+   * left in a handler's former group, and moves them to the handler's current group. A caller that wants to process
+   * all waiting messages awaits this first, so that it does not miss the moved ones.
    */
   checked(): Promise<unknown>
   /** Whether another instance was running when the registration was last renewed. */
@@ -119,8 +120,9 @@ export function createServicePart<TTransaction>(
   }
   const withdraw = async (): Promise<void> => {
     const wasStarted = (await checking) !== undefined
-    // Tries once more to remove the subscriptions that this release has replaced or ended. The next release may no
-    // longer have the option that ends them, such as an entry in `ignore`, and would then keep them.
+    // Tries once more to remove the obsolete subscriptions from the storage. A subscription may be obsolete only
+    // because of an option of this release, such as an entry in `ignore`. If the next release no longer has that
+    // entry, it would never remove the subscription.
     if (wasStarted && [...subscriptions.views.values()].some(({ obsolete }) => obsolete.length > 0))
       await subscriptions.reconcile(findPeers).catch(() => undefined)
     await registry.withdraw(own.id)
@@ -150,9 +152,11 @@ export function createServicePart<TTransaction>(
 }
 
 /**
- * Returns the part of an instance's description in which a change is written to the registry at once. Of the reports
- * of the processors, it includes only the settings that operators control. The rest of those reports changes all the
- * time, and is written only at the next regular renewal.
+ * Selects the fields of an instance's description that are watched for changes. If one of them changes, the
+ * registration is renewed at once.
+ *
+ * From the report of each processor, only the settings that operators control are selected. The other values in such
+ * a report change all the time, so they are written only at the next regular renewal.
  */
 function stateOf({ processors = [], ...instance }: ServiceInstance): object {
   return {
@@ -164,11 +168,11 @@ function stateOf({ processors = [], ...instance }: ServiceInstance): object {
 /**
  * Returns true if two instances belong to different services.
  *
- * If both have a service name, the names decide. Otherwise, the function takes the first of the lists `sources`,
- * `handles` and `sends` that has entries in both instances. If the two instances have no entry of that list in
- * common, they belong to different services.
+ * If both have a service name, the names decide. Otherwise, one of the lists `sources`, `handles` and `sends` is
+ * compared: the first one that is non-empty in both instances. The instances belong to different services if they
+ * have no entry of that list in common.
  *
- * If no list has entries in both, the result is false. Such instances, for example a web process that only sends and
+ * If no list is non-empty in both, the result is false. Such instances, for example a web process that only sends and
  * a worker that only handles, take no messages from each other.
  */
 function isOtherService(a: ServiceInstance, b: ServiceInstance): boolean {

@@ -56,9 +56,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   /** The contracts that each handler group gets; needed for `service` and for handler groups. */
   readonly subscriptions?: SubscriptionStore
   /**
-   * Returns the storage of a named service, which is separate from the storage of other services.
-   *
-   * @defaultValue this storage
+   * Returns a separate storage for a named service, so that the service shares no data with other services. If this
+   * method is missing, the bus uses this storage itself.
    */
   forService?(profile: ServiceProfile): BusStorage<TTransaction> & { readonly claim?: ServiceClaim }
   /** Timers and schedules of the inbox. */
@@ -82,8 +81,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
   /**
-   * Present if this storage consists of several partitions. If it is present, a bus works on the storages of
-   * the partitions, and only closes this storage at the end.
+   * Present if this storage consists of several partitions. A bus then reads and writes through the storages of the
+   * partitions. Its only other use of this outer storage is to close it when the bus stops.
    */
   readonly partitions?: Partitions<BusStorage<TTransaction>>
 }
@@ -139,7 +138,7 @@ export interface BusOptions<TTransaction> {
   /**
    * Name of the service: up to 40 lower-case letters, digits and hyphens. The service gets its own tables, and its
    * queues and subscriptions follow from this name and its handlers.
-   * @defaultValue none: name queues with `source` and `routing`
+   * @defaultValue none. You then choose the queues yourself, with the options `source` and `routing`.
    */
   readonly service?: string
   /** Version of the application, shown by `litebus workers`. @defaultValue `npm_package_version`, which `npm start` sets */
@@ -189,10 +188,13 @@ export interface BusOptions<TTransaction> {
    */
   readonly topology?: 'create' | 'verify' | 'assume'
   /**
-   * Contracts that arrive at `source` but that this service does not handle. Their messages are acked and
-   * counted. A message of any other contract without a handler waits in the inbox, and so do the later
-   * messages of its ordering key. A list in this option also ends the subscriptions of the listed contracts.
-   * A function in this option is asked only about contracts that have no subscription.
+   * Contracts that arrive at `source` but that this service does not handle. Their messages are acked and counted.
+   * Without this option, a message that has no handler waits in the inbox, and so do the later messages of its
+   * ordering key.
+   *
+   * The value is either a list or a function:
+   * - A list also ends the service's subscriptions to the listed contracts.
+   * - A function ends no subscription. It is called only for contracts to which the service does not subscribe.
    *
    * @defaultValue none
    */
@@ -204,8 +206,11 @@ export interface BusOptions<TTransaction> {
    */
   readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
   /**
-   * Commands that this service sends over the transport: to the contract's `receiver`, or else as `routing` says.
-   * Without a transport: jobs that another process of this service handles.
+   * Contracts that this bus may send without having a handler for them.
+   * - With a transport, these are commands for other services. Each command goes to the `receiver` of its contract.
+   *   If the contract has no `receiver`, the option `routing` chooses the destination.
+   * - Without a transport, these are jobs that another process of this service handles.
+   *
    * @defaultValue none
    */
   readonly sends?: readonly MessageContract<unknown>[]
@@ -320,8 +325,10 @@ const shape: OptionShape<BusOptions<never>> = {
 
 /**
  * Defaults for two options of `worker` and `relay`. In a bus, they replace the defaults of the standalone processors.
- * The default of `abortWaitMs` is for a processor that has a `graceMs`. The values are not validated here, because
- * the processors validate them.
+ * The values are not validated here, because the processors validate them.
+ *
+ * The default of `abortWaitMs` is used when the bus stops a processor whose option `graceMs` is set. If `graceMs` is
+ * not set, both times come from the bus's budget for the stop instead.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),
@@ -378,9 +385,10 @@ export function readBusOptions<TTransaction>(
 }
 
 /**
- * For these options, an explicit `undefined` has a meaning: for `tenants` and `contracts`, it removes the
- * filter, and for `retention`, it keeps all data. So an explicit `undefined` is passed on to the processor,
- * which logs a warning about that value.
+ * For these options, an explicit `undefined` has a meaning, so it is passed on to the processor. For `tenants` and
+ * `contracts`, it means that the processor takes the messages of all tenants or contracts. For `retention`, it means
+ * that all data is kept. The processor logs a warning, because the value may come from a variable that is unset by
+ * mistake.
  */
 const keptIfUndefined = ['tenants', 'contracts', 'retention']
 

@@ -32,7 +32,7 @@ import type { BusStorage } from './bus-options.ts'
 export interface CompleteSteps<TTransaction> extends Required<
   Omit<StepStore<TTransaction>, 'workflows' | 'wake'>
 > {
-  /** Undefined in a store on which only resumable handlers run. */
+  /** Undefined if the store does not support workflows. Such a store can run only resumable handlers. */
   readonly workflows: StepStore<TTransaction>['workflows']
   /** `lifetime` and `closeSignals` are undefined in a store of release 1.2. */
   readonly lifetime: WorkflowLifetime | undefined
@@ -41,12 +41,15 @@ export interface CompleteSteps<TTransaction> extends Required<
   readonly forgetTimerCalls: CompleteStore['forgetTimerCalls']
 }
 
-/** The optional methods of a saga store that the bus itself calls. Without a saga store, they find nothing. */
+/**
+ * The optional methods of a saga store that the bus itself calls. If the storage has no saga store, or the store
+ * lacks one of these methods, a fallback does nothing and returns an empty result.
+ */
 export type SagaQueries<TTransaction> = Required<
   Pick<SagaStore<TTransaction>, 'suspendRole' | 'readPayloads' | 'findKept' | 'listUnkeyed'>
 >
 
-/** A timer store whose `set` also takes a timer that is still being encoded. */
+/** A timer store whose `set` also accepts a promise of a timer, for a message that is encoded asynchronously. */
 export interface CompleteTimers<TTransaction> extends Required<
   Pick<TimerStore<TTransaction>, 'cancel' | 'state' | 'fire' | 'advance' | 'countPending' | 'prune' | 'merge'>
 > {
@@ -55,8 +58,9 @@ export interface CompleteTimers<TTransaction> extends Required<
     transaction: TTransaction | undefined,
   ): ReturnType<TimerStore<TTransaction>['set']>
   /**
-   * Stores requests for unique or debounced timers. If the store has no method `trigger`, each timer is
-   * stored with its own call of `set`, which locks the timer.
+   * Sets unique or debounced timers, without making concurrent transactions wait for each other. If the store has no
+   * method `trigger`, the fallback calls `set` for each timer. `set` locks the timer, so other transactions that set
+   * the same timer then have to wait.
    */
   trigger(
     timers: readonly (NewTimer | Promise<NewTimer>)[],
@@ -84,7 +88,10 @@ type Capability =
  * no fallback can replace it.
  */
 export interface CompleteStorage<TTransaction> {
-  /** The object of the storage package, which applications get as `bus.storage`. */
+  /**
+   * The storage as an adapter such as `postgresStorage` provides it, without fallbacks. Applications get it as
+   * `bus.storage`.
+   */
   readonly given: BusStorage<TTransaction>
   readonly supports: Readonly<Record<Capability, boolean>>
   /**
@@ -101,8 +108,8 @@ export interface CompleteStorage<TTransaction> {
   readonly streams: StreamNotes | undefined
   readonly runGroupRetention: MessageStore['runGroupRetention']
   /**
-   * Identifies the storage in reports of an outage, so that the components that use the same storage share
-   * those reports.
+   * An object that identifies the storage when an outage is logged. Components that have the same `resource` log an
+   * outage only once between them.
    */
   readonly resource: object
   /** @throws InvalidOperationError for the storage of an ORM. */
@@ -113,7 +120,7 @@ export interface CompleteStorage<TTransaction> {
    * storage.
    */
   transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
-  /** Finds the service's tables, migrates them if asked to, and records their owner. */
+  /** Finds the service's tables, migrates them if asked to, and records that they belong to this service. */
   open(migrate: boolean): Promise<void>
   schemaName(): string | undefined
   close(): Promise<void>

@@ -8,11 +8,12 @@ import type { CompleteStorage } from './storage.ts'
 /** Options of `bus.transaction`. */
 export interface TransactionOptions {
   /**
-   * With `true`, the transaction commits on its own, even inside another transaction or a transactional
-   * handler, in which case it takes a second connection. With `false`, the transaction becomes a savepoint of
-   * the surrounding transaction.
+   * With `true`, the transaction commits on its own, even inside another transaction or a transactional handler, in
+   * which case it takes a second connection. With `false`, the transaction becomes a savepoint of the surrounding
+   * transaction.
    *
-   * @defaultValue false, with a warning at the first savepoint
+   * @defaultValue false. If the option is omitted, a warning is logged the first time that a transaction becomes a
+   * savepoint. Pass `false` explicitly to avoid the warning.
    */
   readonly independent?: boolean
   /**
@@ -58,8 +59,8 @@ export interface BusTransactions<TTransaction> {
     handle: () => HandlerReturn,
   ): HandlerReturn
   /**
-   * If a message has no transaction, adds the transaction of the surrounding `run`, so that send middleware
-   * sees it.
+   * If a message is sent inside `bus.transaction` without the option `transaction`, sets that option to the
+   * surrounding transaction. Send middleware can then see which transaction the message joins.
    */
   join(outgoing: OutgoingMessage<TTransaction>): OutgoingMessage<TTransaction>
   /**
@@ -78,10 +79,12 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work`, and then all transactions that are nested in the transaction of `work`. Writes can join the outer
- * transaction only until this function returns. They must be able to do so while a nested transaction runs, because
- * the nested transaction may be waiting for such a write. This adds no delay, since the commit waits for the nested
- * transactions anyway.
+ * Awaits `work`, which is the function of an outer transaction, and then all transactions that are nested in it.
+ *
+ * The outer transaction accepts new writes only until this function returns. After that, a write waits for the
+ * commit, and the commit waits for the nested transactions. So if this function returned earlier, a nested
+ * transaction that awaits a send of the outer transaction would deadlock. Waiting here adds no delay, since the
+ * commit waits for the nested transactions anyway.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work
@@ -199,9 +202,10 @@ export function createTransactions<TTransaction>(
       if (origin === undefined || options.transaction !== undefined) return next()
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
-        // Asks the store whether the handler's transaction is still open, because that transaction can outlast the
-        // handler. If a statement of the handler is still running when the handler returns, the store also accepts a
-        // write that is made right after that statement.
+        // The handler's transaction can still be open after the handler has returned, so `ownsTransaction` asks the
+        // store. If the transaction is open, the message joins it. For example, a handler calls
+        // `transaction.query(...).then(() => context.send(...))` and returns without awaiting it. The store still
+        // accepts that send, because it is made right after the running statement.
         const isOpen =
           !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())

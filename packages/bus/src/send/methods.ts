@@ -32,8 +32,8 @@ interface SenderParts<TTransaction> {
   readonly send: Send<TTransaction>
   readonly timers: TimerCalls<TTransaction>
   /**
-   * Called with each handler context, so that the timers learn if its message shares a transaction with other
-   * messages.
+   * Called with each handler context, to record which messages are handled in the same transaction. Transactions that
+   * handle several messages can lock timers in any order, so their timer writes may have to be serialized.
    */
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
   readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>
@@ -78,8 +78,9 @@ export function createSenders<TTransaction>({
   const method =
     (kind: 'send' | 'publish', from?: HandlerContext<TTransaction>): SendMessage<TTransaction> =>
     (contract, message, given) => {
-      // `joinBatch` adds this message to the write of its batch. It is moved out of the options, because middleware
-      // may reuse those options to send another message, which must not become part of the batch.
+      // If `sendBatch` or `publishBatch` makes this call, the options contain the function `joinBatch`, which stores
+      // this message together with the rest of the batch. The function is moved from the options to `outgoing`.
+      // Middleware may reuse the options to send another message, and that message must not become part of the batch.
       const { [joinBatchKey]: joinBatch, ...options }: MaybeInBatch<SendOptions<TTransaction>> = {
         ...(from && { from }),
         ...given,

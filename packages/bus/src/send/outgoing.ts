@@ -31,12 +31,18 @@ export const joinBatchKey: unique symbol = Symbol.for('litebus.batchSlot')
 /** The part of an `AppendResult` from which a `SendReceipt` is built. */
 export type Written = Pick<AppendResult, 'status'> & { readonly receipt: { readonly id: string } }
 
-/** Stores the messages that a batch writes together, all or none. */
+/**
+ * Stores one round of a batch, that is, a set of its messages that were collected for a single statement. Either all
+ * of them are stored or none.
+ */
 export interface RoundWriter {
   write(...given: Parameters<MessageWriter<unknown>['write']>): Promise<readonly Written[]>
 }
 
-/** Adds one message to the write of its batch, and resolves with the result for that message. */
+/**
+ * Hands one message to its batch, which collects the messages and then stores them together with `writer`. Resolves
+ * with the result for this one message.
+ */
 export type JoinBatch = (writer: RoundWriter, outgoing: OutgoingMessage, clock: Clock) => Promise<Written>
 
 /** Options or a message that may belong to a batch. */
@@ -68,8 +74,9 @@ function withVisibility<TTransaction>(options: SendOptions<TTransaction>): SendO
 }
 
 /**
- * Returns the options of a batch that an entry inherits. If the entry has a delay in any form (`afterMs`,
- * `at` or `visibility`), it inherits none of the three.
+ * In `sendBatch`, each message (entry) inherits the options of the whole batch. This function returns the inherited
+ * options. If the entry has its own delay in any form (`afterMs`, `at` or `visibility`), it inherits none of the
+ * three.
  */
 export function inheritedBy(entry: SendOptions<unknown>, batch: SendOptions<unknown>): SendOptions<unknown> {
   if (delayForms.every((name) => entry[name] === undefined)) return batch
@@ -101,8 +108,9 @@ export function uniqueKeyOf({
 
 /**
  * Throws if the caller has combined `uniqueKey` with one of the options in `excludedByUniqueKey`. This runs before
- * the middleware, so middleware can still add such an option without an error. A unique job is stored as a timer, and
- * the added option then has the same effect as on a call of `schedule`.
+ * the middleware, so middleware can still add such an option without an error. A unique job is stored as a timer, so
+ * the added option is treated as if it had been passed to `schedule`. For example, an added `orderingKey` becomes the
+ * ordering key of the timer's message.
  */
 export function checkUniqueKey<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   if (uniqueKeyOf(outgoing) === undefined) return outgoing

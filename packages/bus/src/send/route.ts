@@ -50,9 +50,10 @@ export function createRoute<TTransaction>(
   const toInbox = inboxWrites(plan, subscriptions, inbox)
   const sends = new Map<string, Write<TTransaction>>()
   const events = new Map<string, Write<TTransaction>>()
-  // Lets `send` write the local contracts to the inbox. With a broker, events (contracts with a `stream`) are
-  // left out, so `send` refuses them. An event that was sent instead of published would reach only this
-  // service's own handlers, and silently miss the other subscribers.
+  // `local` lists the contracts that are handled inside this service, so `send` writes their messages to the inbox.
+  // With a broker, events (contracts with a `stream`) are left out, so `send` refuses them. If the application passed
+  // an event to `send` instead of `publish`, the event would reach only this service's own handlers, and silently
+  // miss the other subscribers.
   for (const { name, stream } of local)
     if (transport === undefined || stream === undefined) sends.set(name, toInbox.send)
   if (transport === undefined)
@@ -81,9 +82,10 @@ function inboxWrites<TTransaction>(
   store: WriterOptions<TTransaction>['store'],
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
-  // If the bus shares its subscriptions with other instances through the storage, it keeps reading them again.
-  // Otherwise the bus has a single group, and reads the recorded subscriptions only once. That one read is needed
-  // because its handlers may have moved from another group, whose name still determines the ids of their rows.
+  // A bus with `sharesSubscriptions` keeps reading the recorded subscriptions again, because other instances can
+  // change them. The flag is false only for a bus with a single handler group, and such a bus reads them just once.
+  // It needs that one read because its handlers may have moved here from another group. The ids of their inbox rows
+  // are then still derived from the name of that former group.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]
@@ -218,7 +220,10 @@ const optionNames: Record<keyof SendOptions<unknown>, true> = Object.assign(
   } as const,
 )
 
-/** Creates the write to one store. The writer of core validates and encodes a message, and appends it to the store. */
+/**
+ * Creates a function that stores a message in one inbox or outbox. The function uses a message writer of
+ * `@litebus/core`, which validates and encodes the message, and appends it to the store.
+ */
 export function createAppend<TTransaction>(
   axis: 'inbox' | 'outbox',
   bus: ResolvedBusOptions<TTransaction>,
@@ -253,7 +258,7 @@ export function createAppend<TTransaction>(
   return (outgoing) => (outgoing.isWithheld ? withhold : write)(outgoing)
 }
 
-/** Stores a single message, or the messages that a batch writes together. */
+/** Stores either a single message (`writeOne`), or several messages of a batch at once (`write`). */
 export interface SendWriter<TTransaction> extends RoundWriter {
   writeOne(
     contract: MessageContract<unknown>,
@@ -263,8 +268,8 @@ export interface SendWriter<TTransaction> extends RoundWriter {
 }
 
 /**
- * Returns a write that stores a single message with `writer`, and lets a message of a batch join the write of
- * that batch.
+ * Returns a function that stores an outgoing message with `writer`. A single message is stored at once. A message of
+ * a batch is handed to `joinBatch`, and is stored later, together with the other messages of the batch.
  */
 export function writeThrough<TTransaction>(
   writer: SendWriter<TTransaction>,

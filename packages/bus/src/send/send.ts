@@ -1,9 +1,10 @@
 /*
- * The path of each `send`, `publish`, `schedule`, `cancel` and signal, from its call in `methods.ts` to its
- * write in `route.ts`.
+ * The path of each `send`, `publish`, `schedule`, `cancel` and signal, from its call in `methods.ts` to its write in
+ * `route.ts`.
  *
- * Nothing is awaited before the write. A caller might not await its send, and the commit of its transaction
- * must not overtake the write.
+ * This code avoids any `await` before the write, so that the write starts synchronously. The reason is that an
+ * application can call `send` in a transaction without awaiting the result. If the write started later, the
+ * transaction could commit first, without the message.
  */
 import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
 import type { SendMiddleware } from '../plan/bus-options.ts'
@@ -21,8 +22,9 @@ export interface Destination<TTransaction> {
 }
 
 /**
- * Sets the partition of a message. It returns a promise only while the message's tenant is moving between
- * partitions.
+ * Sets the partition of a message. This is normally synchronous. If the message's tenant is moving between
+ * partitions, the function first has to read from the former partition whether the move is complete, so it returns a
+ * promise.
  */
 export type SetPartition<TTransaction> = (
   outgoing: Outgoing<TTransaction>,
@@ -100,8 +102,8 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 3. Adds the transaction of the sending workflow step and the partition, and applies the `sends` list of a
-   *    rerun.
+   * 3. If a workflow step sends the message, adds the transaction of that step. Then sets the partition. In a rerun,
+   *    marks the message as withheld if its contract is not in the rerun's `sends` list.
    */
   async function address(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     const inStep = inStepTransaction(given, transactions)

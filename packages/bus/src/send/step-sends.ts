@@ -1,6 +1,6 @@
 /*
- * Attributes the sends inside a workflow's step to that step, so that they get its message ids and its
- * transaction.
+ * Makes a message that is sent during a workflow step belong to that step. The message's id is then derived from the
+ * step, and the message is written in the step's transaction.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { HandlerContext } from '@litebus/core'
@@ -29,9 +29,10 @@ export function isInStep({ sent }: HandlerContext): boolean {
 }
 
 /**
- * If a running step sends a message through the context of its workflow, replaces that context in `from` with the
- * step's own context. If the step has `hasBusSends`, a message that it sends with `bus.send` gets the step's context
- * too.
+ * Sets the option `from`, which identifies the sender of a message, to the context of the current step. The message's
+ * id and transaction then come from the step. This is done in two cases:
+ * - The step sends the message through the context of its workflow instead of its own context.
+ * - The step sends the message with `bus.send`, and has `hasBusSends`. That flag is set, for example, in NestJS.
  */
 export function attributeToStep<TTransaction>(
   outgoing: Outgoing<TTransaction>,

@@ -28,11 +28,11 @@ export interface ContractView {
   readonly current: readonly Subscription[]
   /** The recorded subscriptions that this release has replaced or removed. */
   readonly obsolete: readonly Subscription[]
-  /** All groups that have had the handler of a lineage. */
+  /** Returns all groups that a handler has been in. `lineage` identifies the handler by the name of its first group. */
   groupsOf(lineage: string): readonly string[]
 }
 
-/** Whether the options end the subscription of a group. */
+/** Returns true if the bus is configured to end this subscription, for example with `removed` or `ignore`. */
 export type IsRemoved = (subscription: GroupSubscription) => boolean
 
 interface Removals {
@@ -82,31 +82,41 @@ function viewOf(
   const own = lineages === undefined ? wanted : assignLineages(wanted, { recorded, foreign, known })
 
   /**
-   * Whether the handler of `from` has moved to `to`. The option `movedFrom` alone does not prove that, because it is
-   * set for a whole group and can stay in place after the move. If the former group later gets a new handler for the
-   * same contract, `from` is newer than `to`, and is not treated as a move.
+   * Whether a handler has moved from the subscription `from` to the subscription `to`.
+   *
+   * The option `movedFrom` alone does not prove that, because it is set for a whole group and can stay in place after
+   * the move. The former group may later get a new handler for the same contract. That case is recognized by its age:
+   * if `from` was recorded after `to`, the result is false.
    */
   const isMove = (from: Subscription, to: Subscription): boolean =>
     to.movedFrom === from.group && !(known.has(from.group) && from.ageMs < to.ageMs)
   const isReplaced = (row: Subscription): boolean =>
     own.some((mine) => mine.lineage === row.lineage || isMove(row, mine))
   const obsolete = foreign.filter((row) => isRemoved(row) || isReplaced(row))
-  // A subscription that the options of this instance end gets no more messages. The exception is one that was
-  // recorded after this instance started: another release wants it, so it gets messages for as long as it is
-  // recorded.
+  // If this instance is configured to end a subscription, it stores no more messages for that subscription. The
+  // exception is a subscription that was recorded after this instance started. Another release wants that one, so it
+  // gets messages for as long as it is recorded.
   const kept = foreign.filter((row) => !isRemoved(row) || isLater(row))
-  // While a handler moves, both its old and its new group are subscribed, but only one of them must get each message.
-  // An instance that has the handler writes for its own group, so this filter drops the other group. An instance
-  // without the handler writes for the new group, so the loop below drops the older subscription.
+  // While a handler moves, both its old and its new group are subscribed, but each message must be stored for only
+  // one of the two groups. There are two cases:
+  // - This instance has the handler. It then stores the message for the group in which it has the handler. The filter
+  //   on the next line drops the other group.
+  // - This instance does not have the handler. It then stores the message for the new group. The loop after the
+  //   filter drops the older subscription.
   let others = kept.filter((row) => !isReplaced(row) && !own.some((mine) => isMove(mine, row)))
   for (const row of others.toSorted((a, b) => b.ageMs - a.ageMs)) {
     const rest = others.filter((other) => other !== row)
     if (rest.some((other) => other.lineage === row.lineage || isMove(row, other))) others = rest
   }
   /**
-   * Whether a subscription of this instance is not recorded yet, and another group now has the lineage that its group
-   * had before. The handler may then have moved to that other group, with this instance still running the release
-   * from before the move. This instance writes no rows for such a subscription until it is recorded.
+   * Whether the handler of `row` may have moved to another group, while this instance still runs the release from
+   * before the move. This instance stores no messages for such a subscription until it is recorded.
+   *
+   * A handler keeps its lineage (the name of its first group) when it moves. So the result is true if all of these
+   * hold:
+   * - `row` is not recorded in the storage.
+   * - Another group now has the lineage that the group of `row` used to have.
+   * - No foreign subscription has the lineage that this instance has assigned to `row`.
    */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
@@ -130,13 +140,17 @@ interface Records {
   readonly recorded: readonly Subscription[]
   /** The recorded subscriptions without a handler in this instance. */
   readonly foreign: readonly Subscription[]
-  /** The last lineage of each group. */
+  /**
+   * The lineage that was most recently recorded for each group. A lineage is the name of the first group that had the
+   * handler.
+   */
   readonly known: ReadonlyMap<string, string>
 }
 
 /**
- * Gives each handler a lineage that no other handler has. The choice is deterministic, so instances of one release
- * that start at the same time assign the same lineages.
+ * Gives each handler a lineage that no other handler has. A lineage is the name from which the ids of the handler's
+ * inbox rows are derived, normally the name of its first group. The choice is deterministic, so instances of one
+ * release that start at the same time assign the same lineages.
  */
 function assignLineages(
   wanted: readonly Subscription[],
@@ -152,18 +166,19 @@ function assignLineages(
   const partnerOf = (row: Subscription) => foreign.find((other) => isPartner(row, other))
   const priorityOf = (row: Subscription): number => recordOf(row)?.ageMs ?? (partnerOf(row) ? -1 : -2)
   /**
-   * Whether `other` is older than the subscription from which `row` is moving. For example, a handler has moved from
-   * group A to B, and now moves to C while A is still subscribed. Then A is an earlier home of the same handler.
+   * Whether `other` is older than the subscription from which the handler of `row` is moving. For example, a handler
+   * has moved from group A to B, and now moves to C while A is still subscribed. `row` is C, and `other` is A. Since
+   * A is older than B, it counts as an earlier group of the same handler.
    */
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /**
-   * Whether `row` has to give up its lineage to `other`, a recorded subscription with the same lineage.
-   * - If `row` is not recorded yet, it gives the lineage up, except when `other` is the same handler in another
-   *   group.
-   * - If `row` is recorded, it gives the lineage up only after a race: a handler was split into two groups with the
-   *   same `movedFrom`, and two processes recorded its lineage at the same moment. The group whose name sorts first
-   *   keeps the lineage.
+   * Whether `row` needs a new lineage, because the recorded subscription `other` has the same one. Two different
+   * handlers must not share a lineage, since the ids of their inbox rows are derived from it.
+   * - If `row` is not recorded yet, it needs a new lineage, except when `other` is the same handler in another group.
+   * - If `row` is recorded, it needs one only after a race. For example, the groups `mail` and `sms` both have
+   *   `movedFrom: 'default'`, and two processes have recorded the lineage `default` for them at the same moment. The
+   *   group whose name sorts first, here `mail`, keeps the lineage.
    */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined
@@ -178,8 +193,9 @@ function assignLineages(
     const isTaken =
       [...assigned.values()].includes(lineage) ||
       foreign.some((other) => other.lineage === lineage && yieldsTo(row, other))
-    // If the lineage is taken, tries the group's name, such as `mail`, and then `mail.2`, `mail.3` and so on. Group
-    // names contain no dots, so a numbered lineage cannot equal the name of another group.
+    // A lineage is normally the name of a group. If another handler already has this lineage, tries the name of this
+    // handler's own group, such as `mail`, and then `mail.2`, `mail.3` and so on. Group names contain no dots, so a
+    // numbered lineage cannot equal the name of another group.
     for (let count = 1; isTaken && used.has(lineage); count += 1)
       lineage = count === 1 ? row.group : `${row.group}.${String(count)}`
     assigned.set(row, lineage)

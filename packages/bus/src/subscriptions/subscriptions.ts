@@ -12,9 +12,11 @@ import type { BusPlan } from '../plan/plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'
 
 /**
- * The longest time for which an instance relies on the subscriptions that it has read. An instance that adds
- * a subscription waits this long before it subscribes at the broker, so that no other instance skips the
- * first events.
+ * How long an instance may cache the subscriptions that it has read from the storage.
+ *
+ * An instance that records a new subscription in the storage waits this long before it subscribes at the broker.
+ * Without that wait, the first events could reach another instance whose cache does not have the subscription yet.
+ * That instance would not store them for the subscribing group.
  */
 const maxAgeMs = 2000
 
@@ -82,16 +84,18 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
   const matchesIgnore = ignoredNames(ignore, handled)
-  // A contract's subscription is ended only if `ignore` is a list that names the contract. If `ignore` is a function,
-  // it ends none, because it could also match a contract that a later release has added.
+  // The option `ignore` ends the subscription to a contract only if the option is a list that names the contract. A
+  // function ends no subscription. The function could also match a contract that a later release has added, and this
+  // instance would then end a subscription that the later release needs.
   const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
   const isRemoved: IsRemoved = ({ contract, group }) =>
     groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)
 
   let views = viewsOf(handlers, { subscriptions: [] }, { isRemoved, isLater: () => false })
   /**
-   * The keys of the subscriptions that were present each time this instance read the recorded subscriptions. Any
-   * other subscription was added after this instance started.
+   * The keys of the subscriptions that have existed ever since this instance first read them from the storage. Each
+   * read removes the keys that are gone, and adds none. So a recorded subscription that is not in this set was added
+   * after this instance started.
    */
   let inherited: ReadonlySet<string> | undefined
   const update = (found: SubscriptionSnapshot): void => {
@@ -152,8 +156,8 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
           )
         else unhandled.push({ contract: contractName, group })
       }
-    // Warns of unhandled contracts in each group whose handlers this instance runs. A group without handlers
-    // in this instance is skipped, because it belongs to another process of the service.
+    // Warns if a group that runs in this instance subscribes to contracts for which it has no handler. A group with
+    // no handlers at all in this instance is skipped, because it belongs to another process of the service.
     for (const { name: group } of groups.filter((one) => one.handlers.length > 0 && !options.sendOnly)) {
       const contractNames = unhandled.filter((row) => row.group === group).map(({ contract }) => contract)
       if (contractNames.length > 0)
@@ -193,13 +197,15 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
         const own = store.read(transaction).then((found) => {
           if (readAt <= oldest) update(found)
         })
-        // The calling send continues as soon as either read has finished: `own` inside its transaction, or `shared`
-        // outside. Once `shared` has finished, later sends do not wait at all. If this send kept waiting for `own`,
-        // those later sends would overtake it.
+        // The send that has called `refresh` continues as soon as either read has finished: `own` inside its
+        // transaction, or `shared` outside. Once `shared` has finished, the cached subscriptions are fresh, so later
+        // sends do not wait at all. If this send kept waiting for `own`, those later sends would be stored before it,
+        // which would change the order of the messages.
         return Promise.race([own, shared.catch(() => own)])
       }
-      // Sends with the same transaction object share a read. That object may be a proxy for several
-      // transactions, so if the read fails, each waiting send tries a read of its own.
+      // All sends that pass the same transaction object share one read. That object may be a proxy that stands for
+      // several transactions, so a read may fail in one send's transaction and still work in another's. If the shared
+      // read fails, each waiting send therefore tries a read of its own.
       const handle = Object(transaction) as object
       const pending = readsByTransaction.get(handle)
       if (pending !== undefined) return pending.catch(readOwn)

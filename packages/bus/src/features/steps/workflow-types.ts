@@ -5,20 +5,24 @@ import type { ChildOptions, ChildOutcome, ResumableContext, StepContext, StepVal
 /** The options of each call of a workflow. */
 export interface CallOptions {
   /**
-   * Aborts the call, which then rejects with `STEP_ABORTED`. The call first waits for its running attempt to
-   * end, or cancels its children and waits for them to end. If the attempt still returns a value, or if any
-   * child ends in a state other than `cancelled`, the call returns its outcome instead of rejecting.
+   * Aborts the call, which then rejects with `STEP_ABORTED`. Work that has already started is awaited first:
+   * - A step waits for its running attempt to end. If that attempt returns a value, the step returns the value
+   *   instead of rejecting.
+   * - `run` and `runAll` cancel their children, and wait for them to end. They reject only if every child has ended
+   *   as `cancelled`. Otherwise they return the outcomes of the children.
    *
    * @defaultValue none
    */
   readonly signal?: AbortSignal | undefined
   /**
-   * With `true`, the call continues after the job is cancelled, and after the workflow's function has ended, for
-   * example because `Promise.all` has rejected. With `false`, the call makes no further attempt after the function
-   * has ended.
+   * Decides what happens to this call if the workflow's function ends without waiting for it, for example because
+   * another promise in `Promise.all` has rejected.
+   * - `true`: the call continues. It also continues after the job is cancelled.
+   * - `false`: the call makes no further attempt.
+   * - Not set: a step still retries. Any other call is dropped, which means that it never continues. If a step or a
+   *   child is left unfinished, a warning names the job.
    *
-   * @defaultValue after the function has ended, a step still retries. Any other call is dropped, which means that it
-   * never continues. A warning names each job that drops a step or child.
+   * @defaultValue not set
    */
   readonly mustFinish?: boolean | undefined
 }
@@ -28,9 +32,9 @@ export interface ReceiveOptions extends CallOptions {
   /** Milliseconds after which the call returns `timedOut` if no signal has arrived. */
   readonly timeoutMs: number
   /**
-   * Makes the job refuse further signals of the contracts that this call waits for. Once this call has ended,
-   * `sendSignal` returns `alreadyEnded` for those contracts. Later calls of `receive` still get the signals that were
-   * already stored.
+   * Declares that the workflow wants no new signals of these contracts after this call. Once the call has ended,
+   * `sendSignal` refuses such signals, and returns `alreadyEnded`. Signals that were stored before then are kept, so
+   * the workflow can still read them with another `receive`.
    *
    * @defaultValue false
    */
@@ -40,8 +44,9 @@ export interface ReceiveOptions extends CallOptions {
 /** Options of one step of a workflow. */
 export interface StepOptions extends Pick<CallOptions, 'signal'> {
   /**
-   * Number of attempts, including the first, after which the failure of the step is final. `timeoutBudget`
-   * does not add to them.
+   * Number of attempts, including the first, after which the failure of the step is final. If set here, the limit is
+   * strict: the step gets none of the extra attempts that the option `timeoutBudget` allows while a dependency is
+   * down.
    *
    * @defaultValue the workflow's
    */
@@ -64,12 +69,14 @@ export interface StepOptions extends Pick<CallOptions, 'signal'> {
    */
   readonly storeAttemptFirst?: boolean
   /**
-   * With `true`, the step continues after the job is cancelled, and after the workflow's function has ended,
-   * for example because `Promise.all` has rejected. With `false`, the step makes no further attempt after the
-   * function has ended.
+   * Decides what happens to this step if the workflow's function ends without waiting for it, for example because
+   * another promise in `Promise.all` has rejected.
+   * - `true`: the step continues. It also continues after the job is cancelled.
+   * - `false`: the step makes no further attempt.
+   * - Not set: the step still retries after a failure. But if it returns `postpone`, it never runs again, and a
+   *   warning names the job.
    *
-   * @defaultValue after the function has ended, the step still retries, but is dropped if it returns
-   * `postpone`, with a warning for each job
+   * @defaultValue not set
    */
   readonly mustFinish?: boolean
 }
@@ -77,8 +84,11 @@ export interface StepOptions extends Pick<CallOptions, 'signal'> {
 /** Options of the child jobs of a workflow. */
 export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pick<CallOptions, 'signal'> {
   /**
-   * Identifies a child within its step, so that a step that runs again finds the same child, for example
-   * after a database restore.
+   * The key from which the message id of a child is derived, as in `key: (row) => row.id`.
+   *
+   * A workflow may send its children a second time, for example if a database restore has removed the record of this
+   * call. A child with the same key then gets the same id, and is recognized as the same child even if its payload
+   * has changed.
    *
    * @defaultValue the child's payload
    */
@@ -86,8 +96,11 @@ export interface WorkflowChildOptions<TInput = unknown> extends ChildOptions, Pi
   /** Milliseconds until the unfinished children are cancelled. @defaultValue none */
   readonly timeoutMs?: number
   /**
-   * Whether the workflow starts and awaits these children even after a cancellation, or after its function has ended.
-   * @defaultValue false, with a warning for each job that drops them
+   * With `true`, these children are started and run to their end even if the parent job is cancelled, or if the
+   * parent's function has already ended. The parent job does not end before they do.
+   *
+   * @defaultValue false. If the option is not set and the parent's function ends before these children do, a warning
+   * names the parent job.
    */
   readonly mustFinish?: boolean
 }

@@ -10,13 +10,14 @@ export const catchUpLimitMs = 60_000
 /** How often the sources are checked while timers wait. */
 export const catchUpCheckMs = 500
 /**
- * How long overdue timers keep waiting after the last failure of the store. Other instances may hold deliveries that
- * they could not store during the outage, and they take up to five seconds to try again.
+ * How long overdue timers keep waiting after the last failure of the store. Other instances may have received replies
+ * that they could not store during the outage, and they take up to five seconds to try again. A timer that fired
+ * sooner could overtake such a reply.
  */
 const heldDeliveriesMs = 6000
 /**
- * If the time between two passes of the scheduler exceeds the poll interval by more than this, the process or the
- * database was frozen. That counts as an outage.
+ * The scheduler checks for due timers at least once per poll interval. If a check comes more than this many
+ * milliseconds late, the process or the database was frozen. That counts as an outage.
  */
 const frozenMs = 10_000
 
@@ -28,11 +29,12 @@ export interface CatchUp {
   /** Reports that the store was unavailable. */
   storeFailed(): void
   /**
-   * Returns true if timers are due, but must not fire yet. The scheduler calls this on every pass, with the current
-   * time of the store and the due time of the earliest timer.
+   * Returns true if timers are due, but must not fire yet. The scheduler calls this each time it checks for due
+   * timers, with the current time of the store and the due time of the earliest timer.
    *
-   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. They are
-   * then held only for the reason that {@link Receiving.withholds} describes.
+   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. `maxLateMs`
+   * does not apply while the outage of a partition keeps messages from reaching this store; see
+   * {@link Receiving.withholds}.
    */
   holds(storeTime: number, dueAt: number, maxLateMs: number): Promise<boolean>
 }
@@ -41,9 +43,12 @@ export interface CatchUp {
 export interface Receiving {
   readonly ingresses: ReadonlyMap<string, Ingress>
   /**
-   * Set only for a partition. Returns true if the bus may be keeping messages for this partition elsewhere: in the
-   * home partition, or on the broker because a partition is down. While it returns true, the timers of this partition
-   * wait without a time limit.
+   * Set only if the store is a partition. Returns true if messages for this partition may be waiting in one of two
+   * places:
+   * - In the home partition, where the bus can keep the deliveries for a partition that is down.
+   * - On the broker, because the bus has paused receiving while this or another partition is down.
+   *
+   * While it returns true, the timers of this partition wait without a time limit.
    */
   readonly withholds?: (() => Promise<boolean>) | undefined
 }
@@ -64,7 +69,7 @@ export interface CatchUpParts extends Receiving {
 interface Outage {
   readonly storeTime: number
   readonly at: number
-  /** The monotonic time by which the messages that the outage has delayed had reached the inbox. */
+  /** The monotonic time by which all delayed messages were in the inbox. Undefined until they are. */
   storedAt?: number
 }
 
@@ -113,8 +118,9 @@ export function createCatchUp({
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
   /**
-   * The smallest backlog that was seen on the broker since `isWithheld` last returned true. Each time the backlog
-   * reaches a new low, `catchUpLimitMs` starts again, so timers keep waiting while the backlog shrinks.
+   * Set only after `isWithheld` has returned true, that is, after an outage has kept messages from reaching this
+   * partition. It is the smallest backlog that was seen on the broker since then. Each time the backlog reaches a new
+   * low, `heldSince` is reset. So timers can wait for longer than `catchUpLimitMs` while the backlog keeps shrinking.
    */
   let leastBacklog: number | undefined
   let hasWarned = false
@@ -155,8 +161,9 @@ export function createCatchUp({
     last = { at: clock.monotonic(), checks }
     const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
     if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
-    // `isOverdue` is false if the timer became due only after the outage. For such a timer, the first check is
-    // enough, provided that no source reports an exact count of undelivered messages above zero.
+    // The backlog normally counts as gone only after two checks; see `isDrained`. A single check is enough if the
+    // timer became due only after the outage (`isOverdue` is false). That check passes if every source either reports
+    // zero undelivered messages or cannot count them exactly.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
   }
@@ -172,8 +179,8 @@ export function createCatchUp({
     storeFailed() {
       failedAt = clock.monotonic()
       observedAt = Number.NEGATIVE_INFINITY
-      // If the timers have already waited for `catchUpLimitMs`, this failure of the store has kept them from firing.
-      // It is a new outage, so their wait starts again from zero.
+      // Timers that have waited for `catchUpLimitMs` are no longer held, so they would have fired if the store had
+      // been available. This failure therefore counts as a new outage, and their waiting time starts again from zero.
       if (isOverLimit(heldSince)) heldSince = undefined
     },
     async holds(storeTime, dueAt, maxLateMs) {
@@ -193,8 +200,9 @@ export function createCatchUp({
       observedAt = at
       if (outage === undefined) return false
       if (dueAt > storeTime) {
-        // No timer is due: either other instances have fired the timers, or none was due before. Resets the wait, so
-        // that the next timers that become due can be held for the whole of `catchUpLimitMs`.
+        // No timer is due now. Either none has become due since the outage, or other instances have fired the due
+        // ones. Clears `heldSince`, so that the next timers that become due can be held for the whole of
+        // `catchUpLimitMs`.
         last = heldSince = undefined
         return isOverLimit(outage.at) && end()
       }

@@ -11,14 +11,16 @@ import { createKeyedQueue } from '@litebus/core/internal'
 import { createCatchUp, type CatchUp, type CatchUpParts } from './catch-up.ts'
 
 /**
- * The maximum number of held workflows that are remembered, in order to wake them when the backlog is gone. The
- * timeouts of further workflows are held too, but those workflows continue only at their own next call of `holds`.
+ * The maximum size of `held`, which lists the workflows whose timeouts are being held back. The listed workflows are
+ * woken as soon as the backlog is gone. If the list is full, the timeouts of further workflows are held too, but
+ * nothing wakes those workflows. They continue when they next check their timeout by themselves.
  */
 const maxWoken = 1000
 const maxReported = 20
 /**
- * How long an entry of `recordSender` is reported without being renewed. While a workflow waits for the sender of a
- * signal to commit, it calls `recordSender` every second. If the calls stop, the workflow has continued.
+ * A workflow may have to wait for an open transaction that is sending it a signal. During that wait, the workflow
+ * calls `recordSender` every second, and `report` lists the workflow for operators. If it has not called
+ * `recordSender` for this long, the workflow has continued, and is no longer listed.
  */
 const senderSilenceMs = 10_000
 

@@ -32,11 +32,21 @@ const lockedMs = 100
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
 export interface Scheduler {
   /**
-   * Returns the scheduler's part of the description of this instance: its schedules, whether the last pass held due
-   * timers back, the held workflows, and up to ten failures of ticks that could not be recorded in the store.
+   * Returns the scheduler's part of the description of this instance:
+   * - `schedules`: a digest of each schedule.
+   * - `holdsTimers`: whether due timers are being held back after an outage.
+   * - `heldWaits`: the workflows that are waiting for a backlog to clear, or for the sender of a signal to commit.
+   * - `findings`: up to ten errors of schedules. An error is listed here only if it could not be written to the
+   *   store.
    */
   readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'heldWaits' | 'findings'>
-  /** Runs one pass, and returns the milliseconds until the next is needed. `offsetMs` is added to the time of schedules. */
+  /**
+   * Runs one pass, that is, fires the timers and ticks that are due now. Returns the milliseconds until the next pass
+   * is needed.
+   *
+   * `offsetMs` is for a test bus, whose clock can be ahead of the store's. It is added to the store's current time
+   * when deciding which ticks are due.
+   */
   pass(offsetMs?: number): Promise<number>
   /**
    * Runs passes until nothing is due, or until the monotonic time `deadline`. `isRepeated` says that further drains
@@ -154,9 +164,9 @@ export function createScheduler<TTransaction>(
       const isHeld = (await catchUp?.holds(now, nextTimerAt, maxLateMs)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
-      // Timers are held so that they do not overtake a reply with the same ordering key. No reply has the ordering
-      // key of a unique job, so unique jobs are fired even while the other timers are held, if the store supports
-      // that.
+      // After an outage, timers are held so that a timeout does not overtake a delayed message with the same ordering
+      // key. Unique jobs are stored as timers too, but no delayed message has the ordering key of a unique job. So
+      // they are fired even while the other timers are held, if the store can fire them separately.
       if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
         waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
@@ -210,8 +220,10 @@ export function createScheduler<TTransaction>(
       findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     }),
     async drain(deadline, isRepeated) {
-      // Waits for held timers during the first half of the remaining time, so that the second half is left for their
-      // handlers. After `holdUntil`, timers that are overdue by `maxLateMs` are fired despite the backlog.
+      // After an outage, due timers are held back until the backlog on the broker has reached the inbox. This loop
+      // waits for that during the first half of the remaining time, so that the second half is left for the timers'
+      // handlers. After `holdUntil`, the timers are fired despite the backlog. If further drains will follow, they
+      // are fired only once the earliest timer is overdue by `catchUpLimitMs`.
       const holdUntil = (clock.monotonic() + deadline) / 2
       while (clock.monotonic() < deadline && !stopping.signal.aborted) {
         const isEarly = clock.monotonic() < holdUntil

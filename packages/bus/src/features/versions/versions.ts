@@ -3,7 +3,10 @@ import { isJob, readableVersions, unreadVersions, type ContractVersion } from '@
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 
-/** Tells operators which versions an instance ignores, and which versions of results it reads. */
+/**
+ * Adds two lists to the description of an instance, for operators: the contract versions that the instance ignores,
+ * and the versions of job results that it can read.
+ */
 export function createVersions<TTransaction>({
   groups,
   local,

@@ -34,8 +34,9 @@ const shape: OptionShape<Contract> = {
     optional.any(undefined),
     (checks, _option, result: unknown, { name }: Contract) => {
       checks.that(
-        // A function is accepted because a contract can be an instance of a class with an unrelated method named
-        // `result`.
+        // A contract can be an instance of a class, and that class may happen to have a method named `result`. Such a
+        // method must not make the contract invalid, so any function is accepted here. It does not make the contract
+        // a job.
         result === true || typeof result === 'function' || isStandardSchema(result),
         `expected the result of contract ${describe(name)} to be a Standard Schema, found another value`,
       )

@@ -10,7 +10,10 @@ import type { FailureCategory } from '../../engine-kit/policies/failure.ts'
 
 const encoder = new TextEncoder()
 
-/** Transient failures of a service that a schema, serializer or upcaster calls. */
+/**
+ * A schema, serializer or upcaster may call an external system. These categories mean that such a call has failed
+ * temporarily.
+ */
 const passingFaults: ReadonlySet<FailureCategory> = new Set([
   'DEPENDENCY',
   'TIMEOUT',
@@ -27,7 +30,7 @@ function isPassing(cause: unknown): boolean {
   return passingFaults.has(classifyFailure(cause).category)
 }
 
-/** A decoded message, and the registered contract to whose version it was upcast. */
+/** A decoded message and its registered contract. The message has been upcast to the version of that contract. */
 export interface DecodedMessage {
   /** The contract that is registered here. */
   readonly contract: MessageContract<unknown>
@@ -85,8 +88,8 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
     for (const contract of versions) if (contract.version >= version) return contract
     const known = versions.map((candidate) => String(candidate.version)).join(', ')
     if (known === '') {
-      // `deliveryFault` is written to the log, so it must not contain the received name. It lists the registered
-      // names instead.
+      // `deliveryFault` is written to the log, and logs must not contain anything that a publisher has supplied. So
+      // it lists the registered names, and gives only the length of the received name.
       const registered = `a registered contract: ${[...versionsByName.keys()].join(', ')}`
       throw new MessageContractNotRegisteredError(
         `expected a registered contract, found ${printable(name)} version ${String(version)}; register it before use`,
@@ -139,7 +142,8 @@ export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Arr
 }
 
 function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
-  // A job needs no payload, and JSON has no `undefined`.
+  // A job (a contract with `result`) may be sent without a payload. JSON has no `undefined`, so `null` is stored
+  // instead.
   if (
     message === undefined &&
     contract.result !== undefined &&
@@ -160,7 +164,8 @@ function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
 }
 
 /**
- * Validates a message without serializing it, for writes that store the received bytes.
+ * Validates a message with the contract's schema, and returns the schema's output. Unlike `encodeMessage`, it does
+ * not serialize the message.
  *
  * @throws PayloadError when the schema refuses it.
  */

@@ -17,7 +17,9 @@ export const jsonSerializer: PayloadSerializer = Object.freeze({
     return encoder.encode(text)
   },
   deserialize(body: Uint8Array): unknown {
-    // Strict UTF-8 decoding is several times slower, so use it only if the result has a replacement character.
+    // Decodes leniently first, because strict UTF-8 decoding is several times slower. Lenient decoding turns invalid
+    // bytes into U+FFFD. Only if the text contains that character is it decoded again by the strict decoder, which
+    // throws for invalid bytes.
     const bytes = Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength)
     const text = bytes.toString('utf8')
     return parse(text.includes('\ufffd') ? decoder.decode(body) : text)
@@ -99,7 +101,7 @@ function namePlaces(message: unknown, faultOf: FaultOf): readonly string[] {
     const fault = faultOf(value, typeof key === 'number')
     if (fault !== undefined) return faults.push(`${placeOf([...keys, key])}: ${fault}`) < mostNamed
     if (!hasMembers(value)) return true
-    // A cycle: the serializer rejects the whole message.
+    // Stops the walk at a cycle. No fault is added for it, because the serializer throws for such a message anyway.
     if (parents.has(value)) return false
     parents.add(value)
     keys.push(key)

@@ -63,7 +63,7 @@ export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
  * storage. Minor releases add members. So if a test builds a fake context, type it as `Pick<MessageBusContext, …>`
  * with only the members that the test needs.
  */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- the transaction is both read and passed, so `unknown` fits no storage
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- `TTransaction` is both a property type and a parameter type, so with `unknown` no storage's context would be assignable
 export interface MessageBusContext<TTransaction = any>
   extends HandlerContext<TTransaction>, MessageSender<TTransaction>, ClockContext {
   /**

@@ -38,8 +38,8 @@ export interface BatchHandlerOptions<T, TTransaction = unknown> extends Omit<
    */
   readonly maxMessages?: number
   /**
-   * Runs the handler without middleware, because middleware wraps single messages. A bus that has middleware requires
-   * this option.
+   * Runs the handler without the bus's middleware. Middleware wraps one message at a time, so it cannot run around a
+   * batch. If the bus has middleware, you must set this option, or you get an `OptionsError`.
    * @defaultValue false
    */
   readonly skipMiddleware?: boolean

@@ -5,10 +5,12 @@ const resourceType = 'LiteBusHandler'
 /**
  * Creates an async resource in which every `AsyncLocalStorage` is empty.
  *
- * Node has no API for that, and a snapshot taken here would contain the context of any request that imports this
- * module. So this function clears the context that the resource has captured. Node 24 keeps that context under the
- * symbol `context_frame`, and Node 22 under one `kResourceStore` symbol per storage. If Node changes these symbols, the
- * resource keeps the context of the import.
+ * Node has no API for that. A new resource captures the current context, which need not be empty even while this
+ * module loads. For example, an application may load it with `import()` during an HTTP request.
+ *
+ * So this function clears the context that the resource has captured. Node 24 keeps that context under the symbol
+ * `context_frame`, and Node 22 under one `kResourceStore` symbol per storage. If Node changes these symbols, the
+ * resource keeps the values that were set when this module was loaded.
  */
 function createRoot(): AsyncResource {
   const resource = new AsyncResource(resourceType)

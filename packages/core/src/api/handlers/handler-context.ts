@@ -12,8 +12,9 @@ export interface HandlerIdentity {
   /** Name of the handler, unique within its service. */
   readonly handler: string
   /**
-   * Counts the messages that the handler has sent, by a hash of their payload, so that equal messages get
-   * different ids. Each attempt gets a new map. It belongs to LiteBus: do not change it.
+   * Counts how often the handler has sent each payload, by a hash of the payload. The count goes into the id of each
+   * sent message, so two messages with equal payloads get different ids. Each attempt gets a new map. It belongs to
+   * LiteBus: do not change it.
    */
   readonly sent: Map<string, number>
   /** The tenant of the handled message. The messages that the handler sends inherit it. */

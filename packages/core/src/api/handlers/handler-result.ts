@@ -33,8 +33,8 @@ export interface Hold {
    */
   readonly detail?: 'saga' | 'unclaimed'
   /**
-   * If `detail` is `unclaimed`, this says more exactly what the message waits for. When operators ask why the message
-   * is waiting, they see this value in the field `hold` of the reason.
+   * If `detail` is `unclaimed`, this says more exactly what the message waits for. The tools for operators show a
+   * reason for each waiting message, and this value becomes the field `hold` of that reason.
    */
   readonly kind?:
     | 'revision'

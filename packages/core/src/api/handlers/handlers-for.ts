@@ -11,8 +11,8 @@ export type TransactionOf<TStorage> = TStorage extends { readonly inbox: Message
 /** The functions that declare handlers, for one type of transaction. */
 export interface HandlersFor<TTransaction> {
   // These members are methods instead of function properties, because TypeScript checks the parameters of methods
-  // less strictly. An existing implementation of this interface then still compiles when the handler's context gains
-  // members.
+  // less strictly. This matters when a release adds members to the handler's context, which changes the parameter
+  // types below. An implementation that was written with the earlier parameter types then still compiles.
   /** Declares a plain handler. */
   defineHandler<T, TReturned = never>(
     this: void,

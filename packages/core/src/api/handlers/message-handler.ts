@@ -27,9 +27,10 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions
   /**
-   * `false` makes `maxAttempts` a strict limit: the message becomes a dead letter after its last attempt,
-   * even if a dependency is down. Otherwise, `timeoutBudget` can give it further runs during an outage. Inbox
-   * only.
+   * `false` makes `maxAttempts` a strict limit: the message becomes a dead letter after its last attempt, even if a
+   * dependency is down. If this is not set, the processor's option of the same name applies. That option limits how
+   * many messages become dead letters during the outage of a dependency, and keeps retrying the others beyond
+   * `maxAttempts`. Inbox only.
    * @defaultValue the processor's
    */
   readonly timeoutBudget?: false
@@ -44,9 +45,13 @@ export interface MessageHandler<T, TTransaction = unknown> {
    */
   readonly maxPerCommit?: number
   /**
-   * Matters if a workflow has already stored steps for a message, and this handler now gets that message. With
-   * `true`, the handler runs it; an ordinary handler ignores the stored steps, and so repeats their effects. With
-   * `false`, the message waits for an instance that has the workflow. `defineWorkflow` sets this option. Inbox only.
+   * Whether this handler may run a message for which a workflow has already stored steps. Such messages exist, for
+   * example, after a release has replaced a workflow with an ordinary handler.
+   * - With `false`, the message waits for an instance that has the workflow.
+   * - With `true`, this handler runs the message.
+   *
+   * An ordinary handler ignores the stored steps, and so repeats their effects. `defineWorkflow` sets this option.
+   * Inbox only.
    * @defaultValue false
    */
   readonly acceptsSteps?: boolean

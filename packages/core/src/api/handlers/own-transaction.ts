@@ -10,8 +10,9 @@ import { announceCommit } from './transaction-scope.ts'
 const noTransactionDelayMs = 1000
 
 /**
- * Runs a handler in a transaction that an ORM opens, and completes the handler's message in the same
- * transaction. Any result but success rolls back. If the handler cannot be started, no attempt is used.
+ * Runs a handler in a transaction that an ORM opens, and completes the handler's message in the same transaction. If
+ * the handler does not succeed, the transaction is rolled back. If the handler cannot be started, for example because
+ * no transaction can be opened, the message is postponed, which does not count as an attempt.
  */
 export type HandleInTransaction = (
   context: HandlingContext,

@@ -5,9 +5,15 @@ import type { HandlerIdentity } from './handler-context.ts'
 
 const prefix = 'timer call '
 
-/** The properties of a call of `schedule` or `cancel` that decide whether and how it gets an id. */
+/**
+ * A handler's call of `schedule` or `cancel` can get an id, by which the store recognizes the same call in a retry.
+ * These properties decide whether the call gets an id, and how the id is derived.
+ */
 interface TimerCallMarks {
-  /** The option `sendKey`. The calls with each send key are numbered separately. */
+  /**
+   * The option `sendKey`. A call's id depends on how many calls for the same timer came before it in the attempt. If
+   * this is set, only the calls with the same `sendKey` are counted.
+   */
   readonly sendKey?: string | undefined
   /**
    * Set if the call is a trigger, that is, a request for a unique or debounced job. The value is `timer` for
@@ -15,9 +21,11 @@ interface TimerCallMarks {
    */
   readonly triggers?: 'timer' | 'send' | undefined
   /**
-   * True if the call is made in the transaction that completes the handled message. Such a call is left out of {@link
-   * timerCallsOf}, which lists the calls whose records the store must delete after a `postpone`. The `postpone` rolls
-   * that transaction back, which already removes the record of the call.
+   * True if the call is made in the transaction that completes the handled message.
+   *
+   * The store records the id of each call. After a `postpone`, it must delete these records, so that the calls take
+   * effect again in the next run. {@link timerCallsOf} lists the ids to delete. A call with this flag is not listed,
+   * because the `postpone` rolls its transaction back, which already removes the record.
    */
   readonly commitsOnce?: boolean
 }
@@ -30,12 +38,14 @@ interface TimerCallMarks {
  * depend on the payload or the due time.
  *
  * There are three special cases:
- * - A request for a unique or debounced job gets an id only if it has a `sendKey`.
+ * - A request for a unique or debounced job gets an id only if it has a `sendKey`. Without one, a new request could
+ *   be mistaken for a repeated one, and be lost.
  * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
- *   to set the timer again. So `undoes` lists the ids of the handler's calls of `schedule`, and the store forgets
- *   them.
- * - After such a `cancel`, the attempt's later calls for the same timer get no id. The same applies after a unique or
- *   debounced `schedule` without a `sendKey`.
+ *   to set the timer again. So for a `cancel`, `undoes` lists the ids of the handler's calls of `schedule`, and the
+ *   store deletes its records of those ids.
+ * - Two things take effect again in every attempt: setting and then cancelling a timer, and a unique or debounced
+ *   `schedule` without a `sendKey`. After either of them, the attempt's later calls for the same timer get no id, so
+ *   that they take effect again too.
  */
 export function nextTimerCall(
   from: HandlerIdentity,
@@ -51,8 +61,8 @@ export function nextTimerCall(
   if (kind === 'cancel') {
     for (const caller of withFailedSteps(from)) {
       const sets = caller.sent.get(nameOf('schedule')) ?? 0
-      // Even if this attempt has not called `schedule`, an earlier attempt may have, so the first id is
-      // always listed.
+      // Adds the id of each `schedule` call for this timer to `undoes`. The id of call number 0 is added even if this
+      // attempt has not called `schedule`, because an earlier attempt may have.
       for (let index = 0; index < Math.max(1, sets); index += 1) undoes.push(idOf('schedule', index, caller))
       if (caller.sent.has(nameOf('has keys')))
         for (const id of idsAfter(nameOf('keyed'), caller)) undoes.push(id)
@@ -61,8 +71,8 @@ export function nextTimerCall(
   }
   if (sent.has(nameOf('anew'))) return { undoes }
   // Numbers the call, and derives an id from that number. A call with a `sendKey`, or for a unique or debounced job,
-  // does not use this id, but is still counted. Not counting it would shift the numbers of the later calls, whose ids
-  // would then no longer match the ids that the store has already recorded for them.
+  // does not use this id, but is still counted. So the later calls keep their numbers if, for example, a release adds
+  // a `sendKey` to this call between two attempts. Their ids then still match the ids that the store has recorded.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
     const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`
@@ -80,8 +90,8 @@ export function nextTimerCall(
 }
 
 /**
- * Returns the ids of an attempt's timer calls that the store has to forget after a `postpone`, so that the
- * same calls take effect again in the next run.
+ * The store records the id of each timer call, and ignores a call whose id it already has. This function returns the
+ * ids whose records must be deleted after a `postpone`, so that the same calls take effect again in the next run.
  */
 export function timerCallsOf(from: HandlerIdentity): string[] {
   return withFailedSteps(from).flatMap((caller) => idsAfter(prefix, caller))

@@ -23,8 +23,8 @@ export type ScheduleOptions<TTransaction> = CancelOptions<TTransaction> &
      */
     readonly maxWaitMs?: number
     /**
-     * Jobs with this key run one at a time, and at most one of them waits. A further call joins the waiting job, which
-     * keeps its payload.
+     * With `true`, the jobs that have this timer's `key` run one at a time, and at most one of them waits. If one is
+     * already waiting, a further call adds no second job, and the waiting job keeps its payload.
      * @defaultValue false
      */
     readonly unique?: boolean
@@ -35,8 +35,9 @@ export interface TimerReceipt {
   /** Id that its message will have. */
   readonly id: string
   /**
-   * `rescheduled` means that the call has replaced the time and message of a timer whose handler had not started, or
-   * has joined a waiting unique job.
+   * `rescheduled` has one of two meanings:
+   * - The timer existed and its handler had not started, so the call has replaced its time and message.
+   * - A unique job with this key was already waiting, so the call has added no second job.
    */
   readonly outcome: 'scheduled' | 'rescheduled'
   /**

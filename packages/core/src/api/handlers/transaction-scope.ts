@@ -16,8 +16,9 @@ export interface ScopedTransaction<TValue> {
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that callers pass as the option `transaction` of a write. If it is set, each write that was made with
-   * this object is told of a rollback. A handler that then repeats the write gets the same message id again.
+   * The object that callers pass as the option `transaction` of a write. If it is set, the scope reports a rollback
+   * to the code that derives message ids. That code numbers a handler's writes, and frees the numbers of the writes
+   * that were rolled back. A handler that then repeats such a write gets the same message id again.
    */
   readonly handle?: unknown
 }
@@ -35,8 +36,10 @@ export interface TransactionScope<TValue> {
   /** Calls `undo` if the transaction that started the calling code, or a transaction around it, rolls back. */
   readonly onRollback: (undo: () => void) => void
   /**
-   * Calls `write` with the value of the surrounding transaction, at once if that transaction's work is still running.
-   * If the transaction is ending, this first waits for its outcome. After a commit, `write` gets `undefined`.
+   * Calls `write` with the `value` that was passed to `run` for the surrounding transaction.
+   * - While the `work` function of that transaction is running, `write` is called at once.
+   * - If `work` has returned but the transaction has not ended yet, this first waits for the outcome.
+   * - After a commit, or if there is no surrounding transaction, `write` gets `undefined`.
    *
    * @throws TransactionEndedError after a rollback.
    */
@@ -71,9 +74,11 @@ const refusalMs = 60_000
 const scopes = processWide('transactionScopes', () => ({ exist: false }))
 
 /**
- * Whether {@link createTransactionScope} has been called in this process, so that some code may read the outcomes
- * that are passed to {@link announceCommit}. Scopes from `@litebus/core` 1.1 and earlier do not count, because they
- * do not read those outcomes.
+ * Whether {@link createTransactionScope} has been called in this process. If it has, there is code that can read the
+ * outcomes that are passed to {@link announceCommit}.
+ *
+ * A process can also contain a second, older copy of `@litebus/core`. A scope from version 1.1 or earlier does not
+ * count here, because it does not read those outcomes.
  */
 export function hasTransactionScope(): boolean {
   return scopes.exist
@@ -128,8 +133,9 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
     else around[0]?.undos.push(undo)
   }
   /**
-   * Registers `undo` with the savepoint of the calling code, if that savepoint is inside `transaction`.
-   * Otherwise registers `undo` with `transaction` itself.
+   * Arranges for `undo` to be called if a write in `transaction` is rolled back. If the caller is running in a
+   * savepoint of `transaction`, `undo` is registered with that savepoint, because a rollback of the savepoint alone
+   * already removes the write. Otherwise `undo` is registered with `transaction` itself.
    */
   const onRollbackOf = (transaction: Frame<TValue>, undo: () => void): void => {
     const calling = uncommitted()
@@ -189,7 +195,10 @@ function isRolledBack({ isCommitted }: Frame<unknown>): boolean {
 
 const commits = processWide('commits', () => new WeakMap<object, Promise<boolean>>())
 
-/** Lets the code around a handler learn the outcome of its transaction, which ends after the handler has returned. */
+/**
+ * Stores a promise of whether a handler's transaction commits. The transaction ends only after the handler has
+ * returned, so code that wraps the handler cannot see the outcome itself. It gets this promise from {@link commitOf}.
+ */
 export function announceCommit(transaction: unknown, committed: Promise<boolean>): void {
   if (Object(transaction) === transaction) commits.set(transaction as object, committed)
 }
