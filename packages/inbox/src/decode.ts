@@ -49,9 +49,10 @@ export function decodeStored(
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  // Decode an unencrypted message without fetching a key in two cases: this service does not encrypt, or the
-  // message is a delivery that the home partition keeps for another partition. Such a delivery is only forwarded,
-  // so it needs no encryption key.
+  // If the service encrypts, even an unencrypted message normally needs a key, for its error text and its result. So
+  // a message is decoded without fetching a key only if it is unencrypted, and one of these holds:
+  // - This service does not encrypt.
+  // - The message is a delivery that the home partition keeps for another partition, and will only forward.
   if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>

@@ -58,8 +58,9 @@ export interface DispatcherOptions<TTransaction> {
   readonly onUnknownContract: UnknownContractPolicy
   readonly ignoredVersions?: IgnoredVersions | undefined
   /**
-   * Measures how long a message has been postponed by a conflict: its handler sends a follow-up that another, still
-   * open transaction is writing too.
+   * Measures how long a message has been postponed by a write conflict. Such a conflict occurs if the message's
+   * handler sends a follow-up, and another transaction has written the same follow-up but has not committed yet. That
+   * transaction may belong to an earlier attempt of the same message, for example.
    */
   readonly waited: WaitedMs
   readonly clock: Clock
@@ -201,18 +202,22 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * 5c. A handler without a transaction of the store has thrown. The error fails the attempt, with two exceptions:
+   * 5c. A handler has thrown, and the store had not opened a transaction for it. (The handler may have used its own
+   * transaction, such as one of an ORM.) The attempt normally counts as failed. There are two exceptions:
    *
-   * - The handler has already completed the message with `completeIn`.
-   * - The handler's ORM transaction has rolled back because an encryption key is missing. Such a message
-   *   waits for the key.
+   * - The handler has already completed the message with `completeIn`. The handler's transaction then decides the
+   *   outcome.
+   * - The handler's ORM transaction has rolled back because an encryption key is missing. The message then waits for
+   *   the key.
    */
   async function afterThrow(
     { completion, messageId, transaction }: MessageContext<TTransaction>,
     error: unknown,
   ): Promise<DispatchOutcome> {
     if (completion === undefined) {
-      // Sagas and NestJS put the transaction of an ORM on the context.
+      // If the context has a transaction here, it is an ORM transaction from a saga or from NestJS, and the error has
+      // rolled it back. The handler's writes are undone, so the message can safely wait for a missing key and run
+      // again.
       const wait = transaction === undefined ? undefined : waitForKey(error)
       if (wait === undefined) throw error
       return wait

@@ -32,9 +32,9 @@ export class SharedMembers {
   }
 
   /**
-   * Whether this object was created for the given `context.sent` map. It can also be found on another map: a bus of
-   * version 1.2 or earlier copies all properties of a handler's `sent`, including this object, to the `sent` of
-   * each step. For such a step's map, the result is false.
+   * Whether this object was created for the given `context.sent` map. Each `SharedMembers` object is stored as a
+   * property of its map. A bus of version 1.2 or earlier copies all properties of a handler's `sent` to the `sent` of
+   * each step, so a step's map can carry the handler's object. For such a map, the result is false.
    */
   isOf(sent: object): boolean {
     return this.sent === sent

@@ -28,14 +28,17 @@ export interface Execution {
    * all attempts.
    */
   key?: DataKey | undefined
-  /** The saga instance and the saga requests that the sends of this attempt inherit. */
+  /** The fields `sagaInstance` and `sagaRequests` that are passed on to the messages that this attempt sends. */
   sagaCause?: SagaCause | undefined
   /** Set if this attempt belongs to an operator's rerun. Says which contracts the attempt may send. */
   rerun?: RerunScope | undefined
   /**
-   * Lists the failed steps of a resumable handler. These steps can run again, and would then repeat their calls of
-   * `schedule`, which the store normally ignores as repeats. So when the handler cancels a timer or returns
-   * `postpone`, the store has to forget the timer calls of these steps as well as the handler's own.
+   * Lists the failed steps of a resumable handler, which can run again.
+   *
+   * The store remembers each call of `schedule` and `cancel`, and ignores a repeat of that call. In two cases a
+   * repeat has to take effect: the handler has cancelled the timer since, or has returned `postpone`. The store is
+   * then told to forget the handler's calls. This list is needed so that it also forgets the calls of the failed
+   * steps.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
@@ -58,8 +61,9 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
   /** The id of the rerun. */
   readonly rerunId: string
   /**
-   * For each handler or step: the number of messages per contract that its last attempt sent, and that were
-   * withheld.
+   * The withheld messages of each handler or step. `counts` has their number per contract, for the last attempt only.
+   * `sent` is the `context.sent` map of that attempt. Each attempt has a new map, so a different `sent` shows that
+   * the counts have to start again.
    */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */
@@ -76,7 +80,10 @@ export interface StartedStep {
   readonly context: HandlerContext
   /** Whether the step sends child jobs. */
   readonly sendsChildren: boolean
-  /** Whether calls such as `bus.send` during the step count as sends of the step, as they do in NestJS. */
+  /**
+   * Whether `bus.send` and similar methods behave like the methods of the step's context while the step runs. If so,
+   * the ids of their messages are derived from the step, so a retry does not send them twice. True in NestJS.
+   */
   readonly hasBusSends: boolean
   /** False once the step's function has returned. */
   isRunning: boolean

@@ -4,7 +4,10 @@ import type { ContractWithInput, MessageContract } from '../contracts/message-co
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 import type { HandlerReturn } from '../handlers/message-handler.ts'
 
-/** A contract whose handler returns `TReturned`, which callers read as `TResult`. */
+/**
+ * The contract of a job. The job's handler returns a `TReturned`, and callers that read the result get a `TResult`.
+ * The two types differ if the `result` schema transforms the value: they are its input and its output.
+ */
 export interface JobContract<T, TResult, TInput = T, TReturned = TResult> extends ContractWithInput<
   T,
   TInput
@@ -32,9 +35,9 @@ export type Returning<TReturned> =
  * `['a', 1]` to an array, and then refuse the handler. The compiler does not widen a value whose expected
  * type has a literal or a tuple at the same place, and this type has literals and tuples at every place.
  *
- * This type is used in a conditional branch of {@link Returning} that no actual `TReturned` selects. The
- * compiler considers that branch only while `TReturned` is still unresolved, so no further result is
- * accepted.
+ * This type is used in a conditional branch of {@link Returning} that no actual `TReturned` selects. The compiler
+ * considers that branch only while `TReturned` is still unresolved. So this type affects only inference, and does not
+ * let a handler return values that its contract forbids.
  */
 type LiteralHint<TReturned> =
   | ''
@@ -49,10 +52,15 @@ type LiteralHint<TReturned> =
  * call inside a handler's result, such as `load()` in `{ row: await load() }`, would infer `LiteralHint` as its
  * return type.
  */
-// eslint-disable-next-line @typescript-eslint/no-explicit-any -- With `unknown`, the compiler would ignore the other branch.
+// While `TReturned` is unresolved, the compiler has to see the literals in the branch `LiteralHint<TReturned>`. If
+// the first branch were `unknown` instead of `any`, the compiler would ignore that second branch.
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 
-/** What the handler of a job returns. Unlike {@link Returning}, it can be checked inside a generic function. */
+/**
+ * What the handler of a job returns. Use this type in a function that is generic in `TReturned`. There, the compiler
+ * cannot resolve the conditional type {@link Returning}, so it cannot check a returned value against that type.
+ */
 export type JobReturn<TReturned> =
   TReturned | RetryResult | RejectResult | Promise<TReturned | RetryResult | RejectResult>
 

@@ -62,8 +62,8 @@ export type ChildEnd =
       readonly text: string
       readonly version: number | undefined
       /**
-       * The output of the contract's `result` schema, recorded when the parent first read this result. `version` is
-       * the version that the contract had at that time.
+       * The output of the contract's `result` schema, recorded when the parent first read this result, so that later
+       * runs of the parent get the same value. `accepted.version` is the version that the parent's contract had then.
        */
       readonly accepted?: Accepted & { readonly version: number }
     }

@@ -57,8 +57,9 @@ export interface StepAttempts {
   /** With true, starts the handler's timeout again from zero. With false, suspends that timeout. */
   setTimed(isTimed: boolean): void
   /**
-   * Makes the processor count the running attempt as attempt 1 of the message. This is called whenever a step has
-   * finished. The store resets the message's attempt count at that point, and the processor's count has to match.
+   * Resets the processor's count of the message's attempts, so that the current attempt of the message is number 1.
+   * Called whenever a step has finished. The store resets its own count for the message when it saves a finished
+   * step, and the two counts have to match.
    */
   restart(): void
 }
@@ -67,7 +68,11 @@ export interface StepAttempts {
 export interface StepHost {
   /** Absent with an older `@litebus/processing`. */
   readonly attempts: StepAttempts | undefined
-  /** The handler's option `acceptsSteps`. It is false if a wrapper of the handler has dropped the option. */
+  /**
+   * The handler's option `acceptsSteps`, which allows the handler to run messages that have stored steps.
+   * `defineWorkflow` sets the option, but it is lost if the application wraps the handler without copying its
+   * options.
+   */
   readonly acceptsSteps: boolean
   /**
    * Whether an earlier run of a workflow or resumable handler has stored anything for this message, such as a
@@ -81,9 +86,13 @@ export interface StepHost {
     readonly message: unknown
   }
   /**
-   * Examines an error after a step's transaction has rolled back. Returns a `postpone` result if an
-   * encryption key is missing, or if another transaction is writing one of the same follow-ups, since neither
-   * is the fault of the message. Returns undefined for any other error.
+   * Examines an error after a step's transaction has rolled back. Returns a `postpone` result for two errors that are
+   * not the fault of the message:
+   *
+   * - An encryption key is missing.
+   * - The step has sent a follow-up, and another open transaction is writing that same follow-up.
+   *
+   * Returns undefined for any other error.
    */
   waitAfter(error: unknown): Promise<RetryResult | undefined>
 }

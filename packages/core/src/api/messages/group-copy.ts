@@ -76,21 +76,25 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // If the lineage stays the same, `copyForGroup` would derive the id and idempotency key of the old row again. The
-  // old row has to keep both, so that a repeated send is still recognized as a duplicate. The new row therefore
-  // gets a different id, and no idempotency key.
+  // A row's id and idempotency key are derived from its lineage, which is the name of its handler's original group.
+  // If the lineage stays the same, `copyForGroup` would derive the id and key of the old row again. The old row has
+  // to keep both, so that a repeated send is still recognized as a duplicate. The new row therefore gets a different
+  // id, and no idempotency key.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
-  // The target group may already have its own copy of the message. So that the store recognizes that duplicate, recover
-  // the id and key of the original message as far as the row allows, and derive the target's row from them.
+  // The target group may already have its own copy of the message, and the store should then recognize the new row as
+  // a duplicate. So recover the id and key with which the message was sent, and derive the new row from them, as a
+  // send does. If the old row's id was not derived from `sourceId`, the original id cannot be recovered, and a
+  // substitute is derived from the old row's id.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)
   const prefix = keyPrefixOf(from)
   const idempotency = key?.startsWith(prefix) === true && { idempotency: { key: key.slice(prefix.length) } }
   const copy = copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
-  // If the row belongs to a rerun, derive the new id from the rerun's id too. The store then treats the new row as
-  // a duplicate only if the same rerun has already made a row for the target group.
+  // If a rerun has created the old row, derive the new id from the `rerunId` too. Otherwise the new row could get the
+  // id under which the target group has already handled the message, and would be dropped as a duplicate. With the
+  // `rerunId`, it is a duplicate only if the same rerun has already made a row for the target group.
   return row.rerunId === undefined ? copy : rerunCopy(copy, { rerunId: row.rerunId, asNew: false })
 }
 

@@ -40,7 +40,10 @@ export interface MessageMetadata {
   readonly trace?: TraceContext
   /** Application headers; names of the `litebus-` and `msg.` families are reserved. */
   readonly headers?: Readonly<Record<string, string>>
-  /** For a received message: the id under which its source delivered it. */
+  /**
+   * For a received message: the id that identified it on arrival, normally the message id that its sender gave it.
+   * The id of the stored row can differ.
+   */
   readonly sourceId?: string
   /**
    * In the inbox: the id of the replay that has delivered the message. In the outbox: the id of the latest replay that
@@ -57,19 +60,26 @@ export interface MessageMetadata {
    */
   readonly timerId?: string
   /**
-   * For a message that a timer has created: allows the store to mark the timer as started at the moment it leases
-   * the message. Among the leased messages of one ordering key, the store does this only for the first. A started
-   * timer can no longer be cancelled, so the store then omits `timerId` from the leased message.
+   * For a message that a timer has created: allows the store to mark the timer as started when the store leases the
+   * message. A started timer can no longer be cancelled, so the store then omits `timerId` from the leased message.
+   *
+   * If the store leases several messages of one ordering key together, it marks only the timer of the first. The
+   * other messages have to wait for the first, so their handlers do not start yet.
    */
   readonly startsWithLease?: true
   /** Set if a saga handles this message, and the message's ordering key is the business key of the saga instance. */
   readonly hasSagaKey?: true
   /**
-   * In the outbox: set if a `sendKey` has determined the message's id. After a database restore, the sender
-   * may repeat such a message with another body.
+   * In the outbox: set if a `sendKey` has determined the message's id. Such an id does not depend on the body. So if
+   * the sender's database is restored and its handler runs again, the same id may be sent with another body. The flag
+   * is published with the message, and tells the receiver to skip such a repeat with a warning, instead of treating
+   * it as a conflict.
    */
   readonly hasSendKey?: true
-  /** For a message in the group of a saga: the ordering key that its sender gave it. */
+  /**
+   * For a message in the group of a saga: the ordering key that its sender gave it. It is kept here because
+   * `orderingKey` is replaced by the business key of the saga instance.
+   */
   readonly sourceKey?: string
   /**
    * In the inbox: the saga instance that has sent this message, directly or through a chain of handlers. The instance
@@ -80,8 +90,9 @@ export interface MessageMetadata {
     readonly saga: string
     readonly key: string
     /**
-     * Identifies the saga step that has caused this message. If this message's handler sends a follow-up through a
-     * broker, the follow-up gets a new entry in its `sagaRequests`. This value is the first part of that entry.
+     * Identifies the saga step that has caused this message, as `scope.stepId.at` (see `SagaRequest`). If this
+     * message's handler sends a follow-up through a broker, this value and the follow-up's id are added to the
+     * follow-up's `sagaRequests`.
      */
     readonly step?: string
     /**
@@ -91,8 +102,8 @@ export interface MessageMetadata {
     readonly via?: string
   }
   /**
-   * Set by LiteBus. This message may be the last of a chain in which each message has caused the next. The value
-   * lists the messages of that chain that were sent through a broker on behalf of a saga instance.
+   * Set by LiteBus. Lists the saga requests that have led to this message, directly or through a chain of handlers. A
+   * saga request is a message that was sent through a broker on behalf of a saga instance.
    */
   readonly sagaRequests?: string
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */

@@ -7,9 +7,13 @@ export const sqlRequests: {
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
 /**
- * The names of two records that a service keeps in its storage for each contract in its option `fromSql`. They
- * serve to warn about calls of the SQL function `enqueue` that omit the version. Both records are stored under
- * `sqlRequests.prefix` plus the contract name, and both hold the current version of the contract.
+ * For each contract in its option `fromSql`, a service keeps up to two records in its storage. A record is identified
+ * by a key (`sqlRequests.prefix` plus the contract name) together with one of the names below. Both records hold the
+ * current version of the contract.
+ *
+ * They serve to warn about calls of the SQL function `enqueue` that omit the version. `enqueue` reads the `version`
+ * record, and raises a warning if it is above 1. The `omittedVersion` record lets operators see that such a call has
+ * happened.
  */
 export const sqlRequestFacts: {
   /** Recorded at each start of the service. */

@@ -2,7 +2,7 @@ import type { ContractName } from '../foreign/foreign-message.ts'
 
 /** The contract under which a delivery is stored if it cannot be converted to a message. */
 export const unreadableContract: ContractName = { name: 'litebus.unreadable', version: 1 }
-/** The header in which such an unreadable delivery keeps its properties from the broker, as JSON. */
+/** The name of the header that holds the broker properties of an unreadable delivery, as JSON. */
 export const propertiesHeader = 'received'
 /**
  * A stored message cannot have headers with reserved names. So if an unreadable delivery has such a header,

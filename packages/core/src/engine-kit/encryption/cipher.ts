@@ -146,8 +146,9 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts a corrected body with the same key as the stored body, because the ids of the message's follow-ups depend
-   * on that key.
+   * Encrypts a corrected body with the same key as the stored body. The id of a follow-up includes a hash that is
+   * computed with this key. With another key, follow-ups that the handler has already sent would get new ids in its
+   * next attempt, and would be stored twice.
    */
   async encryptLike(stored: MessageContent, body: Uint8Array): Promise<Uint8Array> {
     if (!isEncrypted(payloadOf(stored))) return body
@@ -277,8 +278,8 @@ function atHand<T>(work: () => T | Promise<T>): T | undefined {
     if (!(result instanceof Promise)) return result
     result.catch(() => undefined)
   } catch {
-    // Ignore the error. It means that a key or the decryption has failed, which was already reported when the
-    // message was dispatched to its handler.
+    // Ignore the error. The only caller is `errorText`, where an error means that a message's key is unavailable, or
+    // that its body cannot be decrypted. The worker has already reported that when it tried to handle the message.
   }
   return undefined
 }

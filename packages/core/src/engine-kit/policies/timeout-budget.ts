@@ -17,7 +17,7 @@ export interface TimeoutBudgetOptions {
   readonly categories?: readonly FailureCategory[]
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /** Dead letters added to the budget for each success of a handler or step that uses it. @defaultValue 1 */
+  /** How many more dead letters the budget allows after each success of its handler or step. @defaultValue 1 */
   readonly perSuccess?: number
   /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number

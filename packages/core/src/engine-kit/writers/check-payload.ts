@@ -19,8 +19,9 @@ import { ignoreRejection } from '../../util/time/ignore-rejection.ts'
 export type PayloadInspector = (contract: MessageContract<unknown>, message: unknown) => void
 
 /**
- * In non-strict mode, how many messages per contract have their dates checked against the schema. Each check costs a
- * second serialization.
+ * JSON turns a `Date` into a string, so the inspector checks whether the contract's schema converts that string back.
+ * Each such check costs a second serialization. In non-strict mode, it is therefore limited to this many messages per
+ * contract.
  */
 const dateSamples = 100
 
@@ -204,8 +205,9 @@ async function reviewOutput(
   const fields = new Set<string>()
   removeMissing(input, output, '', fields)
   if (fields.size === 0) return
-  // Validate again without these fields. If this second validation fails or returns another value, the schema
-  // does use the fields, for example by renaming them, so no warning is due.
+  // `fields` lists the input fields that the schema's output lacks, and they are now removed from `input`. Validate
+  // again. If that fails, or the output differs from the first output, the schema does use the fields, for example by
+  // renaming them. In that case, do not warn.
   const without = await Promise.resolve()
     .then(() => validateNow(contract, input))
     .catch(() => undefined)

@@ -49,7 +49,10 @@ export const itemOptionNames: Names<WriteOptions> = {
 /** Options of a write of one message. */
 export const writeNames: Names<WriteOptions & BatchOptions<unknown>> = { ...itemOptionNames, ...batchNames }
 
-/** Metadata that is often copied from a request or a handler context, where it may be absent. */
+/**
+ * The write options that may be set to `undefined` explicitly. Any other option is rejected with that value. These
+ * are allowed because they are often copied from a request or a handler context, where they may be absent.
+ */
 const mayBeUndefined: ReadonlySet<string> = new Set<keyof WriteOptions>([
   'tenantId',
   'orderingKey',
@@ -236,8 +239,8 @@ function traceFaults(trace: TraceContext): readonly string[] {
 export type WarnOnce = (contract: WriteItem['contract'], text: string, fields?: LogFields) => void
 
 /**
- * The most warnings that one writer remembers and logs. The limit is needed because an ingress writes contract names
- * that publishers have chosen.
+ * The most warnings that one writer logs. A writer remembers each warning with its contract name, in order to log it
+ * only once. In an ingress, the publishers choose the contract names, so that set could otherwise grow without bound.
  */
 const maxWarnings = 1000
 

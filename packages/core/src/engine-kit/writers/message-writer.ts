@@ -55,15 +55,17 @@ export interface WriterOptions<TTransaction> {
    */
   readonly allowUnknownContracts?: boolean
   /**
-   * Writes every message for the processors of this group, and keeps the message's id.
+   * The handler group in which the writer stores its messages. Each row has the id of its message, whereas the rows
+   * for `groupsOf` can get derived ids.
    * @defaultValue the default group
    */
   readonly group?: string
   /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
   readonly groupsOf?: GroupsOf
   /**
-   * Returns the group name from which row ids are derived. If the handler has moved between groups, this is the
-   * name of its original group, so that the ids stay the same.
+   * With `groupsOf`, the id of each group's row is derived from the message id and a group name. This function
+   * returns that name. If the contract's handler has moved to `group` from another group, it returns the original
+   * group, so that a repeated message gets the same row id as before the move.
    * @defaultValue the name of the group
    */
   readonly lineageOf?: (contractName: string, group: string) => string
@@ -265,7 +267,7 @@ function withGroups<TTransaction>(
   return fanOut(store, rowsOf, refresh)
 }
 
-/** The two ways to append. */
+/** The methods `append` and `appendWhenReady` of a store. */
 type Appender<TTransaction> = Required<Omit<MessageAppender<TTransaction>, 'ownsTransaction'>>
 
 /**
@@ -311,8 +313,9 @@ function resultsOf(
 }
 
 /**
- * Adds the transaction to the options of a message that a handler sends, because `idOfSend` needs it. That function
- * numbers a handler's equal messages to derive their ids, and reuses a number if its transaction has rolled back.
+ * Adds the transaction to the options of a message that a handler sends, because `idOfSend` needs it. If a handler
+ * sends the same message twice, `idOfSend` derives different ids by numbering the sends. But if the transaction of
+ * the first send has rolled back, the second send reuses that number, and so gets the same id.
  */
 function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
   if (transaction === undefined || item.options?.from === undefined) return item
@@ -346,9 +349,9 @@ function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessa
  * Returns a promise with the same outcome as `writing`, except that a `TransactionEndedError` never causes an
  * unhandled rejection. A caller that awaits the promise still gets the error.
  *
- * The store throws and logs this error if the transaction of a write has already rolled back, in which case nothing
- * is lost. If the caller has not awaited the write, an unhandled rejection would by default end the Node.js
- * process.
+ * The store throws and logs this error if the transaction of a write has already rolled back. The error is harmless
+ * then, because the rollback would have discarded the message anyway. But if the caller has not awaited the write, an
+ * unhandled rejection would by default end the Node.js process.
  */
 export function toCaller<T>(writing: Promise<T>): Promise<T> {
   const answer = writing.catch((error: unknown) => {

@@ -34,7 +34,9 @@ export interface WriterSettings {
   readonly storesContentType?: boolean
   /** Whether the store would ignore a priority. @defaultValue false */
   readonly lacksPriorities?: boolean
-  /** Encrypts bodies once their ids are derived. */
+  /**
+   * Encrypts the body of each message. This happens last, so that a message id is derived from the unencrypted body.
+   */
   readonly encryption?: EncryptionOptions | undefined
   /** Checks messages before they are serialized. */
   readonly inspect?: PayloadInspector
@@ -112,7 +114,9 @@ type ValidatedItem = WriteItem & { readonly options: WriteOptions & { readonly b
 /** Whether an item has a body that the caller has already validated. */
 function isValidated(item: WriteItem): item is ValidatedItem {
   const { options } = item
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- an ingress passes it by name, since a custom inbox may read it
+  // `bodyIsValidated` is deprecated, but an ingress still sets this public option, because an application's own
+  // inbox may read it.
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- explained above
   return options?.body !== undefined && options.bodyIsValidated === true
 }
 
@@ -205,8 +209,9 @@ function newMessage(
 }
 
 /**
- * The id of the handled message as its sender knows it: the source id if that is a UUID, or else the message id. A
- * source id that is not a UUID comes from a third party, and a broker may refuse it.
+ * The correlation id for a follow-up, if the handled message has none. This is `sourceId`, the id under which the
+ * handled message arrived, or else its `messageId`. Only a UUID is used: any other id comes from a third party, and a
+ * broker may refuse it as the correlation id of the follow-up.
  */
 function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | undefined {
   return [sourceId, messageId].find(isUuid)
@@ -230,11 +235,12 @@ function serialize(
 }
 
 /**
- * True if a handler uses a send key for the first time in this run, or repeats it with the same body and topic.
- * False if there is no send key, or if the handler reuses the key for another body or topic.
+ * True if a handler uses a send key for the first time in this run, or repeats it with the same body and topic. False
+ * if there is no send key, or if the handler reuses the key for another body or topic.
  *
- * Such reuse is a bug in the handler. Because this function returns false, the store reports a conflict for the
- * second message, instead of silently dropping it as a repeat.
+ * If the result is true, the caller sets `idNamesSend`, which tells the store to drop the message silently if its id
+ * exists already. Reusing a key for another body or topic is a bug in the handler. That message does not get the
+ * flag, so the store reports a conflict.
  */
 function isFirstOfItsKey(
   contractName: string,

@@ -15,7 +15,7 @@ export type CompleteAppender<TTransaction> = Required<Pick<MessageStore<TTransac
  */
 type WithoutFallback = 'completeIn' | 'completeBatchInTransaction' | 'runGroupRetention'
 
-/** The parts that a store may lack. */
+/** The optional nested stores, such as `store.jobs`. Like the methods in `WithoutFallback`, they have no fallback. */
 type OptionalPart = 'chores' | 'partition' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'deadLetters'
 
 /** What a store can do, for callers that must act differently without it. */
@@ -28,9 +28,15 @@ export interface StoreCapabilities {
   readonly groupRetention: boolean
   /** The store has its own `forward`, which is atomic. The fallback appends and settles in two separate calls. */
   readonly forwarding: boolean
-  /** The store has `startTimers`, which tells whether a timer was cancelled after it had created its message. */
+  /**
+   * The store has `startTimers`, which is called before a handler runs for the message of a timer. That method
+   * reports which timers were cancelled, and marks the others as started, so that they can no longer be cancelled.
+   */
   readonly timerStarts: boolean
-  /** The store remembers the timer calls of handlers, and has `forgetTimerCalls`. */
+  /**
+   * The store remembers a handler's calls of `schedule` and `cancel`, so that it can ignore them when a retry repeats
+   * them. It also has `forgetTimerCalls`, which deletes those records.
+   */
   readonly timerCalls: boolean
 }
 
@@ -68,9 +74,11 @@ export function completeAppender<TTransaction>(
 }
 
 /**
- * Adds fallbacks to an inbox or outbox. Each call looks its method up on the given store, so a method that is
- * replaced later takes effect. Nested stores such as `jobs`, flags such as `isVolatile`, and `supports` are
- * read only once, by this function.
+ * Wraps an inbox or outbox, and adds fallbacks for its optional methods.
+ *
+ * The wrapper looks up a method on `store` each time that method is called, so replacing a method of `store` later
+ * takes effect. Everything else is fixed when the wrapper is created: nested stores such as `jobs`, flags such as
+ * `isVolatile`, and the capabilities in `supports`.
  */
 export function completeStore<TTransaction>(store: MessageStore<TTransaction>): CompleteStore<TTransaction> {
   const { chores, partition, jobs, steps, rerunCopies, sagas, deadLetters } = store

@@ -16,9 +16,10 @@ export interface SeparateLease {
 /** A store with separate lease calls for ordinary messages and suspects; {@link gateSuspects} picks one. */
 export interface SeparateLeaser<TTransaction> extends Omit<MessageLeaser<TTransaction>, 'lease'> {
   /**
-   * Leases due messages that are not suspects. If `passesSuspects` is true, these messages may use up the
-   * concurrency and rate limits. Otherwise the store leaves room in those limits for a suspect that is
-   * waiting.
+   * Leases ordinary messages, that is, messages that are due and are not suspects.
+   *
+   * Normally the store leaves room in the concurrency and rate limits for a waiting suspect. If `passesSuspects` is
+   * true, it leaves no such room. The flag is set while a suspect is running, since no other suspect can start then.
    */
   leaseOrdinary(request: LeaseRequest & { readonly passesSuspects?: boolean }): Promise<SeparateLease>
   /** Leases at most one suspect: a message that lost its last leases and may be crashing its process. */

@@ -33,7 +33,7 @@ export function maxPerKeyOf({ maxPerKey, tenantLimits }: LeaseRequest): number {
   return tenantLimits === undefined ? (maxPerKey ?? leaseRequestDefaults.maxPerKey) : 1
 }
 
-/** Whether the filter of a request admits a message, apart from its group. */
+/** Whether a message matches the tenant and contract filters of a lease request. The group is not checked. */
 export function matchesFilter(
   { tenants, contracts, handles, except, paused }: LeaseRequest,
   {
@@ -223,7 +223,7 @@ export function nextTokenInMs({ max, perMs }: RateLimit, tokens: number): number
   return Math.ceil(((1 - tokens) * perMs) / max)
 }
 
-/** The empty batch for a request that the group's concurrency or rate limit does not allow to lease any message. */
+/** Builds the empty batch that a store returns when the group's concurrency or rate limit is used up. */
 export function limitedBatch(
   { rateLimit }: LeaseRequest,
   { tokens }: Allowance,

@@ -9,7 +9,8 @@ const longestMs = 2 ** 31 - 1
  */
 export function markRun(lease: Lease, event: 'startedAt' | 'endedAt'): void {
   Reflect.set(lease, event, performance.now())
-  // The messages of a failed batch run again under the same leases.
+  // At a new start, clear the old end time. A lease can be started twice, because after a batch has failed, its
+  // messages are handled again under the same leases.
   if (event === 'startedAt' && lease.endedAt !== undefined) Reflect.deleteProperty(lease, 'endedAt')
 }
 

@@ -22,8 +22,7 @@ export interface SuspectGateOptions {
    */
   readonly patienceMs?: number
   /**
-   * Called when the gate's state has changed, so that processors that got the answer `closed` should try to lease
-   * again.
+   * Called when the gate's state has changed. Processors that got the answer `closed` should then try to lease again.
    */
   readonly onChange?: () => void
 }
@@ -120,13 +119,13 @@ export class SuspectGate {
   /** No suspect is leased before this time, because the last call for a suspect returned nothing. */
   #restsUntilMs = Number.NEGATIVE_INFINITY
   /**
-   * Processors that saw suspects but were not allowed to lease one. If this set has other processors in it, the
-   * processor that leased the last suspect skips one turn, so that they can lease the next suspect.
+   * Processors that saw suspects but were not allowed to lease one. The processor in `#last` skips one turn if any
+   * other processor is in this set, so that the processors take turns at leasing suspects.
    */
   readonly #waiting = new Set<string>()
   /**
-   * The processor that leased the last suspect. It is cleared when that processor is next eligible to lease a
-   * suspect, at which point the processors in `#waiting` get to go first.
+   * The processor that leased a suspect most recently. The next time this processor could lease a suspect, it gives
+   * way to the processors in `#waiting`. The field is cleared at that point, so the processor gives way only once.
    */
   #last: string | undefined
   #nextPruneMs = 0
@@ -239,8 +238,10 @@ export class SuspectGate {
     }
     const sinceMs = this.#claims.get(claimant) ?? nowMs
     this.#claims.set(claimant, sinceMs)
-    // Count from the earlier of two times: when this processor began to wait, and when the gate closed. If the
-    // processor polls rarely, the gate may have reopened and closed again since the processor began to wait.
+    // Measure the wait from the earlier of two times: when the gate closed, and when this processor began to wait.
+    // The first is earlier if another processor has closed the gate. The second is earlier if this processor polls
+    // rarely, and the gate has reopened and closed again in between. The processor's wait must not restart in that
+    // case.
     const waitedMs = nowMs - Math.min(sinceMs, this.#closedSinceMs)
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }

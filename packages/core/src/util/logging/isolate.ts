@@ -74,9 +74,9 @@ export function isolateTelemetry(given: Telemetry): Telemetry {
       return span === undefined ? noTelemetry.startSpan(...start) : isolateSpan(span, guarded)
     },
     currentTrace: () => guarded(() => telemetry.currentTrace?.()),
-    // `unrecorded` hides LiteBus's calls to a broker or store from other instrumentations, such as that of a
-    // database driver. Define it only if the wrapped telemetry has it, because callers test for its presence. If it
-    // is absent, those instrumentations record the calls.
+    // `unrecorded` hides LiteBus's calls to a broker or store from other instrumentations, such as that of a database
+    // driver. The wrapper gets this method only if the wrapped telemetry has it. Callers check whether the method
+    // exists, and skip their own setup for hiding calls if it does not.
     ...(telemetry.unrecorded === undefined
       ? {}
       : {

@@ -15,8 +15,9 @@ import { processWide } from '../process/process-wide.ts'
  */
 export interface Absence {
   /**
-   * Whether this component should log the error. If it is told to log an outage at startup, no component logs the
-   * same cause again for a minute.
+   * Returns true if this component should log the error. For an outage at startup, a result of true also records the
+   * cause as reported. For the next minute, the method then returns false for that cause in every component that is
+   * still starting.
    */
   isNews(error: unknown): boolean
   /**
@@ -34,8 +35,8 @@ export interface Absence {
   warnOfSilence(message: string, fields: LogFields): Timer
   /**
    * Calls `attempt` again and again for as long as it fails because the resource is unavailable. During that time,
-   * this method logs the outage, and the other components do not. Their errors may be only temporary, because
-   * `attempt` may be about to create something that they need, such as a schema.
+   * this method logs the outage, and the other components stay silent. The reason is that `attempt` may be about to
+   * create something that they need, such as a schema, so their errors are expected until it has succeeded.
    *
    * @throws any other error of `attempt`. If the signal aborts, throws the most recent error of `attempt`.
    */
@@ -108,7 +109,8 @@ export function absenceOf(
       }),
     async retry(attempt, { message, signal, onMissing }) {
       const isOver = (): boolean => signal.aborted
-      // A component with a silent logger cannot report for the others.
+      // While `retrying` is above 0, the other components leave the logging of the outage to this one. A component
+      // with a silent logger is therefore not counted, or nobody would log the outage.
       const share = logger === silentLogger ? 0 : 1
       shared.retrying += share
       try {

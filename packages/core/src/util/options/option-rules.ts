@@ -12,9 +12,10 @@ export interface PortRule {
 }
 
 /**
- * The required type of an option. A `?` marks the option as optional. With `any`, the type is not checked. A
- * `filter` is a list that restricts a selection, and omitting it selects everything. An explicit `undefined` is
- * rejected for a filter, so that a missing value does not select everything by accident.
+ * The type that an option must have. A `?` marks the option as optional. With `any`, the type is not checked.
+ *
+ * A `filter` is a list that restricts a selection. Omitting the option selects everything, but setting it to
+ * `undefined` is rejected. Otherwise `{ tenants: ids }` would select all tenants if `ids` were undefined by accident.
  */
 export type OptionKind =
   'any?' | 'filter?' | `${'object' | 'list' | 'function' | 'text' | 'boolean'}${'' | '?'}` | PortRule
@@ -27,7 +28,7 @@ export interface DefaultedRule {
   readonly default: unknown
   /** Computes the default from the other options. Also applied if the value is `null`. */
   readonly derive?: (options: never) => unknown
-  /** Adds a fault if the value is out of range. `options` holds the other options of its group. */
+  /** Adds a fault if the value is out of range. `options` is the object that contains this option. */
   readonly check?: (checks: OptionChecks, name: string, value: never, options: never) => void
   /** Runs `check` for an omitted option too. @defaultValue false */
   readonly required?: boolean
@@ -158,7 +159,10 @@ export const optional: {
   random: { kind: 'function?', default: () => Math.random() },
 })
 
-/** Builds rules of required options. An omitted option is reported as out of range. */
+/**
+ * Builds rules for options that must be given. If such an option is omitted, `integer` and `duration` report it as
+ * out of range, whereas `text` and `kind` report it as missing.
+ */
 export const required: {
   /** An integer within a range. */
   readonly integer: (range?: Range) => DefaultedRule

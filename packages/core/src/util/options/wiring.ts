@@ -10,7 +10,10 @@ export interface Wiring extends ProcessorWiring {
    * to lease or start the messages of a contract.
    */
   readonly isTooLateFor?: (contractName: string) => boolean
-  /** On the `control` of a relay: whether its last attempt to read the paused contracts succeeded. */
+  /**
+   * On a relay's option `control`, from which the relay learns what operators have paused: returns true if the latest
+   * attempt to read the paused contracts succeeded.
+   */
   readonly readsPauses?: () => boolean
   /**
    * On the options of an ingress: deliveries with these contract versions are stored without being decoded, even if
@@ -48,7 +51,11 @@ export interface ProcessorWiring {
    * single processor uses at most `concurrency - 1` slots, so that one remains for the others.
    */
   readonly sharedConcurrency?: object
-  /** Processors with the same object lease less often while several of them get small batches. */
+  /**
+   * Processors that are given the same object coordinate their polling. If traffic is spread thinly over their
+   * stores, each lease call would return only a message or so. So while several of them get small batches, each
+   * pauses longer between its lease calls, and gets more messages per call.
+   */
   readonly sharedPolling?: object
   /**
    * A new processor takes over the remaining `timeoutBudget` of an earlier processor with the same object, instead
@@ -56,9 +63,11 @@ export interface ProcessorWiring {
    */
   readonly timeoutBudgetKey?: object
   /**
-   * Tells the store, in each lease request, that the handlers support the cancellations, aborts and revisions of
-   * workflows. The processor cannot determine this itself, so the bus sets the flag. It is the bus package that
-   * runs the workflows, and that package may be of an older version than the processor's.
+   * Tells the store, in each lease request, that the handlers support these workflow features: cancellation, aborted
+   * calls and `revision`. Without the flag, a store that several processes share does not lease jobs that use them.
+   *
+   * The bus sets the flag, because the bus package runs the workflows. The processor cannot infer the support from
+   * its own version, since the installed bus package may be older.
    */
   readonly keepsWorkflowLifetime?: true
 }

@@ -9,8 +9,9 @@ export function unrecorded<T>(telemetry: Telemetry, work: () => T, ended?: Abort
 }
 
 /**
- * Like `unrecorded`, but recording resumes when `work` ends. Use this with a pool that is shared with the
- * application: if `work` opens a connection, the application's later calls on that connection must be recorded.
+ * Like `unrecorded`, but recording resumes when `work` ends. With plain `unrecorded`, a connection that `work` opens
+ * inherits its async context, so later calls on that connection can stay hidden. Use this function with a pool that
+ * is shared with the application, whose own calls on that connection must be recorded.
  */
 export async function unrecordedWhile<T>(telemetry: Telemetry, work: () => Promise<T>): Promise<T> {
   if (telemetry.unrecorded === undefined) return work()
