@@ -24,8 +24,9 @@ import { eventually, postgres } from '../../../support/services/index.ts'
 const server = await postgres()
 
 /** What the provider answers. */
-let answer: { readonly status: number; readonly body: string } | 'nothing' | 'half'
+let answer: { readonly status: number; readonly body: string } | 'nothing' | 'half' | 'never'
 const provider = createServer((incoming, response) => {
+  if (answer === 'never') return
   if (answer === 'nothing') incoming.socket.destroy()
   else if (answer === 'half')
     response.writeHead(200, { 'content-length': 100 }).write('{', () => incoming.socket.end())
@@ -110,6 +111,25 @@ it.each(['fetch', 'axios', 'got', 'Stripe'] as const)(
     })
   },
 )
+
+it.each([
+  ['fetch', () => fetch(url, { signal: AbortSignal.timeout(20) })],
+  ['axios', () => axios.get(url, { proxy: false, timeout: 20 })],
+  ['axios with a signal', () => axios.get(url, { proxy: false, signal: AbortSignal.timeout(20) })],
+  ['got', () => got(url, { retry: { limit: 0 }, timeout: { request: 20 } })],
+  ['ky', () => ky(url, { retry: 0, timeout: 20 })],
+])('a timeout of %s is an outage, also as a cause', async (_, call) => {
+  answer = 'never'
+  const error: unknown = await call().catch((thrown: unknown) => thrown)
+  for (const thrown of [error, new Error('wrapped', { cause: error })])
+    expect(['TIMEOUT', 'DEPENDENCY']).toContain(classifyHttpOutage(thrown)?.category)
+})
+
+it('a request that the application has aborted is no outage', async () => {
+  const signal = AbortSignal.abort()
+  for (const aborted of [() => fetch(url, { signal }), () => axios.get(url, { proxy: false, signal })])
+    expect(await aborted().then(() => 'answered', classifyHttpOutage)).toBeUndefined()
+})
 
 it('ends at a circular cause, and ignores values that are no errors', () => {
   const circular = new Error('circular')

@@ -27,6 +27,9 @@ interface ClientError {
   readonly raw?: { readonly exception?: unknown } | null
   /** The request of Node that axios has made, with its response. */
   readonly request?: { readonly res?: { readonly complete?: unknown } | null } | null
+  /** The options of a request of axios. */
+  readonly config?: { readonly signal?: { readonly reason?: ClientError | null } | null } | null
+  readonly name?: unknown
   readonly code?: unknown
   readonly cause?: unknown
 }
@@ -37,8 +40,8 @@ interface ClientError {
  * `DEPENDENCY`, and a code such as `HTTP_503`.
  *
  * It understands the errors of axios, got, ky, Octokit, the AWS SDK and Stripe, any error with a `status` or a `response`, and a
- * `Response` of `fetch`. Each of those may also be the `cause` of your own error. It also finds the network errors that these
- * clients wrap. For any other error it returns `undefined`, so the default classification applies.
+ * `Response` of `fetch`. Each of those may also be the `cause` of your own error. It also finds the network errors and
+ * timeouts that these clients wrap. For any other error it returns `undefined`, so the default classification applies.
  *
  * @example
  * ```ts
@@ -50,7 +53,8 @@ interface ClientError {
 export function classifyHttpOutage(error: unknown): Failure | undefined {
   let link = error
   for (let depth = 0; depth < maxCauses && typeof link === 'object' && link !== null; depth += 1) {
-    const failure = classifyClientError(link) ?? classifyCutAnswer(link) ?? classifyByCode(link)
+    const failure =
+      classifyClientError(link) ?? classifyCutAnswer(link) ?? classifyByCode(link) ?? classifyTimeout(link)
     if (failure !== undefined) return failure
     link = (link as ClientError).cause
   }
@@ -80,6 +84,12 @@ function classifyCutAnswer({ code, status, request }: ClientError): Failure | un
     code === 'ERR_HTTP_CONTENT_LENGTH_MISMATCH' ||
     (code === 'ERR_BAD_RESPONSE' && Number(status) < 300 && request?.res?.complete === false)
   return isCut ? { category: 'DEPENDENCY', code: 'HTTP_ANSWER_INCOMPLETE' } : undefined
+}
+
+/** A request that `AbortSignal.timeout`, or the option `timeout` of ky, has ended. axios reports only a cancellation, but keeps the signal. */
+function classifyTimeout({ name, code, config }: ClientError): Failure | undefined {
+  const reason = code === 'ERR_CANCELED' ? config?.signal?.reason?.name : name
+  return reason === 'TimeoutError' ? { category: 'TIMEOUT', code: 'TIMEOUT' } : undefined
 }
 
 /**
