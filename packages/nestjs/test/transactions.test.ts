@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { describe, expect, it, jest } from '@jest/globals'
+import { expect, it, jest } from '@jest/globals'
 import { jobOf, sendBatch, type ResumableContext, type RevisedWorkflowContext } from '@litebus/bus'
 import {
   defineContract,
@@ -15,57 +15,18 @@ import {
 } from '@litebus/core'
 import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
-import { Inject, type Provider } from '@nestjs/common'
-import { Test } from '@nestjs/testing'
-import type { TransactionalAdapter } from '@nestjs-cls/transactional'
+import { Inject } from '@nestjs/common'
 import {
-  LiteBusModule,
   LiteBusService,
   OnMessage,
   OnResumable,
   OnWorkflow,
   provideSaga,
-  type LiteBusModuleOptions,
   type TransactionHostLike,
 } from '../src/index.ts'
 import { getTestBus, withTestBus } from '../src/testing.ts'
+import { application, Transactional, TransactionHost } from './host-application.ts'
 import { invoiced, placed, start, type Order } from './fixture.ts'
-
-// Jest lets these CommonJS packages require Nest only after it has been evaluated.
-const { ClsPluginTransactional, Propagation, Transactional, TransactionHost } =
-  await import('@nestjs-cls/transactional')
-const { ClsModule } = await import('nestjs-cls')
-
-/** An application whose `TransactionHost` opens transactions of a storage in memory. */
-function application(providers: Provider[], { options = {}, isForeign = false } = {}) {
-  const storage = memoryStorage()
-  const adapter: TransactionalAdapter<unknown, object, object> = {
-    connection: storage,
-    optionsFactory: () => ({
-      getFallbackInstance: () => ({}),
-      wrapWithTransaction: (_, work, setTransaction) =>
-        storage.transaction(async (transaction) => {
-          setTransaction(isForeign ? {} : transaction)
-          await work()
-        }),
-    }),
-  }
-  const imports = [
-    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- nestjs-cls declares its options as a class
-    ClsModule.forRoot({ global: true, plugins: [new ClsPluginTransactional({ adapter })] }),
-    LiteBusModule.forRootAsync({
-      inject: [TransactionHost],
-      useFactory: (transactionHost: TransactionHostLike): LiteBusModuleOptions => ({
-        storage,
-        transactionHost,
-        sends: [invoiced],
-        ...options,
-      }),
-    }),
-  ]
-  const builder = Test.createTestingModule({ imports, providers })
-  return { builder, storage, start: () => start(withTestBus(builder, { storage })) }
-}
 
 class Billing {
   @Inject(LiteBusService) bus!: LiteBusService
@@ -93,52 +54,6 @@ it('joins a send to @Transactional(), and stores one outside of it alone', async
     'committed',
     'alone',
   ])
-})
-
-describe('code that outlives a @Transactional() method', () => {
-  class Ordering {
-    @Inject(LiteBusService) bus!: LiteBusService
-    /** Runs a function later, as a branch of `Promise.all` or a timer that `place` has started would. */
-    later = AsyncLocalStorage.snapshot()
-    @Transactional()
-    async place(fails: boolean) {
-      this.later = AsyncLocalStorage.snapshot()
-      await Promise.resolve()
-      if (fails) fail()
-    }
-    @Transactional(Propagation.NotSupported)
-    sendApart() {
-      return this.send()
-    }
-    send() {
-      return this.bus.send(invoiced, { id: 'late' })
-    }
-  }
-
-  it.each([
-    ['sends on its own after a commit', false, 'send', 0],
-    ['sends on its own after a rollback, with one warning', true, 'send', 1],
-    ['causes no warning if it has left the transaction', true, 'sendApart', 0],
-  ] as const)('%s', async (_, fails, method, warnings) => {
-    const warn = jest.fn()
-    const { builder, storage } = application([Ordering])
-    await using app = await start(withTestBus(builder, { storage, logger: { ...silentLogger, warn } }))
-    const ordering = app.get(Ordering)
-    await ordering.place(fails).catch(() => undefined)
-    await ordering.later(() => Promise.all([ordering[method](), ordering[method]()]))
-    expect(await getTestBus(app).sent(invoiced)).toHaveLength(2)
-    expect(warn.mock.calls.filter(([line]) => String(line).includes('requireTransaction'))).toHaveLength(
-      warnings,
-    )
-  })
-
-  it('is refused with requireTransaction', async () => {
-    await using app = await application([Ordering], { options: { requireTransaction: true } }).start()
-    const ordering = app.get(Ordering)
-    await expect(ordering.place(true)).rejects.toThrow('failed')
-    await expect(ordering.later(() => ordering.send())).rejects.toThrow('requireTransaction')
-    expect(await getTestBus(app).sent(invoiced)).toEqual([])
-  })
 })
 
 it.each([
