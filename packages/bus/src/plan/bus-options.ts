@@ -304,7 +304,7 @@ const shape: OptionShape<BusOptions<never>> = {
   sends: optional.kind('list?', []),
   routing: 'object?',
   shutdownBudgetMs: optional.duration(25_000),
-  // These options are checked by the components that use them.
+  // The values of `ignore` and `exitAfterMs`, and the entries of `ignoreVersions`, are checked where they are used.
   ignore: 'any?',
   ignoreVersions: 'list?',
   exitAfterMs: 'any?',
@@ -327,8 +327,9 @@ const shape: OptionShape<BusOptions<never>> = {
  * Defaults for two options of `worker` and `relay`. In a bus, they replace the defaults of the standalone processors.
  * The values are not validated here, because the processors validate them.
  *
- * The default of `abortWaitMs` is used when the bus stops a processor whose option `graceMs` is set. If `graceMs` is
- * not set, both times come from the bus's budget for the stop instead.
+ * A processor that stops gives its running work `graceMs` to finish. It then aborts that work, and waits for up to
+ * `abortWaitMs` more. This default of `abortWaitMs` applies only if the processor's option `graceMs` is set.
+ * Otherwise the bus derives `graceMs` and `abortWaitMs` from the time that it has for the whole stop.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),

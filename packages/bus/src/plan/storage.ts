@@ -58,9 +58,11 @@ export interface CompleteTimers<TTransaction> extends Required<
     transaction: TTransaction | undefined,
   ): ReturnType<TimerStore<TTransaction>['set']>
   /**
-   * Sets unique or debounced timers, without making concurrent transactions wait for each other. If the store has no
-   * method `trigger`, the fallback calls `set` for each timer. `set` locks the timer, so other transactions that set
-   * the same timer then have to wait.
+   * Sets the timers by which unique and debounced jobs are stored, without making concurrent transactions wait for
+   * each other.
+   *
+   * If the underlying store has no method `trigger`, this method calls `set` for each timer instead. `set` locks the
+   * timer, so other transactions that set the same timer then have to wait.
    */
   trigger(
     timers: readonly (NewTimer | Promise<NewTimer>)[],

@@ -79,12 +79,17 @@ interface Surrounding<TTransaction> {
 }
 
 /**
- * Awaits `work`, which is the function of an outer transaction, and then all transactions that are nested in it.
+ * Awaits `work`, the result of an outer transaction's function, and then all transactions that are nested in the
+ * outer one.
  *
- * The outer transaction accepts new writes only until this function returns. After that, a write waits for the
- * commit, and the commit waits for the nested transactions. So if this function returned earlier, a nested
- * transaction that awaits a send of the outer transaction would deadlock. Waiting here adds no delay, since the
- * commit waits for the nested transactions anyway.
+ * Waiting for the nested transactions here prevents a deadlock. Once `withNested` has returned, a new send from the
+ * outer transaction's code no longer joins that transaction, but waits until it has committed. If a nested
+ * transaction were still running and awaited such a send, none of the three could continue:
+ * - The nested transaction would wait for the send.
+ * - The send would wait for the commit.
+ * - The commit would wait for the nested transaction.
+ *
+ * Waiting here adds no delay, since the commit waits for the nested transactions anyway.
  */
 async function withNested<T>(nested: Promise<boolean>[], work: T): Promise<Awaited<T>> {
   const result = await work
@@ -203,9 +208,12 @@ export function createTransactions<TTransaction>(
       const from = options.from as Partial<HandlerContext<TTransaction>> | undefined
       if (origin.isOfHandler && from?.transaction != null) {
         // The handler's transaction can still be open after the handler has returned, so `ownsTransaction` asks the
-        // store. If the transaction is open, the message joins it. For example, a handler calls
-        // `transaction.query(...).then(() => context.send(...))` and returns without awaiting it. The store still
-        // accepts that send, because it is made right after the running statement.
+        // store. For example, a handler calls `transaction.query(...).then(() => context.send(...))` and returns
+        // without awaiting it. Before the store commits, it waits for the running query, and lets the `then` callback
+        // issue further statements. So the transaction is still open for that send.
+        //
+        // If the transaction is open, `next()` writes the message in it. If not, `scope.join` first waits until the
+        // transaction has ended, and refuses the send after a rollback.
         const isOpen =
           !scope.hasRolledBack() && origin.site.storage.appender.ownsTransaction(from.transaction)
         return isOpen ? next() : scope.join(() => next())

@@ -32,8 +32,11 @@ interface SenderParts<TTransaction> {
   readonly send: Send<TTransaction>
   readonly timers: TimerCalls<TTransaction>
   /**
-   * Called with each handler context, to record which messages are handled in the same transaction. Transactions that
-   * handle several messages can lock timers in any order, so their timer writes may have to be serialized.
+   * Helps to prevent deadlocks between transactions that each handle several messages. Two such transactions could
+   * lock the same timers in opposite orders, so they may have to take turns at writing timers.
+   *
+   * To recognize such transactions, this function is called with each handler context, and records which messages
+   * share a transaction.
    */
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
   readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>

@@ -20,8 +20,11 @@ export function asSender<T>(sender: HandlerIdentity | undefined, work: () => T):
 }
 
 /**
- * Applies the sender's rerun, if any, to a message. A message of a listed contract gets a new id. Any other
+ * Decides whether an outgoing message is sent or withheld during a rerun. The operator of a rerun can list the
+ * contracts that its handlers may send (`scope.sends`). A message of such a contract is sent with a new id. Any other
  * message is marked as withheld, and counted.
+ *
+ * If no such list applies to the sending handler or step, the message is returned unchanged.
  */
 export function selectForRerun<TTransaction>(outgoing: Outgoing<TTransaction>): Outgoing<TTransaction> {
   const { from } = outgoing.options

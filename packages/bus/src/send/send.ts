@@ -81,9 +81,12 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 2. Lets `transactions.guard` decide whether a message without a transaction joins the surrounding one.
-   *    `added` is the transaction that step 1 has added. If that transaction has ended during the middleware,
-   *    the message counts as having none.
+   * 2. Lets `transactions.guard` decide whether a message that still has no transaction joins one or commits on its
+   *    own. Step 1 adds only the transaction of a running `bus.transaction`. It adds none in a transactional handler,
+   *    or if the sending code has outlived its transaction.
+   *
+   * `added` is the transaction that step 1 has added, if any. If that transaction has ended during the middleware,
+   * the message counts as having none.
    */
   function guard(
     given: Outgoing<TTransaction>,
@@ -113,8 +116,10 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 4. Handles the messages that a rerun withholds, and calls `write`. A withheld call that would change a timer is
-   * dropped here. Any other withheld message is still passed to `write`, which computes its id without storing it.
+   * 4. Passes the message to `write`. A message that a rerun withholds must not be stored, which is ensured in one of
+   *    two ways:
+   * - If it would change a timer (`schedule`, `cancel` or a unique job), it is dropped here.
+   * - Otherwise it still goes to `write`, which sees `isWithheld` and only returns a receipt with the message's id.
    */
   function store(outgoing: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
     if (outgoing.isWithheld && isForTimer(outgoing)) return dropped()

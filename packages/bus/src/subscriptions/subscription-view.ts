@@ -110,13 +110,15 @@ function viewOf(
   }
   /**
    * Whether the handler of `row` may have moved to another group, while this instance still runs the release from
-   * before the move. This instance stores no messages for such a subscription until it is recorded.
+   * before the move. While this is true, this instance stores no messages for `row`.
    *
    * A handler keeps its lineage (the name of its first group) when it moves. So the result is true if all of these
    * hold:
    * - `row` is not recorded in the storage.
-   * - Another group now has the lineage that the group of `row` used to have.
-   * - No foreign subscription has the lineage that this instance has assigned to `row`.
+   * - Another group is subscribed with the lineage that the storage remembers for the group of `row`. This suggests
+   *   that the handler is now in that other group.
+   * - `row.lineage`, which `assignLineages` has chosen and which can differ from the remembered lineage, is not used
+   *   in `foreign`. That list has the recorded subscriptions without a handler in this instance.
    */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
@@ -173,12 +175,15 @@ function assignLineages(
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /**
-   * Whether `row` needs a new lineage, because the recorded subscription `other` has the same one. Two different
-   * handlers must not share a lineage, since the ids of their inbox rows are derived from it.
-   * - If `row` is not recorded yet, it needs a new lineage, except when `other` is the same handler in another group.
-   * - If `row` is recorded, it needs one only after a race. For example, the groups `mail` and `sms` both have
-   *   `movedFrom: 'default'`, and two processes have recorded the lineage `default` for them at the same moment. The
-   *   group whose name sorts first, here `mail`, keeps the lineage.
+   * Whether `row` has to give up its lineage to the recorded subscription `other`. Called only if both would have the
+   * same lineage. A lineage is the name from which the ids of a handler's inbox rows are derived, so two different
+   * handlers must not share one.
+   *
+   * If `row` is not recorded yet, it gives up the lineage, except when `other` is the same handler in another group.
+   *
+   * If `row` is already recorded, it gives up the lineage only to resolve a race. For example, the groups `mail` and
+   * `sms` both have `movedFrom: 'default'`, and two processes have recorded the lineage `default` for them at the
+   * same moment. `mail` keeps the lineage because its name sorts first, and `sms` gives it up.
    */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined

@@ -187,9 +187,10 @@ async function tryAttempt<TTransaction>(
   const signal = AbortSignal.any([context.signal, timeout.signal])
   const entered: HandlerContext<TTransaction>[] = []
   const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
-    // The work gets the signal `asked`, which also aborts when the step is aborted by its option `signal` or by
-    // a cancellation of the job. Such an abort only asks the work to stop. The attempt still waits for the work
-    // until the timeout, and if the work returns a value in that time, the value is stored.
+    // `asked` is the abort signal in the context of the step's work. Like the local `signal`, it aborts on a timeout.
+    // It also aborts if the job is cancelled, or if the workflow aborts the `AbortSignal` that it has passed in the
+    // step's options. These two cases only ask the work to stop. The attempt still waits for the work until the
+    // timeout, and if the work returns a value in that time, the value is stored.
     const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
     const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
     onStart?.()

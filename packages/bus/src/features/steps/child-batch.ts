@@ -17,10 +17,12 @@ interface Entry {
 /** The messages that one step sends as children. */
 export class ChildBatch {
   /**
-   * The entries to send. When a cancelled child is replaced, its entry stays in this list, and a new entry is
-   * appended. The reason is that children with equal payloads are numbered in the order of this list, and the id of
-   * each is derived from its number. Removing an entry would renumber the later children with the same payload, and
-   * so change their ids.
+   * The messages to send with `sendBatch`, each with its options. At first there is one entry per child. When a
+   * cancelled child is replaced, its entry stays in this list, and a new entry is appended.
+   *
+   * The old entry has to stay because children with equal payloads are numbered in the order of this list, and the id
+   * of each is derived from its number. Removing an entry would renumber the later children with the same payload,
+   * and so change their ids.
    */
   readonly entries: Entry[]
   /** For each child, the index of its current entry in `entries`. */
@@ -43,10 +45,11 @@ export class ChildBatch {
   }
 
   /**
-   * Returns the ids of the children, given the receipts of all entries.
+   * Returns the id of each child job. `receipts` is the result of sending the messages in `entries` as one batch.
    *
-   * @throws InvalidOperationError if some children existed already. In that case, pass the records of those
-   * children to `replaceCancelled`, and send the entries again.
+   * @throws InvalidOperationError if the store already had jobs with some of these ids. Such a job may have been
+   * cancelled, which its receipt does not show. So read the jobs whose ids are in `repeated`, and pass their records
+   * to `replaceCancelled`, which replaces only the cancelled jobs. Then send `entries` again.
    */
   childrenOf(receipts: readonly SendReceipt[]): string[] {
     const children = this.#latest.flatMap((index) => receipts[index] ?? [])
@@ -60,15 +63,21 @@ export class ChildBatch {
     return children.map(({ id }) => id)
   }
 
-  /** Adds a new entry for each child in `repeated` that is cancelled or is being cancelled. */
+  /**
+   * Prepares a replacement for each child job that existed already and is cancelled or is being cancelled.
+   * `#repeated` lists the children that existed already, and `records` has their states.
+   *
+   * The replacement is the same message with a new `sendKey`, which gives it another id. It is appended to `entries`,
+   * the list of messages to send.
+   */
   replaceCancelled(records: ReadonlyMap<string, JobRecord | undefined>): void {
     for (const [id, position] of this.#repeated) {
       const record = records.get(id)
       const isCancelled =
         record?.state === 'cancelled' || (record?.isCleaningUp ?? record?.isStopping) === true
-      // Marks the id, so that `childrenOf` accepts this child from now on. This prevents an endless loop: if
-      // send middleware sets the message id, the replacement gets the same id as the cancelled child, and would
-      // itself be replaced again and again.
+      // Marks the id as examined, so that `childrenOf` no longer reports it as an existing job that may need a
+      // replacement. This prevents an endless loop: if send middleware sets the message id, the replacement gets the
+      // same id as the cancelled child, and would itself be replaced again and again.
       this.#examined.add(id)
       if (!isCancelled) continue
       const message = this.entries[position]?.message

@@ -298,8 +298,8 @@ async function readEnds<TTransaction>(
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
   // `happenedAt` is the time at which the last child ended. It is still 0 if all children ended only between the
-  // calls of `measureChildren` and `jobs.read`. The largest number then stands in for the unknown time. The run ends
-  // waits in the order of their `happenedAt`, so this step comes after every wait with a known time.
+  // calls of `measureChildren` and `jobs.read`. The largest number then stands in for the unknown time. Waiting calls
+  // are resumed in the order of their `happenedAt`, so this step continues after every call with a known time.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

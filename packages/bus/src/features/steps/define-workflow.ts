@@ -23,12 +23,13 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly transaction?: OpenTransaction<TTransaction>
   /**
-   * The error classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`. A
-   * failure is stored with the name of its class, which a minifier can change. So this option may also be an
-   * object, as in `{ CardDeclined }`. In that form, the key is stored as the name of the class.
+   * The error classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`.
    *
-   * @defaultValue only built-in classes such as `TypeError`, with a warning if a step fails with another
-   * class
+   * A failure is stored with the name of its class, which a minifier can change. To keep the name stable, pass an
+   * object such as `{ CardDeclined }` to `defineWorkflow`. The key is then stored as the name of the class. The type
+   * `WorkflowDefinition` allows that object, whereas `WorkflowOptions` allows only a list.
+   *
+   * @defaultValue only built-in classes such as `TypeError`, with a warning if a step fails with another class
    */
   readonly errors?: readonly { readonly name: string; readonly prototype: Error }[]
   /**
@@ -40,9 +41,9 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly revision?: number
   /**
-   * What a cancellation of the job does. With `throw`, each call of the workflow without `mustFinish: true`
-   * rejects, so that the function's `catch` and `finally` run. With `stop`, the job ends without running the
-   * function again.
+   * What a cancellation of the job does. With `throw`, the calls that the workflow's function makes, such as `step`
+   * and `sleep`, reject, so that its `catch` and `finally` blocks run. Calls with `mustFinish: true` are exempt. With
+   * `stop`, the job ends without running the function again.
    *
    * @defaultValue 'stop', with a warning at the first such cancellation
    */
@@ -75,7 +76,10 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
   ) => Returning<NoInfer<TReturned>> | JobReturn<NoInfer<TReturned>>
 }
 
-/** {@link WorkflowOptions}, with either form of `errors`, and with `revision` in the context. */
+/**
+ * The options that {@link defineWorkflow} accepts. They differ from {@link WorkflowOptions} in two ways: `errors` may
+ * be an object as well as a list, and the context of `handle` has the member `revision`.
+ */
 export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never> extends Omit<
   WorkflowOptions<T, TTransaction, TReturned>,
   'errors' | 'handle'

@@ -14,7 +14,10 @@ import type { Grace } from './run.ts'
 const unavailableMs = 1000
 const maxLateMessages = 10_000
 
-/** The functions with which a run postpones its message or logs a warning when no step has failed. */
+/**
+ * The functions with which a run reacts to problems other than a failed step, such as an outage of the store or
+ * changed code. They postpone the run's message or log a warning.
+ */
 export interface Obstacles extends Pick<
   RunParts<unknown>,
   'reach' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'

@@ -109,15 +109,18 @@ export class Replay {
 }
 
 /**
- * If a redrive is retrying a failed step, finds the stored steps that began after the failure, and pairs each with
- * the failed step.
+ * If a redrive is retrying a failed step, finds the stored steps that the function called in reaction to an outcome
+ * later than that failure. Pairs each of them with the failed step.
  *
- * A redrive keeps the record of a failed step, but clears its attempts, due time and end time. That is how the failed
- * step is recognized. `position` numbers the outcomes in the order in which the function got them, so if several
- * steps have failed, the lowest `position` marks the first failure, and that one is used.
+ * Two fields of a stored step show this. `position` numbers the outcomes in the order in which the function got them.
+ * `follows` names the last call whose outcome the function had got when it called the step.
  *
- * For example, `ship` failed at position 3, `notify` ended at position 4, and the function then called `refund`. The
- * field `follows` of `refund` names `notify`, whose position is above 3, so `refund` is returned.
+ * For example, `ship` failed at position 3, a parallel step `notify` ended at position 4, and the function then
+ * called `refund`. So `refund` follows `notify`, whose position is above 3, and `refund` is returned. `notify` itself
+ * is not returned, because it was called before the failure.
+ *
+ * The failed step is recognized by its record: a redrive keeps the record, but clears its attempts, due time and end
+ * time. If several steps have failed, the step with the lowest `position` is used, since it failed first.
  */
 function stepsAfterReopenedFailure(steps: readonly StepRecord[]): (readonly [StepRecord, StepRecord])[] {
   const reopened = steps.filter(

@@ -1,6 +1,7 @@
 /*
- * Applies an operator's `sends` list to the steps and child jobs of a workflow. `features/reruns/reruns.ts`
- * explains reruns.
+ * Limits what a workflow may send during a rerun. An operator who starts a rerun can list the contracts that may be
+ * sent, in the option `sends`. Messages of other contracts are withheld. This file applies that list to the steps and
+ * child jobs of a workflow. `features/reruns/reruns.ts` explains reruns.
  */
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
@@ -21,8 +22,11 @@ function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>):
 }
 
 /**
- * Sets which contracts a step may send. If a rerun with a `sends` list repeats this step, the step gets that list.
- * Any other step inherits the list of its message. A message has a list only if a rerun with `sends` has created it.
+ * Sets which contracts a step may send. An operator who starts a rerun can list the allowed contracts in the option
+ * `sends`. A `RerunScope` holds that list, and counts the sends that are withheld. There are two cases:
+ * - If a rerun with `sends` repeats this step, the list of that rerun applies.
+ * - Any other step has the same limit as the workflow's message. That message has a limit only if it was created by a
+ *   rerun with `sends`.
  */
 export function limitSends<TTransaction>(
   parts: RunParts<TTransaction>,
@@ -33,8 +37,9 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // Here the same rerun has created this copy of the message and made the step repeat. The step shares the message's
-  // `RerunScope`, because the counts of withheld sends are stored only from that object.
+  // In this case, a single rerun has both created the workflow's message and made this step repeat. The step then
+  // shares `ofCopy`, the object in which the message counts its withheld sends. The bus stores the counts from that
+  // object when the handler ends. Counts in a separate object would only be logged.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }

@@ -102,9 +102,10 @@ interface RunOptions {
    */
   readonly halted: AbortSignal
   /**
-   * True for a workflow, and false for a deprecated resumable handler. A workflow differs in two ways: a wait
-   * can end while a step is running, and parallel branches can continue with their steps after the function
-   * has ended.
+   * True for a workflow, and false for a deprecated resumable handler. A workflow differs in two ways:
+   * - A waiting call, such as a `sleep`, can continue as soon as it becomes due, even while a parallel step is
+   *   running. In a resumable handler, that call continues only in a later run.
+   * - Parallel branches can continue with their steps after the function has ended.
    */
   readonly isWorkflow: boolean
   /** Whether earlier runs have stored steps. */

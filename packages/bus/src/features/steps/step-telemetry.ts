@@ -27,7 +27,7 @@ export interface StepTelemetry {
  */
 const maxNames = 50
 
-/** Returns the telemetry for the job of a context. */
+/** Returns a function that creates the {@link StepTelemetry} for one job, given the job's handler context. */
 export function createStepTelemetry(
   given: Telemetry = noTelemetry,
 ): (context: Pick<HandlerContext, 'contract' | 'messageId'>) => StepTelemetry {

@@ -11,11 +11,12 @@ import { Aborted } from './run-end.ts'
 const pollMs = { min: 250, perWait: 25 }
 
 /**
- * The longest time by which an overdue wait is put off.
+ * The longest extra time that a step gets before an overdue wait, such as a deadline, ends.
  *
- * Suppose that two sleeps were due 20 s apart, and both are overdue after an outage. The first ends at once, and the
- * second is put off by 20 s. The step that follows the first sleep thus keeps its head start of 20 s over the second
- * sleep, which may be its deadline.
+ * Suppose that a workflow sleeps until 10 s and then runs a step, while a parallel sleep until 30 s serves as the
+ * deadline for that step. After an outage, both sleeps are overdue. If both ended at once, the step would miss its
+ * deadline immediately. So the deadline is put off by the 20 s that the step should have had. Those 20 s are the
+ * step's head start.
  */
 const maxHeadStartMs = 60_000
 
@@ -24,8 +25,12 @@ export interface Waiting extends Wait {
   readonly call: Call
   readonly since: number
   /**
-   * A later due time for an overdue wait, which replaces `dueAt` while a step is running. For example, if this wait
-   * was due 20 s after another overdue wait, it is now due 20 s after that other wait has actually ended.
+   * A later due time for an overdue wait, which gives a running step time to finish first. It replaces `dueAt` only
+   * while a step is running.
+   *
+   * For example, this wait is the deadline for a step, and was due 20 s after the sleep that precedes the step. After
+   * an outage, both waits are overdue. `laterDueAt` is then 20 s after the sleep has actually ended, so that the step
+   * still gets its 20 s.
    */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -49,15 +54,15 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
 }
 
 /**
- * Picks the next waiting call that has to be resumed because it was aborted. If the result has an `error`, the caller
- * rejects the wait with that error. Without an `error`, the caller lets the call check the store again.
+ * Picks the next waiting call that has to be resumed because it was aborted.
  *
- * If the `AbortSignal` in the call's option `signal` has aborted, the wait is rejected at once. After a cancellation
- * of the job, the wait is rejected only when both of these conditions hold:
- * - All aborted step attempts and children have ended.
- * - The workflow has received everything that `sendSignal` had sent to it before the cancellation.
- *
- * Without these conditions, the function's cleanup could run before the effect that it is meant to undo.
+ * A wait with `onAbort: 'poll'` is picked first. It is returned without an `error`, and its call then checks the
+ * store again. A wait with `onAbort: 'reject'`, the default, is returned with the `error` with which to reject it.
+ * When that happens depends on the cause of the abort:
+ * - If the call's own `AbortSignal` has aborted, the wait is returned at once.
+ * - If the job was cancelled, the wait is returned only after all aborted step attempts and children have ended. The
+ *   workflow must also have received every value that was sent to it before the cancellation. Otherwise the
+ *   function's cleanup could run before the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,

@@ -57,8 +57,9 @@ export interface Receiving {
 export interface CatchUpParts extends Receiving {
   readonly transport: Transport | undefined
   /**
-   * Returns whether the inbox has due or running messages that are older than `ageMs`. If this function is given,
-   * timers wait not only until the delayed messages are in the inbox, but also until they have been handled.
+   * Returns whether the inbox has due or running messages that are older than `ageMs`. Without this function, timers
+   * wait until the messages that an outage has held up on the broker are in the inbox. With it, timers also wait
+   * until those messages have been handled.
    */
   readonly hasBacklog?: (ageMs: number) => Promise<boolean>
   readonly pollMs: number
@@ -69,7 +70,10 @@ export interface CatchUpParts extends Receiving {
 interface Outage {
   readonly storeTime: number
   readonly at: number
-  /** The monotonic time by which all delayed messages were in the inbox. Undefined until they are. */
+  /**
+   * The monotonic time by which all messages that the outage had held up on the broker were in the inbox. Undefined
+   * until they are.
+   */
   storedAt?: number
 }
 
@@ -161,9 +165,10 @@ export function createCatchUp({
     last = { at: clock.monotonic(), checks }
     const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
     if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
-    // The backlog normally counts as gone only after two checks; see `isDrained`. A single check is enough if the
-    // timer became due only after the outage (`isOverdue` is false). That check passes if every source either reports
-    // zero undelivered messages or cannot count them exactly.
+    // The backlog normally counts as gone only after two checks; see `isDrained`. That wait is for timers that were
+    // already due when the outage was noticed, which is what `isOverdue` means. If the earliest timer became due
+    // later, the outage has not made it late, and the first check can let it fire. Only an exact count above zero
+    // fails that check, so a source without an exact count passes.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
   }
@@ -179,8 +184,10 @@ export function createCatchUp({
     storeFailed() {
       failedAt = clock.monotonic()
       observedAt = Number.NEGATIVE_INFINITY
-      // Timers that have waited for `catchUpLimitMs` are no longer held, so they would have fired if the store had
-      // been available. This failure therefore counts as a new outage, and their waiting time starts again from zero.
+      // Restarts the waiting time if it has reached `catchUpLimitMs`. At that limit, timers stop waiting for the
+      // backlog of the earlier outage. This failure counts as a new outage, which can leave more replies waiting on
+      // the broker. Without the restart, the limit would already be used up, and the timers could overtake those
+      // replies.
       if (isOverLimit(heldSince)) heldSince = undefined
     },
     async holds(storeTime, dueAt, maxLateMs) {

@@ -164,9 +164,10 @@ export function createScheduler<TTransaction>(
       const isHeld = (await catchUp?.holds(now, nextTimerAt, maxLateMs)) === true
       holdsTimers = isHeld
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
-      // After an outage, timers are held so that a timeout does not overtake a delayed message with the same ordering
-      // key. Unique jobs are stored as timers too, but no delayed message has the ordering key of a unique job. So
-      // they are fired even while the other timers are held, if the store can fire them separately.
+      // After an outage, timers are held so that a timeout does not overtake a message that has the same ordering key
+      // and is still on the broker. Unique jobs are stored as timers too, but no message on the broker has the
+      // ordering key of a unique job. So unique jobs are fired even while the other timers are held, if the store can
+      // fire them separately.
       if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
         waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
@@ -221,9 +222,11 @@ export function createScheduler<TTransaction>(
     }),
     async drain(deadline, isRepeated) {
       // After an outage, due timers are held back until the backlog on the broker has reached the inbox. This loop
-      // waits for that during the first half of the remaining time, so that the second half is left for the timers'
-      // handlers. After `holdUntil`, the timers are fired despite the backlog. If further drains will follow, they
-      // are fired only once the earliest timer is overdue by `catchUpLimitMs`.
+      // waits for that until `holdUntil`, halfway to the deadline, so that the other half is left for the timers'
+      // handlers. What happens after `holdUntil` depends on `isRepeated`:
+      // - If no further drain will follow, the timers are fired despite the backlog.
+      // - If further drains will follow, the backlog can hold the timers until the earliest timer is overdue by
+      //   `catchUpLimitMs`.
       const holdUntil = (clock.monotonic() + deadline) / 2
       while (clock.monotonic() < deadline && !stopping.signal.aborted) {
         const isEarly = clock.monotonic() < holdUntil
