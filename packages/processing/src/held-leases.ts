@@ -90,8 +90,9 @@ interface HeldAgainOptions {
   /** The time at which the new leases expire, by this process's monotonic clock. */
   readonly deadline: number
   /**
-   * Called for a held row that cannot adopt its new lease. Its current run has to be given up, because the
-   * message runs again from the start.
+   * Called for a held row whose run has to be given up. A lease call can return a message that this processor is
+   * still running, for example after its lease has expired. Normally that run continues under the new lease. This
+   * function is called if the message must run again from the start instead, as after a redrive.
    */
   readonly onLost: (work: HeldWork) => void
 }
@@ -99,8 +100,9 @@ interface HeldAgainOptions {
 /**
  * Handles the messages of a new batch that this processor already holds, and returns the envelopes that need a new run.
  *
- * If the earlier lease has merely expired, the existing run adopts the new lease, so that the message does not run
- * twice. Otherwise, as after a redrive, the existing run is reported to `onLost`, and the message starts a new run.
+ * If the earlier lease has merely expired, the existing run continues under the new lease, so that the message does
+ * not run twice. Otherwise, as after a redrive, the existing run is reported to `onLost`, and the message starts a
+ * new run.
  */
 export function withoutHeld(
   envelopes: readonly LeasedEnvelope[],

@@ -77,8 +77,7 @@ export interface Processor extends AsyncDisposable {
   resume(): void
   /**
    * Processes all due messages, then pauses. Resolves with true if none were left, and with false if `timeoutMs`
-   * elapsed or a stop, pause or resume interrupted the drain.
-   * @defaultValue 30 000
+   * elapsed or a stop, pause or resume interrupted the drain. `timeoutMs` defaults to 30 000.
    */
   drain(timeoutMs?: number): Promise<boolean>
   /** Stops: releases unstarted messages, lets handlers finish within `graceMs`, then aborts them. Idempotent. */
@@ -96,7 +95,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   store.recordedBy(telemetry)
   const owner = `${options.name}-${crypto.randomUUID().slice(0, 13)}`
 
-  // Lifecycle
+  // The state of the processor, and what may pause or stop it
   let state: ProcessorState = 'idle'
   let loop: Promise<void> | undefined
   let stopped: Promise<ProcessorStopReport> | undefined
@@ -136,7 +135,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
   const handles = () => (store.leaseFeatures.handles === true ? options.dispatcher.handles : undefined)
   const unhandled = handles() && createUnhandledPass(options)
 
-  // Observe
+  // The components for logs, metrics and status reports
   const errorLog = createErrorLog(options)
   const progress = createProgress(options, owner, held)
   const metrics = createProcessorMetrics(store.axis, telemetry, () => gaugeOf[visibleState()], options.group)
@@ -152,7 +151,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
           : 'polling',
   })
 
-  // Settle
+  // The components that renew leases and store outcomes
   const heartbeat = createHeartbeat({ ...options, held, leaseCalls, errorLog })
   const settler = createSettler({
     store,
@@ -186,7 +185,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     },
   })
 
-  // Run
+  // The components that run the leased messages
   const policies = createDispatchPolicies(options, options.dispatcher)
   const slots =
     options.sharedConcurrency &&
@@ -226,7 +225,7 @@ export function createProcessor<TTransaction>(given: ProcessorOptions<TTransacti
     onGivenUp: runner.giveUp,
   })
 
-  // Lease
+  // The components that lease messages
   const prefetch = createPrefetch({ ...options, limits, policies, queue, runner })
   const leaser = createLeaser(options, {
     ...shared,

@@ -1,6 +1,6 @@
 /*
- * Compatibility with packages up to 1.2, which may run in the same process. They keep each member of an `Execution`
- * under a separate symbol.
+ * Compatibility with LiteBus packages of version 1.2 or earlier, which may run in the same process. They have no
+ * `Execution` object for the internal state of an attempt, and keep each of its members under a symbol of its own.
  */
 import type { HandlerIdentity } from '../api/handlers/handler-context.ts'
 import type { StoredMessage } from '../api/messages/new-message.ts'
@@ -54,8 +54,9 @@ export class SharedMembers {
 }
 
 /**
- * Builds the `Execution` from the separate symbols, for a context that was created by a package up to 1.2 or by the
- * application.
+ * Builds an `Execution` (the internal state of one attempt) for a context that has none. Such a context was created
+ * by the application, or by a LiteBus package of version 1.2 or earlier. Those versions keep each member of an
+ * `Execution` under a symbol of its own, so this function reads the members from those symbols.
  */
 export function earlierExecutionOf(context: Pick<HandlerIdentity, 'sent'>): {
   readonly lease: Lease | undefined

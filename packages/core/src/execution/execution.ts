@@ -33,12 +33,12 @@ export interface Execution {
   /** Set if this attempt belongs to an operator's rerun. Says which contracts the attempt may send. */
   rerun?: RerunScope | undefined
   /**
-   * Lists the failed steps of a resumable handler, which can run again.
+   * Lists the failed steps of a resumable handler, so that their calls of `schedule` and `cancel` can take effect
+   * again when those steps are retried.
    *
-   * The store remembers each call of `schedule` and `cancel`, and ignores a repeat of that call. In two cases a
-   * repeat has to take effect: the handler has cancelled the timer since, or has returned `postpone`. The store is
-   * then told to forget the handler's calls. This list is needed so that it also forgets the calls of the failed
-   * steps.
+   * The store remembers each such call, and normally ignores a repeat. It is told to forget calls in two cases: when
+   * the handler cancels a timer that was set with `schedule`, and when the handler returns `postpone`. With this
+   * list, the store forgets the calls of the failed steps as well as those of the handler itself.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */

@@ -51,21 +51,21 @@ const batches = 3
  * Adapts prefetching to the speed of the handlers, so that fast handlers always find rows waiting, and slow
  * handlers leave rows to other instances.
  *
- * When to lease: the next lease call starts once few rows are waiting for a slot. That threshold grows with the
- * speed of the handlers, from `concurrency` up to `batchSize`. Finished rows whose outcomes are not stored yet
- * delay the call only if they amount to three batches. Without that allowance, a relay would have to stop leasing
- * each time it stores outcomes.
+ * When to lease: the next lease call starts once few rows are waiting for a slot. That threshold grows with the speed
+ * of the handlers, from `concurrency` up to `batchSize`. Leasing continues while the outcomes of finished rows are
+ * being stored, so that a relay need not pause for each such write. It pauses only when three batches of outcomes are
+ * waiting to be stored.
  *
  * How many rows: the row limit of a lease call starts at `concurrency`. After a full batch, the time until the next
  * call shows how fast the handlers are. If that time is at most a second, the limit doubles. If it is longer, the
  * limit shrinks to one second's worth of rows: 100 rows in four seconds give a limit of 25. A failed call halves
  * the limit, down to one row, because the call may have timed out on too many large messages.
  *
- * How many rows per ordering key: rows that wait for an earlier row of their key never delay a lease call, since
- * one slow key would then stall all others. Instead, there is room for two batches of such rows, and each key gets
- * a quarter of the room that is left. For example, with a `batchSize` of 100 and 120 such rows, the next call
- * leases at most (200 - 120) / 4 = 20 rows per key. If one key could take all of the room, the other keys would get
- * only one row per lease call.
+ * How many rows per ordering key: rows that wait for an earlier row of their key never delay a lease call, since one
+ * slow key would then stall all others. Instead, the more such rows are waiting, the fewer rows per key the next call
+ * leases. The limit is (2 * `batchSize` - waiting rows) / 4, but at least 1. With a `batchSize` of 100 and 120
+ * waiting rows, that is 20. The division by 4 keeps a single key from driving the limit down to 1 for all keys in one
+ * call.
  */
 export function createDemand({
   concurrency,
@@ -171,8 +171,9 @@ export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options
   const { batches } = options.dispatcher
   /**
-   * Set while prefetching is suspended: the start of the current measurement, and the value of `runner.starts` at that
-   * time.
+   * Set while prefetching is suspended. To decide when to resume, the processor counts the dispatches that it starts
+   * within a window of `checkMs`. `at` is the time at which the current window began, and `starts` is the value of
+   * the counter `runner.starts` at that time.
    */
   let suspended: { readonly at: number; readonly starts: number } | undefined
   let rowsPerSlot = 1

@@ -60,11 +60,11 @@ export interface Leaser {
    */
   readonly awaitsRoom: boolean
   /**
-   * True if the last batch came with the store's promise to send a work signal whenever a message becomes
-   * available.
+   * True if the store guarantees to send a work signal whenever a message becomes available. The store states this
+   * with each batch, and the latest batch counts.
    *
-   * A success makes the next message of its ordering key available. Without the promise, the polling loop therefore
-   * has to poll after a success. With the promise, it can wait for the work signal.
+   * A success makes the next message of its ordering key available. Without the guarantee, the polling loop therefore
+   * has to poll after a success. With the guarantee, it can wait for the work signal.
    */
   readonly isWatched: boolean
   /** The number of dead letters that the store has made during this processor's lease calls. */

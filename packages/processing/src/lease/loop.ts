@@ -222,7 +222,8 @@ export function createWakeUp(): WakeUp {
   let onWake: (() => void) | undefined
   const during: WakeUp['during'] = async (signal, wait) => {
     const controller = new AbortController()
-    // Aborts only once, although many rows may finish before the wait returns.
+    // Ends the wait. This can be called many times before `wait` returns, because each message that finishes may call
+    // `wake`. Only the first call aborts the controller.
     const end = (): void => {
       kept = false
       if (!controller.signal.aborted) controller.abort(woken)

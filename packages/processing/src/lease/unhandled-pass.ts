@@ -24,12 +24,12 @@ export interface UnhandledPass {
   /** Leases the next batch of unhandled messages, even if no search is due. */
   next(lease: LeaseExcept): Promise<LeasedPass>
   /**
-   * Records that a message has to wait `delayMs` for an instance that has a handler. Returns the delay with which
-   * to release the message.
+   * Records that this instance cannot process a message, which has to wait `delayMs` for another instance. Returns
+   * the delay with which to release the message. That is normally 0, so that another instance can lease it at once.
    *
-   * That is normally 0, so that such an instance can lease the message at once. But if this processor has a handler
-   * for the message's contract version, its ordinary lease calls would take the message right back. In that case,
-   * the result is `delayMs`.
+   * But the dispatcher may also turn down a message whose contract name and version it lists in `handles`. This
+   * processor's ordinary lease calls select messages by that list, and would take the message right back. In that
+   * case, the result is `delayMs`.
    */
   waits(message: StoredMessage, delayMs: number): number
 }
@@ -37,14 +37,14 @@ export interface UnhandledPass {
 /** A search for unhandled messages starts once in this many poll intervals. */
 const pollsPerPass = 5
 /**
- * The row limit of a search while it only samples the unhandled messages. The limit is lifted after a batch in
- * which the dispatcher has forwarded, ignored or dead-lettered a message.
+ * The row limit with which a search for unhandled messages starts, so that it leases only a sample of them. The limit
+ * is lifted after a batch in which the dispatcher has forwarded, ignored or dead-lettered a message.
  */
 const sampleSize = 20
 const shortestRestMs = 10
 /**
- * After a search, the next one is delayed by at least this multiple of the time that the last lease call took, up
- * to `longestRestMs`. A call of 2 seconds thus gives a pause of 20 seconds.
+ * After a search for unhandled messages, the next one is delayed by at least this multiple of the time that the last
+ * lease call took, up to `longestRestMs`. A call of 2 seconds thus gives a pause of 20 seconds.
  */
 const restPerSearch = 10
 const longestRestMs = 60_000
@@ -149,9 +149,12 @@ export function createUnhandledPass({
   return {
     next,
     async interleave(ordinary, lease, isDraining) {
-      // `hadTurn` becomes true if this call searches for unhandled messages, which never happens twice in
-      // succession. If the last ordinary poll found no due message in the whole group (`isGroupIdle`), poll again
-      // instead of searching. That poll may find the group still idle, which makes the search unnecessary.
+      // Decide whether this call searches for unhandled messages (`hadTurn`) or makes an ordinary poll. A search that
+      // is due has to wait in three cases:
+      // - The previous call was a search too.
+      // - The last poll found no due message in the whole group, with or without a handler (`isGroupIdle`). That may
+      //   have changed since, so poll again. If the group is still idle, a search would find nothing, and is skipped.
+      // - The batch of the last search is still being processed (`released` is set).
       hadTurn = !hadTurn && !isGroupIdle && released === undefined && isDue()
       if (hadTurn) {
         const { pass, batch } = await next(lease)
@@ -165,8 +168,10 @@ export function createUnhandledPass({
       if (isGroupIdle && isDue()) rest(0)
       const now = clock.monotonic()
       if (isDue()) return { pass, batch: { ...batch, more: true } }
-      // If the search has resolved (forwarded, ignored or dead-lettered) a message within the last `pollMs`, the
-      // next search is due soon, so wake the loop for it through `nextDueInMs`. If not, it can wait for the next
+      // Decide whether the loop must wake early for the next search for unhandled messages. `resolvedAt` is when such
+      // a message was last forwarded, ignored or dead-lettered. That frees the next message of its ordering key,
+      // which may lack a handler too, so the next search is scheduled sooner. If it happened within the last
+      // `pollMs`, wake the loop for that search through `nextDueInMs`. Otherwise the search can wait for the next
       // poll.
       if (now - resolvedAt > pollMs) return { pass, batch }
       return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }

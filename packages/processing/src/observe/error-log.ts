@@ -29,7 +29,10 @@ export interface ErrorLog {
   forget(operation: StoreOperation): void
   /** Logs that a message was not dead-lettered because a dependency of its handler seems to be down. */
   keptAlive(messageId: string, failure: Failure): void
-  /** Logs and counts dead letters, and later the ordering keys that they block. */
+  /**
+   * Logs and counts dead letters. If `onKeyDeadLetter` is `'block'`, it also schedules a separate warning with the
+   * number of blocked ordering keys, which follows within about a minute.
+   */
   deadLettered(letters: DeadLetters): void
   /** Logs, once per contract, that a message gets more runs than its handler's own `maxAttempts`. */
   exceedsAttempts(message: StoredMessage, maxAttempts: number): void
@@ -218,7 +221,10 @@ const firstQueryMs = 11_000
 const repeatMs = 60_000
 const queryTimeoutMs = 30_000
 
-/** Creates the log, with no query scheduled. */
+/**
+ * Creates the log that warns about blocked ordering keys. Some time after a message is dead-lettered, it queries the
+ * store for the number of blocked keys, and logs that number if it is above zero.
+ */
 function createBlockedKeysLog(options: ErrorLogOptions): BlockedKeysLog {
   const { store, logger, clock, name } = options
   let next: Timer | undefined

@@ -160,8 +160,8 @@ function createMissingKeys({
     { readonly messageId: string; readonly turnAt: number; readonly until: number }
   >()
   /**
-   * `waiting` tracks at most `maxKeys` encryption keys, each with the latest retry time given to one of its
-   * messages (`turnAt`). All further keys share this one retry time.
+   * The latest retry time given to a message whose encryption key did not fit into `waiting`. That map keeps such a
+   * time (`turnAt`) for each key, but for at most `maxKeys` keys. All further keys share this variable instead.
    */
   let sharedTurnAt = 0
   const prune = (): void => {

@@ -93,7 +93,10 @@ const jitterSteps = 8
 
 const resultOf = { succeeded: 'succeeded', retry: 'failed', deadLettered: 'deadLettered' } as const
 
-/** Creates the concluder of one processor. */
+/**
+ * Creates the {@link Concluder} of one processor, the component that finishes its rows. It sends the outcome of each
+ * row to the store, and stops holding the row when the store has responded.
+ */
 export function createConcluder(options: ConcluderOptions): Concluder {
   const { queue, held, leaseCalls, heartbeat, settler, failures, errorLog, progress, unhandled, clock } =
     options

@@ -76,8 +76,9 @@ export function createFailures(options: FailureOptions): Failures {
   const budgets = timeoutBudgetsOf(options)
   const hintAtHttpOutage = options.store.axis === 'inbox' ? createHttpOutageHint(options.logger) : undefined
   /**
-   * Returns the name of the `timeoutBudget` to which a message belongs. An inbox has one budget per contract.
-   * An outbox has a single budget, because all its messages depend on the same broker.
+   * Identifies the handler of a message, in order to select that handler's `timeoutBudget`. In an inbox, the contract
+   * name stands for the handler, so each contract has its own budget. In an outbox, the result is always `''`: its
+   * messages share one budget, because they all depend on the same broker.
    */
   const handlerOf = ({ envelope }: HeldWork): string =>
     options.store.axis === 'inbox' ? envelope.message.contractName : ''

@@ -53,14 +53,14 @@ export interface DispatchPolicies {
    */
   readonly mostAttempts: number
   /**
-   * True if crashes could use up all attempts of a prefetched message before it has ever run.
+   * True if messages must not be prefetched, because crashes could use up all attempts of a message before it has
+   * ever run.
    *
-   * Each lease counts an attempt, even if the process crashes before the message starts. Normally that is harmless:
-   * after two lost leases, the message becomes a suspect, and suspects are not prefetched. If `mostAttempts` is at
-   * most 2, one lost lease is enough to make a suspect.
-   *
-   * This flag is true if some handler's attempts would be used up by then: its `maxAttempts` is 1, or it is 2 while
-   * `mostAttempts` is higher than 2.
+   * Each lease counts an attempt, even if the process crashes before the message starts. A message can lose only a
+   * few attempts in this way, because it then becomes a suspect, and suspects are not prefetched. The flag is true if
+   * those few are all the attempts that some handler has:
+   * - If `mostAttempts` is above 2, two lost leases make a suspect. The flag is true if any `maxAttempts` is 1 or 2.
+   * - Otherwise, one lost lease makes a suspect. The flag is true if any `maxAttempts` is 1.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */

@@ -181,15 +181,15 @@ export function createSettler({ store, clock, errorLog, mayDefer, signal }: Sett
  * the outcome of the previous row of its key is already stored, or is part of the same statement.
  *
  * Any other entry is passed to `add` when that previous row is done, and so is offered to a later statement. If the
- * previous row's outcome could not be stored, the entry is answered with `failed` instead.
+ * previous row's outcome could not be stored, the entry's `onAnswer` is called with `failed` instead.
  */
 function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void): readonly Settling[] {
   if (entries.every(({ work }) => work.mayStore === 'now' && work.stage !== 'done')) return entries
   const admitted = new Set<HeldWork | undefined>()
   for (const entry of entries) {
     const { work, outcome, onAnswer } = entry
-    // Answer `failed` without a write if the previous row's outcome could not be stored, or if this row is already
-    // `done`. A row is `done` before the store has answered only if the processor has stopped and abandoned it. In
+    // Report `failed` without a write if the previous row's outcome could not be stored, or if this row is already
+    // `done`. A row is `done` before the store has responded only if the processor has stopped and abandoned it. In
     // that case the previous row of its key was abandoned too, so storing this outcome could break key order.
     if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
     else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
@@ -248,8 +248,8 @@ interface GroupCommitOptions<T, A> {
   /** The name of the operation in log lines and in the health report. */
   readonly operation: StoreOperation
   /**
-   * Returns the entries that may be written together now. It must itself answer the other entries, or add them again
-   * later.
+   * Returns the entries that may be written together now. The entries that it leaves out are removed from the queue.
+   * For each of those, this function must either report a result to the entry's callback, or call `add` again later.
    * @defaultValue all
    */
   readonly admit?: (entries: readonly T[]) => readonly T[]
@@ -332,8 +332,8 @@ function createGroupCommit<T extends { readonly work: HeldWork }, A>(
     return left
   }
   /**
-   * Returns the entries whose write is to be retried. An entry is answered with `failed` instead if its lease
-   * has expired, or if retries were stopped.
+   * Returns the entries whose write is to be retried. If an entry's lease has expired, or retries were stopped, the
+   * entry is left out, and `onAnswer` is called for it with `failed`.
    */
   const stillHeld = (entries: readonly T[]): readonly T[] => {
     const now = clock.monotonic()

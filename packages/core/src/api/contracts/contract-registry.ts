@@ -32,7 +32,7 @@ function isPassing(cause: unknown): boolean {
 
 /** A decoded message and its registered contract. The message has been upcast to the version of that contract. */
 export interface DecodedMessage {
-  /** The contract that is registered here. */
+  /** The contract from the registry that was used to decode the message. */
   readonly contract: MessageContract<unknown>
   /** The message, upcast and validated. */
   readonly message: unknown

@@ -32,7 +32,7 @@ function parse(text: string): unknown {
   return JSON.parse(text.charCodeAt(0) === 0xfeff ? text.slice(1) : text) as unknown
 }
 
-/** Maximum number of paths in one report. */
+/** The maximum number of faulty values that are listed for one message, such as values that JSON would change. */
 const mostNamed = 5
 
 /** Says what is wrong with one value, if anything. */
@@ -89,8 +89,8 @@ export function jsonRefusals(message: unknown, cause: unknown): readonly string[
 }
 
 /**
- * Visits the values of a message in order, and lists those with a fault. This runs for every written message, so a path
- * is formatted only for a fault.
+ * Lists the values of a message in which `faultOf` finds a fault. Each entry starts with the path of the value, such
+ * as `message.items[0]`. This runs for every written message, so a path is formatted only for a faulty value.
  */
 function namePlaces(message: unknown, faultOf: FaultOf): readonly string[] {
   const faults: string[] = []

@@ -60,7 +60,10 @@ export interface HandlerContext<TTransaction = unknown> extends HandlerIdentity 
   readonly rerunPosition?: number
   /** Application headers. */
   readonly headers: Readonly<Record<string, string>>
-  /** When the message was stored, or published. */
+  /**
+   * In an inbox: when the message was stored. In a consumer, which has no inbox: when the message was published, if
+   * the broker carries that time.
+   */
   readonly createdAt?: Date
 }
 

@@ -25,7 +25,10 @@ export const handlerShape: OptionShape<MessageHandler<unknown>> = {
   handle: 'function',
 }
 
-/** Options whose names the class of a handler may also use for its own methods. */
+/**
+ * The option names that are also allowed as method names. A handler can be an instance of a class, and that class may
+ * have an unrelated method such as `group()`. Such a method is not treated as the option of the same name.
+ */
 const methodNames: ReadonlySet<string> = new Set([
   'group',
   'maxAttempts',

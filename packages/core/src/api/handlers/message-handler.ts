@@ -87,7 +87,10 @@ export interface AnyMessageHandler<TTransaction = unknown> extends Omit<
   MessageHandler<unknown, TTransaction>,
   'handle'
 > {
-  /** Handles the message, which has the contract's type. */
+  /**
+   * Handles a message of the handler's contract. The parameter is declared as `never` so that a handler of any
+   * message type is assignable to this interface.
+   */
   readonly handle: (message: never, context: HandlerContext<TTransaction>) => HandlerReturn
 }
 

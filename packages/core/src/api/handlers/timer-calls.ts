@@ -38,14 +38,15 @@ interface TimerCallMarks {
  * depend on the payload or the due time.
  *
  * There are three special cases:
- * - A request for a unique or debounced job gets an id only if it has a `sendKey`. Without one, a new request could
- *   be mistaken for a repeated one, and be lost.
+ * - A request for a unique or debounced job gets an id only if it has a `sendKey`. Otherwise a new request could be
+ *   mistaken for a repeated one, and be lost.
  * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
  *   to set the timer again. So for a `cancel`, `undoes` lists the ids of the handler's calls of `schedule`, and the
  *   store deletes its records of those ids.
- * - Two things take effect again in every attempt: setting and then cancelling a timer, and a unique or debounced
- *   `schedule` without a `sendKey`. After either of them, the attempt's later calls for the same timer get no id, so
- *   that they take effect again too.
+ * - Once an attempt has set and then cancelled a timer, its later calls for that timer get no id. A retry cancels the
+ *   timer again, so it must also repeat the later calls, or a timer that they had set would be lost. The same applies
+ *   after `schedule` has requested a unique or debounced job without a `sendKey`, because a retry repeats that
+ *   request too.
  */
 export function nextTimerCall(
   from: HandlerIdentity,

@@ -9,16 +9,18 @@ import { processWide } from '../../util/process/process-wide.ts'
 
 /** A transaction that a {@link TransactionScope} tracks. */
 export interface ScopedTransaction<TValue> {
-  /** The value that `join` and `current` give to code that runs in the transaction. */
+  /** Data that is attached to the transaction. `join` and `current` give it to code that runs in the transaction. */
   readonly value: TValue
   /** Resolves when the transaction has ended, with whether it is known to have committed. */
   readonly committed: Promise<boolean>
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that callers pass as the option `transaction` of a write. If it is set, the scope reports a rollback
-   * to the code that derives message ids. That code numbers a handler's writes, and frees the numbers of the writes
-   * that were rolled back. A handler that then repeats such a write gets the same message id again.
+   * The object that callers pass as the option `transaction` of a write. Set it so that a handler gets the same
+   * message id again when it repeats a write that was rolled back.
+   *
+   * The id is derived from a number, which counts the handler's writes. If `handle` is set, a rollback frees the
+   * numbers of the writes that it has undone, and the repeated writes reuse those numbers.
    */
   readonly handle?: unknown
 }
@@ -27,9 +29,15 @@ export interface ScopedTransaction<TValue> {
 export interface TransactionScope<TValue> {
   /** Runs the work of a transaction. */
   run<T>(transaction: ScopedTransaction<TValue>, work: () => T): Promise<Awaited<T>>
-  /** The value of the surrounding transaction, while its work runs. */
+  /**
+   * Returns the `value` that was passed to `run` for the transaction around the calling code. Returns undefined if
+   * there is no such transaction, or if its `work` function has ended.
+   */
   current(): TValue | undefined
-  /** The value of the transaction that started the calling code, even if it has ended. */
+  /**
+   * Returns the `value` that was passed to `run` for the transaction that started the calling code. Unlike `current`,
+   * it does so even after that transaction has ended.
+   */
   origin(): TValue | undefined
   /** Whether the transaction that started the calling code, or a transaction around it, has rolled back. */
   hasRolledBack(): boolean
@@ -55,8 +63,8 @@ interface Frame<TValue> {
   isWorking: boolean
   isCommitted?: boolean
   /**
-   * After a rollback, writes are refused until this time. The time comes from `createRunningTime`, a monotonic clock
-   * that stands still while the process is frozen.
+   * After a rollback, the writes of code that was started in this transaction are refused until this time. The time
+   * comes from `createRunningTime`, a monotonic clock that stands still while the process is frozen.
    */
   refusesUntil: number
 }
@@ -92,8 +100,11 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const time = createRunningTime(clock)
   /**
-   * If the transaction has rolled back, starts the period in which writes are refused. This is called both when the
-   * `work` function ends and when the transaction ends, so the period counts from the later of the two.
+   * After a rollback, makes `join` refuse the writes of code that was started in the transaction, for `refusalMs`.
+   * Such code may still be running, and its writes would otherwise commit on their own.
+   *
+   * This is called both when the `work` function ends and when the transaction ends, so `refusalMs` counts from the
+   * later of the two.
    */
   const onEnd = (frame: Frame<TValue>): void => {
     if (uncommitted(frame).some(isRolledBack)) frame.refusesUntil = time.after(refusalMs)

@@ -48,12 +48,15 @@ type LiteralHint<TReturned> =
   | { readonly [key: string]: MemberHint<TReturned> }
 
 /**
- * The type of a property or array element within {@link LiteralHint}. It resolves to `any`. Without that, a generic
- * call inside a handler's result, such as `load()` in `{ row: await load() }`, would infer `LiteralHint` as its
- * return type.
+ * The type of a property or array element within {@link LiteralHint}. It keeps `LiteralHint` from becoming the
+ * inferred return type of a generic call in a handler's result.
+ *
+ * For example, in `{ row: await load() }`, the compiler infers the return type of a generic `load` from the type that
+ * it expects for `row`. So this type resolves to `any` for every actual `TReturned`.
  */
-// While `TReturned` is unresolved, the compiler has to see the literals in the branch `LiteralHint<TReturned>`. If
-// the first branch were `unknown` instead of `any`, the compiler would ignore that second branch.
+// The second branch is never selected, but it keeps nested literals such as `{ state: 'paid' }` from being widened.
+// While `TReturned` is unresolved, the compiler takes the expected type from both branches. It skips a branch that is
+// `any`, which leaves `LiteralHint`. With `unknown`, it would form `unknown | LiteralHint`, which is just `unknown`.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 

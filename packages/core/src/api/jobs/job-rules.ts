@@ -8,7 +8,10 @@ export function isJob({ result }: Pick<MessageContract<unknown>, 'result'>): boo
   return result === true || isStandardSchema(result)
 }
 
-/** Whether a job's handler has returned `retry`, `postpone` or `reject`, instead of a result. */
+/**
+ * Whether a job's handler has returned `retry`, `postpone` or `reject`, instead of a result. `postpone` needs no
+ * check of its own, because it also returns an object of the kind `'retry'`.
+ */
 export function isRetryOrReject(returned: unknown): returned is RetryResult | RejectResult {
   const { kind, code } = Object(returned) as Partial<RetryResult | RejectResult>
   return (kind === 'retry' || kind === 'reject') && typeof code === 'string'

@@ -83,9 +83,13 @@ export function forwardedCopy(
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message, and the store should then recognize the new row as
-  // a duplicate. So recover the id and key with which the message was sent, and derive the new row from them, as a
-  // send does. If the old row's id was not derived from `sourceId`, the original id cannot be recovered, and a
-  // substitute is derived from the old row's id.
+  // a duplicate. So derive the new row as a send does, from the id and idempotency key with which the message was
+  // sent.
+  //
+  // That id becomes `messageId`. In the default lineage, it is the old row's own id from before any move
+  // (`originalId`). In another lineage, `originalId` was derived from the sent id, which the row normally keeps in
+  // `sourceId`. If `sourceId` does not yield `originalId`, the sent id is unknown, and a substitute is derived from
+  // `id`.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)

@@ -1,7 +1,10 @@
 import type { Priority } from './priority.ts'
 import type { TraceContext } from './trace-context.ts'
 
-/** When a message becomes due: at once, at a time, or after a delay counted by the store's clock. */
+/**
+ * When a message becomes due: at a given time, or after a delay counted by the store's clock. A message without a
+ * `Visibility` is due at once.
+ */
 export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 
 /** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
@@ -30,7 +33,7 @@ export interface MessageMetadata {
    * @defaultValue 'normal'
    */
   readonly priority?: Priority
-  /** Destination of an outbox message, unless a resolver overrides it. */
+  /** Destination of an outbox message. The function `resolve` in the relay's routing options can choose another one. */
   readonly topic?: string
   /** Id that all messages of one business conversation share. */
   readonly correlationId?: string
@@ -90,9 +93,13 @@ export interface MessageMetadata {
     readonly saga: string
     readonly key: string
     /**
-     * Identifies the saga step that has caused this message, as `scope.stepId.at` (see `SagaRequest`). If this
-     * message's handler sends a follow-up through a broker, this value and the follow-up's id are added to the
-     * follow-up's `sagaRequests`.
+     * Identifies the saga step that has caused this message. The text consists of three values, joined by dots:
+     * - a hash of the service, saga, tenant and business key
+     * - the id of the message that the step handled
+     * - the time of the step, in milliseconds since the epoch
+     *
+     * If this message's handler sends a follow-up through a broker, this text and the follow-up's id are added to the
+     * follow-up's `sagaRequests`. The saga can then tell which of its requests has led to a later message.
      */
     readonly step?: string
     /**

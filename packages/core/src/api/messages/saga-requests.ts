@@ -37,7 +37,7 @@ function entriesOf(text: string | undefined): string[] {
     .map((entry, index) => (index === 0 ? entry : entry.split('.', 4).join('.')))
 }
 
-/** The valid entries of a received header, if any. */
+/** Removes the malformed entries from a received `sagaRequests` header. Returns undefined if no entry is left. */
 export function validRequests(text: string | undefined): string | undefined {
   return entriesOf(text).join() || undefined
 }
@@ -51,8 +51,9 @@ export function encodeStep({ scope, stepId, at }: Omit<SagaRequest, 'messageId'>
 }
 
 /**
- * Adds an entry at the front of `sagaRequests`. It replaces any earlier entry with the same scope, that is,
- * with the same service, saga, tenant and business key.
+ * Adds a saga's request at the front of `text`, and returns the new text. `text` is a message's field `sagaRequests`,
+ * which lists the requests that have led to the message. The new entry replaces any earlier entry with the same
+ * scope, that is, with the same service, saga, tenant and business key.
  */
 export function withRequest(
   text: string | undefined,
@@ -66,8 +67,10 @@ export function withRequest(
 }
 
 /**
- * Finds the entry of `sagaRequests` with this scope, which stands for one service, saga, tenant and business
- * key.
+ * Finds the request of one saga instance that has led to a message.
+ *
+ * `text` is the message's field `sagaRequests`. It lists the requests (messages that sagas have sent through a
+ * broker) that have led to the message. `scope` identifies the instance by service, saga, tenant and business key.
  */
 export function findRequest(text: string, scope: string): SagaRequest | undefined {
   const [, stepId = '', at, messageId] =

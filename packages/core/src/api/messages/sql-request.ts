@@ -2,18 +2,20 @@
 export const sqlRequests: {
   /** Their handler group. */
   readonly group: string
-  /** A request is stored under this prefix, followed by the name of the contract that it asks to send. */
+  /**
+   * The prefix of a request's contract name. For example, a request to send `orders.ship` is stored with the contract
+   * name `litebus.sql:orders.ship`.
+   */
   readonly prefix: string
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
 /**
- * For each contract in its option `fromSql`, a service keeps up to two records in its storage. A record is identified
- * by a key (`sqlRequests.prefix` plus the contract name) together with one of the names below. Both records hold the
- * current version of the contract.
+ * The names of two records that serve to warn about calls of the SQL function `enqueue` that omit the contract
+ * version. For such a call, `enqueue` reads the `version` record, and raises a warning if the version is above 1. The
+ * `omittedVersion` record lets operators see that such a call has happened.
  *
- * They serve to warn about calls of the SQL function `enqueue` that omit the version. `enqueue` reads the `version`
- * record, and raises a warning if it is above 1. The `omittedVersion` record lets operators see that such a call has
- * happened.
+ * A service keeps these records in its storage, for each contract in its option `fromSql`. Both hold the current
+ * version of the contract, and both have the key `sqlRequests.prefix` plus the contract name.
  */
 export const sqlRequestFacts: {
   /** Recorded at each start of the service. */

@@ -48,7 +48,7 @@ function isCipher(options: EncryptionOptions): options is Cipher {
   return cipherBrand in options
 }
 
-/** The body of an encrypted message, with its key. */
+/** The result of decrypting a message: its body in clear text, and the encryption key that the message names. */
 interface Decrypted {
   readonly body: Uint8Array
   readonly key?: DataKey | undefined
@@ -114,8 +114,8 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Computes a keyed hash of `content` with the key that the option `identityKey` names. Requires {@link
-   * Cipher.encrypts}.
+   * Computes a keyed hash of `content` with the key that the option `identityKey` names. Call this only if the getter
+   * {@link Cipher.encrypts} is true, because a cipher that only decrypts may have no `identityKey`.
    */
   digest(scope: string, content: Content): string | Promise<string> {
     return andThen(this.#identityKey('full'), (key) => key.digest(scope, content))

@@ -47,7 +47,8 @@ export interface WriterSettings {
 }
 
 /**
- * Validates, serializes and identifies one message before any write; when it throws, nothing was written.
+ * Validates and serializes one message, and gives it its id. This happens before any write, so if it throws, nothing
+ * was written.
  *
  * @throws ArgumentError when an option is not valid or the body is too large.
  * @throws MessageContractNotRegisteredError when the contract is not registered.

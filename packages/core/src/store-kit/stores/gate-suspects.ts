@@ -58,8 +58,11 @@ export function gateSuspects<TTransaction>(
   }
 
   /**
-   * Makes one store call, of the kind that the gate allows. Unless the gate is `closed`, this always calls
-   * `gate.granted`, even if the store call fails.
+   * Asks the gate what may be leased now, and leases it: ordinary messages (`shared`), one suspect (`suspect`), or
+   * nothing (`closed`).
+   *
+   * `gate.granted` reports the result to the gate. It is called even if the store call fails, because the gate would
+   * otherwise count that call as in flight forever.
    */
   const leaseOnce = async (
     request: LeaseRequest,
@@ -126,7 +129,9 @@ export function gateSuspects<TTransaction>(
     ...(completeBatch && {
       async completeBatchInTransaction(leases, work, options) {
         const result = await completeBatch(leases, work, options)
-        // After a rollback, the leases that were not lost are still held.
+        // Tell the gate that the leases have ended only if the transaction has committed. Any other result means that
+        // at least one lease was lost, and the whole batch was rolled back. The other leases are then still held, and
+        // the result does not say which ones they are.
         if (result === 'applied') ended(leases)
         return result
       },

@@ -103,9 +103,12 @@ export class SuspectGate {
    */
   readonly #claims = new Map<string, number | undefined>()
   /**
-   * Processors that may have ordinary messages waiting. A processor is added when the gate refuses its lease call,
-   * and removed when one of its calls finds no ordinary message. The set is emptied each time the gate closes to
-   * ordinary messages.
+   * The processors that may have ordinary messages waiting, because the gate has refused their lease calls since it
+   * last closed. Each closing starts with an empty set. A processor is removed when one of its calls finds no
+   * ordinary message.
+   *
+   * While the set has members, reopening the gate calls `onChange`, so that they try again, and the turn of ordinary
+   * messages does not end early.
    */
   readonly #refused = new Set<string>()
   readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }

@@ -170,7 +170,10 @@ export const required: {
   readonly duration: (range?: Range) => DefaultedRule
   /** Text that is not blank and can be stored. */
   readonly text: DefaultedRule
-  /** Any value of one type. To add conditions, pass the rule to a function of {@link optional}, such as `where`. */
+  /**
+   * Any value of one type. To add a condition, wrap the rule, as in `optional.where(required.kind('list'), ...)`.
+   * Despite the name {@link optional}, the option then stays required.
+   */
   readonly kind: (kind: OptionKind) => DefaultedRule
 } = Object.freeze({
   integer: (range) => ({ ...optional.integer(undefined, range), required: true }),

@@ -91,12 +91,15 @@ export const wiringKey = '~litebus'
 
 const none: Wiring = {}
 
-/** Reads the wiring of options. */
+/** Returns the internal settings ({@link Wiring}) that are attached to `options`, or an empty object. */
 export function wiringOf(options: object): Wiring {
   return (options as { readonly [wiringKey]?: Wiring })[wiringKey] ?? none
 }
 
-/** Copies options, and adds to their wiring. */
+/**
+ * Returns a copy of `options` with the settings in `wiring` attached. These are internal settings that one LiteBus
+ * package passes to another. They are merged into any such settings that `options` already has.
+ */
 export function withWiring<T extends object>(options: T, wiring: Wiring | undefined): T {
   return { ...options, [wiringKey]: { ...wiringOf(options), ...wiring } }
 }
