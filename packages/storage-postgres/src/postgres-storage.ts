@@ -101,7 +101,7 @@ export interface PostgresStorage extends AsyncDisposable {
   readonly timers?: TimerStore<PostgresTransaction>
   /** For the test bus: makes all inbox messages and timers due this much earlier. */
   advanceTime?(ms: number): Promise<void>
-  /** Installs, checks and explains the schema. */
+  /** Installs, migrates and validates the schema, and returns the SQL of its migrations for review. */
   readonly schema: SchemaManager
   /** Closes the listening connection, and the pool if the storage has created it. Idempotent. */
   close(): Promise<void>
@@ -140,7 +140,10 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
  * schema, and to supply a pool that always connects to the server that currently has the tables.
  */
 export interface Placement {
-  /** The names of the store's tables, which are the same on every server. */
+  /**
+   * Maps the ordinary names of the store's tables, sequences and deferred triggers to the names that they have in
+   * this movable store. Those names are the same on every server.
+   */
   readonly relocations: Relocations
   /** Creates a client for the server that currently has the tables. The client ends when the tables move. */
   readonly openListener: () => ListenerClient

@@ -113,9 +113,10 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
   const heldLeases: HeldLeaseMethods = {
     async renew(leases, leaseMs) {
       const results = await renew(parts, leases, leaseMs)
-      // A renewal also starts the search for transactions that a frozen process has left open. Normally lease
-      // calls start that search, but if all handlers here are waiting for the locks of such a transaction,
-      // this process makes no lease calls.
+      // `end('blocking')` searches in the background for transactions that a frozen process has left open, and
+      // terminates those that block another session. Normally lease calls start such a search. A renewal does so
+      // too, because this process makes no lease calls if all its handlers are waiting for the locks of such a
+      // transaction.
       if (axis.axis === 'inbox') context.staleTransactions.end('blocking')
       if (results.includes('lost')) wakeNextOfKey(leases[0])
       return results

@@ -68,12 +68,15 @@ interface AppendHow {
   /** Whether writers of the same ordering key are serialized, so that sequence order is commit order. */
   readonly inCommitOrder: boolean
   /**
-   * Whether the insert waits briefly for concurrent inserts of the same id or idempotency key.
+   * Whether to use the insert that can wait briefly for another transaction that is inserting the same id or
+   * idempotency key.
    *
-   * Normally no wait is needed: each writer tries to take an advisory lock on each id and key, and a lock that is
-   * already taken shows that another transaction is inserting that value. A large batch (`isLarge`) takes no such
-   * locks. So if either this batch or the concurrent one is large, a conflict shows only when the insert has to
-   * wait for the other transaction.
+   * Normally no wait is needed: each writer tries to take an advisory lock on each id and key, so a conflict shows
+   * at once as a lock that is already taken. A large batch (`isLarge`) takes no such locks. A conflict with it
+   * shows only when the insert blocks on the other transaction.
+   *
+   * If this is false and another transaction is writing a large batch, the call writes nothing and answers
+   * `mustWait`. The caller then repeats it with true.
    *
    * @defaultValue true for a large batch
    */

@@ -175,10 +175,13 @@ function wakeProcessors(
     if (visibility === undefined) {
       if (isCommitted && signals.claims.get(group)?.covered.has(message) !== true) signal.notified()
     }
-    // The SQL function sends no notification for a delayed message, so no other process learns when it is due. If
-    // the message is committed, `raise` makes this process poll now, even if another process normally polls for
-    // this group. If it is not committed yet, a poll could not see it. In that case, `rowLeftBehind` makes this
-    // process poll when its running messages have ended.
+    // The message is delayed. This process has to poll in order to learn when it is due, because the SQL function
+    // sends no notification for a delayed message.
+    // - If the message is committed, `raise` causes that poll now, even if another process normally polls for this
+    //   group.
+    // - Otherwise a poll could not see it yet. The open transaction may be a handler's, which commits when the
+    //   handler succeeds. So `usesDelays` and `rowLeftBehind` cause a poll when a running message of the group
+    //   succeeds.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true

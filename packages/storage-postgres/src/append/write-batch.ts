@@ -104,9 +104,10 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
     open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
     // `open` now has the messages that were neither inserted nor found by the lookup, so their ids and keys are
-    // free. After the first iteration that can be normal. Later it suggests another cause: the insert also
-    // skips a message whose sequence number is in use already. So this checks whether the sequence is behind
-    // its table.
+    // free. After the first iteration that can be normal: a message may have been left out for sharing an id or key
+    // with an earlier one in the batch, or retention may just have deleted the conflicting row. If it happens
+    // again, the sequence may be behind its table, because the insert also skips a message whose sequence number is
+    // already in use. This checks for that fault.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {

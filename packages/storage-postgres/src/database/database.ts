@@ -195,8 +195,10 @@ export function createDatabase(source: ConnectionSource): Database {
     transaction,
     withLockTimeout: (waitMs, work) => withLockTimeout(source, waitMs, work),
     contended: createContended(source, locks, transaction),
-    // Uses the start of the transaction, because `statement_timestamp()` is reset after parsing, which can
-    // itself wait for table locks.
+    // True until the statement timeout (`limitMs`) has passed. After that, the invalid cast to boolean raises an
+    // error, which fails a statement that the client no longer waits for. The time is measured from the start of
+    // the transaction, because `statement_timestamp()` is reset after parsing, which can itself wait for table
+    // locks.
     isAwaited: `case when clock_timestamp() < transaction_timestamp() + interval '${String(limitMs)} milliseconds'
       then true else ('the caller gave up, it is ' || clock_timestamp()::text)::boolean end`,
     endsWhenIdle: `set_config('idle_in_transaction_session_timeout', '${idleMs}', true)`,

@@ -167,7 +167,7 @@ export class GroupClaims {
 
   /**
    * Starts the claim of messages that were written without a notification. If the claim leaves any of them
-   * unleased, the group is notified when it ends.
+   * unleased, the processors of the handler group are notified when the claim ends.
    */
   ofWritten(messages: readonly NewMessage[]): Claim | undefined {
     if (!this.accepts(messages)) return undefined
@@ -179,9 +179,11 @@ export class GroupClaims {
   }
 
   /**
-   * Notifies the group of messages that were written without a notification in order to be claimed, but then
-   * were not claimed. At most one statement that sends such a notification runs at a time. If the
-   * notification fails, the periodic poll finds the messages.
+   * Sends a notification that wakes the processors of the handler group. Messages that this process expects to
+   * claim are written without a notification, so one has to be sent afterwards if they were not claimed.
+   *
+   * At most one statement that sends such a notification runs at a time. If the notification fails, the periodic
+   * poll finds the messages.
    */
   notify(): void {
     this.#parts.signal.notified()
@@ -209,10 +211,10 @@ export class GroupClaims {
   /**
    * Whether this many rows can be claimed now.
    *
-   * A claim never takes the last free slot. Other processes may be ignoring notifications and leaving all new
-   * rows to this process. They resume when this process announces that it is busy, and only a poll that fills
-   * all slots causes that announcement. If a claim took the last slot, new rows would wait for this process
-   * although other processes are idle.
+   * A claim never takes the last free slot, so that other processes learn when this one is full. To save polls, a
+   * process that keeps up with a group tells the others to ignore notifications and leave new rows to it. It
+   * withdraws that announcement when a poll fills its slots, but not when a claim does. If a claim took the last
+   * slot, new rows would therefore wait for this process although others are idle.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts

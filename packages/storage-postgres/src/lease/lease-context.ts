@@ -51,9 +51,11 @@ export interface LineRequest extends LeaseRequest {
    */
   readonly passesSuspects?: boolean
   /**
-   * A batch is filled with one request per priority. This list has an entry for each earlier request of the
-   * batch, with the tenants that have due rows of that request's priority. The present request skips a tenant
-   * if such rows are still waiting to be leased, so that they get the tenant's next free slot or token.
+   * Used to skip tenants that still have rows waiting at another priority, so that those rows get the tenant's next
+   * free slot or rate-limit token.
+   *
+   * A batch is filled from one priority after another. This list has an entry for each priority that came before
+   * the present one. Each entry knows which tenants have rows waiting at its priority.
    */
   readonly ahead?: readonly TenantRotation[]
 }

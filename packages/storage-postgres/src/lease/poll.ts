@@ -187,10 +187,10 @@ async function scan(
     maxPerKey: maxPerKeyOf(request),
     maxBytes: request.maxBytes ?? null,
     lineStart: tickets.line,
-    // The point at which scans start can advance only after a scan that had a transaction id. That id tells
-    // which open transactions may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a
-    // scan that leases nothing. With tenant limits, that can go on for long while a tenant's backlog waits for
-    // its limit, and each scan would read that backlog again. So with tenant limits, every scan requests an id.
+    // With tenant limits, every scan requests a transaction id, so that the starting point of scans keeps
+    // advancing. It can advance only after a scan that had an id (`positions.ts`), and PostgreSQL assigns none to a
+    // scan that leases nothing. While a tenant is at its limit, many scans in a row may lease nothing. Without an
+    // id, each of them would read that tenant's backlog again.
     needsXid: tickets.needsXid || limits !== null,
     suspects: suspects ?? null,
     lastTenant: request.fairTenants === true ? state.lastTenant : null,
@@ -228,9 +228,11 @@ async function callLease(
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
   // `server` is SQL for a value that identifies the server. When that value changes, scans start again at the
-  // beginning of their indexes. If the tables can move between servers, as on Citus, the value includes the OID
-  // of the queue table. A table that has moved away and back has a new OID, so that case restarts the scans
-  // too. That is necessary because rows may have got their times from the other server's clock.
+  // beginning of their indexes. The queue's index is sorted by time, and another server's clock may have given rows
+  // a time that scans have already passed.
+  //
+  // If the tables can move between servers, as on Citus, the value includes the OID of the queue table. A table
+  // that has moved away and back has a new OID, so that case restarts the scans too.
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart

@@ -12,21 +12,25 @@
  *   of the transaction that wrote it.
  * - Each scan reports the place that it has reached: it saw no waiting row below that place.
  * - The position is the place at which scans start. It is kept in this process, and only increases.
+ * - The candidate is a place that a scan has reached, and that is to become the next position. First, the
+ *   transactions that may still commit rows below it have to be identified.
  * - A writer is a transaction that was still open when the position moved, and so may have rows below the
  *   position. It is remembered together with the previous position.
  * - The lookback limits how far an ordinary scan goes back for a writer. It is measured in rows, and not in
  *   time. By default, a scan goes back by at most 20,000 rows. If the writer's previous position lies further
- *   back, its rows are left to the sweep (`sweep.ts`). The sweep has a position of its own, and no such limit.
+ *   back, its rows are left to the sweep (`sweep.ts`). Besides ending expired leases, that periodic statement
+ *   recovers rows that scans have missed. It has a position of its own, and no such limit.
  *
  * The position moves in three scans:
  * 1. A scan reaches a place, which becomes the candidate.
- * 2. A later scan reports its own transaction id. Every transaction gets its id before its rows get their
- *    places. So a transaction with a row below the candidate got its id before this second scan did, and has a
- *    smaller id. (The `xmax` of a snapshot cannot serve as this bound. It is one more than the highest id that
- *    has ended, and transactions with higher ids may be running.)
- * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Each
- *    transaction with a smaller id than the second scan has either ended, so that the third scan has seen its
- *    rows, or is still open, and becomes a writer.
+ * 2. A later scan reports its own transaction id. That id is a bound: any transaction with a row below the
+ *    candidate has a smaller id. The reason is that places grow with time, and a transaction gets its id before
+ *    its rows get their places. So a transaction that gets its id after this scan cannot write below the candidate.
+ *    (The `xmax` of a snapshot cannot serve as this bound. It is one more than the highest id that has ended, and
+ *    transactions with higher ids may be running.)
+ * 3. A third scan again finds no waiting row below the candidate, which then becomes the position. Its snapshot
+ *    divides the transactions with ids below the bound into two kinds. Some have ended, so the third scan has seen
+ *    their rows. The others are still open, and become writers.
  *
  * Invariant. Each row below the position has been seen by a scan, belongs to a remembered writer, or is left
  * to the sweep.
@@ -65,9 +69,11 @@ function hasEnded(xid: number, { xmax, open }: Snapshot): boolean {
 }
 
 /**
- * A dummy transaction id, which every snapshot treats as ended. Points in the index are stored by transaction
- * id, and a scan goes back to a point once its transaction has ended. A point that is stored under this id
- * therefore applies without waiting for any transaction.
+ * A dummy transaction id, which every snapshot treats as ended.
+ *
+ * This process keeps a map from transaction ids to index keys. Once a transaction in that map has ended, scans go
+ * back to its key to find the rows that it has committed. An entry with the dummy id makes scans go back without
+ * waiting for any transaction to end.
  */
 const nobody = 0
 
@@ -159,7 +165,10 @@ interface Position extends Point {
 /**
  * Limits how far back a scan may start in order to find rows that were committed late, that is, after earlier
  * scans had passed them. With `{ rows: 500, scans: 10 }`, a scan reads again at most the last 500 rows, and at
- * most the range that the last 10 scans have covered. Rows that lie further back are left to the sweep.
+ * most the range that the last 10 scans have covered.
+ *
+ * Rows that lie further back are left to the periodic sweep. Besides ending expired leases, the sweep recovers rows
+ * that were committed late, and it has no such limit.
  */
 export interface Lookback {
   readonly rows: number
@@ -186,9 +195,12 @@ export class ScanPositions {
   #position: Position = { value: 0, xid: 0, leased: 0 }
   readonly #next: Position[] = []
   /**
-   * The writers by transaction id, each with the point at which a scan has to start to find its rows. If a
-   * writer has ended, but no scan has started at its point, its entry moves to the dummy id 0 (`nobody`). That
-   * one entry keeps the lowest point of all such writers.
+   * The transactions that may have rows below `#position` (the writers). Each transaction id maps to the point in
+   * the index to which a scan has to go back to find those rows.
+   *
+   * A writer may end without the next scan going back that far. The point is then still needed, but the id is not,
+   * because it only served to detect the end. So all such entries are merged into one under the dummy id 0
+   * (`nobody`), which keeps the lowest of their points.
    */
   readonly #writers = new Map<number, Point>()
   #candidate: number | undefined
@@ -202,8 +214,8 @@ export class ScanPositions {
 
   /**
    * Returns where a new scan starts. The ticket also lists the writers, each with the earlier point at which
-   * the scan starts if that writer has ended. A writer is left out if its point lies more than `rows` rows
-   * back. The rows of that writer are then left to the sweep, or to a scan with a longer lookback.
+   * the scan starts if that writer has ended. A writer is left out if its point lies more than `rows` rows back.
+   * Its rows are then found by a scan with a longer lookback, or by the sweep, which also looks for missed rows.
    */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()
@@ -225,14 +237,15 @@ export class ScanPositions {
   }
 
   /**
-   * After a scan, updates the entries in `#writers` whose transactions have ended. Each entry has the point at
-   * which a scan has to start to find the rows of that transaction.
+   * After a scan, records how much remains to be searched for rows that were committed late.
    *
-   * - If this scan started after the point, it may have missed those rows, so the point is kept for a later
-   *   scan. The transaction's id no longer matters, so all such points are merged under the dummy id `nobody`.
-   * - If this scan started at or before the point, but stopped before the normal start of scans (`#position`),
-   *   the point advances to where the scan stopped.
-   * - If this scan covered the whole range from the point to `#position`, the entry is deleted.
+   * Each entry in `#writers` is a transaction that may have rows in one range of the index: from the entry's
+   * `point` up to `#position`, where scans normally start. The entry is updated once that transaction has ended:
+   *
+   * - If this scan covered the whole range, the entry is deleted.
+   * - If it covered only the lower part of the range, `point` moves up to the key that the scan has reached.
+   * - If it began at a key above `point`, it may have missed rows, so `point` is kept for a later scan. The
+   *   transaction's id no longer matters, so all such entries are merged under the dummy id `nobody`.
    */
   #followWriters(ticket: ScanTicket, { value, snapshot }: ScanReport): void {
     let { start } = ticket

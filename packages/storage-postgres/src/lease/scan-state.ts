@@ -5,21 +5,22 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * The index of the queue is sorted by time. If scans have reached a time that is more than this far beyond the
- * point at which they start, the next scan explicitly requests a transaction id.
+ * How far the starting point of scans may lag before a scan requests a transaction id in order to advance it. The
+ * index of the queue is sorted by time, so the lag is in microseconds: the time that scans have reached in the
+ * index, minus the time at which they start.
  *
- * The starting point can advance only after a scan that had an id, because that id tells which open
- * transactions may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases
- * nothing, so without this request the starting point of an idle process would never advance.
+ * The starting point can advance only after a scan that had an id, because that id tells which open transactions
+ * may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases nothing, so
+ * without this request the starting point of an idle process would never advance.
  */
 const idleLeadMicros = 2_000_000
 
 /** Where each of the index scans of one lease call starts, and what was known when the call began. */
 interface ScanTickets {
   /**
-   * The starting points of scans that were in use when the lease call began. The result of the call is recorded
-   * in this object. After a failover, `ScanState` switches to a new object, so a late result from the old
-   * server cannot move the new starting points.
+   * The object in which the lease call records how far its scans have come. It is the value that `ScanState.passed`
+   * had when the call began. After a failover, `ScanState` switches to a new object, so a late result from the old
+   * server cannot affect scans on the new one.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
@@ -31,7 +32,8 @@ interface ScanTickets {
 }
 
 /**
- * The server's identity, and two values that only increase on it: its clock in microseconds and the message sequence.
+ * The server's identity, and two values that only increase on it: its clock in microseconds, and the last value of
+ * the PostgreSQL sequence that numbers messages.
  */
 interface DatabaseProgress {
   /** Empty before the first lease call. */
@@ -53,8 +55,9 @@ export class PassedRows {
   /** With tenant limits, where the next search for tenants with newly due rows starts. */
   readonly arrivals: ScanPositions = new ScanPositions(lookbacks.tenantLimits)
   /**
-   * `arrivedSequence` is the message sequence at the last search for tenants. `isSwept` tells whether a sweep
-   * has run since that search.
+   * `arrivedSequence` is the latest known value of the PostgreSQL sequence that numbers messages, as of the last
+   * search for tenants. Its growth estimates how many rows have arrived since. `isSwept` tells whether a sweep has
+   * run since that search.
    */
   arrivedSequence = 0
   isSwept = false

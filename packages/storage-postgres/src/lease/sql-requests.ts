@@ -25,22 +25,25 @@ type LeaseOrdinary = (request: LeaseRequest) => Promise<SeparateLease>
 type Leaser = Pick<MessageStore, 'lease' | 'release'>
 
 /**
- * Limits the time that `inContractTurns` spends on searches that find little. After a full batch, it searches
- * for requests of the other contracts. If such a search does not fill a batch, its duration is multiplied by
- * this factor, and no further search starts within that time. A search of 20 ms thus runs at most every 200 ms.
+ * Limits the time that `inContractTurns` spends on searches that find little. After a full batch, that function
+ * searches for rows whose contracts were not in the batch, to give them a turn. If such a search does not fill a
+ * batch, its duration is multiplied by this factor, and no further search starts within that time. A search of 20
+ * ms thus runs at most every 200 ms.
  */
 const restPerSearch = 10
 const repeatDelayMs = 500
 /**
- * Settings that force index scans. The planner expects one request per idempotency key, and would otherwise
- * read and sort all earlier requests for each request that repeats a key.
+ * Planner settings that force index scans when looking up the rows that the SQL function `enqueue` has stored with
+ * one idempotency key. The planner expects a single row per key. Without these settings, it would read and sort all
+ * earlier rows for each row that repeats a key.
  */
 const byIndex = { enable_seqscan: 'off', enable_bitmapscan: 'off', enable_sort: 'off' }
 const soon = `now() + interval '${String(repeatDelayMs)} milliseconds'`
 
 /**
- * Lets contracts take turns. After a full batch, the next lease call leaves out the contracts of that batch.
- * Once no other contract has a request, all contracts are included again.
+ * Lets contracts take turns among the rows that the SQL function `enqueue` has stored. After a full batch, the next
+ * lease call leaves out the contracts of that batch. Once no other contract has a row, all contracts are included
+ * again.
  */
 export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): LeaseOrdinary {
   let served = new Set<string>()
@@ -79,9 +82,11 @@ function contractsOf(envelopes: readonly LeasedEnvelope[]): Set<string> {
 }
 
 /**
- * Wraps `lease` so that the requests with one idempotency key cannot overtake the first of them. If a leased
- * request repeats the key of an earlier request that is still unfinished, the leased request is released
- * again, with a short delay. The later requests of its ordering key are released with it.
+ * Wraps `lease` so that, among calls of the SQL function `enqueue` with one idempotency key, the first call wins.
+ *
+ * Each call stores a row, which a worker later turns into a message. If a leased row repeats the key of an earlier
+ * row that is still unfinished, the leased row is released again, with a short delay. The later rows of its
+ * ordering key are released with it.
  */
 export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leaser['lease'] {
   return async (request) => {
@@ -109,16 +114,17 @@ export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leas
 }
 
 /**
- * SQL for the lowest (`0`) or highest (`f`) id that a request with the same idempotency key as the request
- * `m` can have. Such ids are UUIDs of version 8, whose first half is a hash of the key.
+ * SQL for the lowest (`0`) or highest (`f`) id that a row with the same idempotency key as the row `m` can have.
+ * The SQL function `enqueue` gives such rows UUIDs of version 8, whose first half is a hash of the key.
  */
 function idOfKey(digit: '0' | 'f'): string {
   return `(left(m.id::text, 19) || repeat('${digit}', 16))::uuid`
 }
 
 /**
- * SQL that finds, as `f`, the earliest other request with the idempotency key of the request `m`. Dead
- * letters are left out, because they have sent nothing.
+ * SQL that finds, as `f`, the first row that has the same idempotency key as the row `m` and was stored before it.
+ * Each row stands for a call of the SQL function `enqueue`, and a worker turns it into a message. Dead letters are
+ * left out, because no message was made from them.
  */
 function firstCall({ message, dead }: AxisNames): string {
   return `lateral (
@@ -129,11 +135,13 @@ function firstCall({ message, dead }: AxisNames): string {
 }
 
 /**
- * Returns the ids of the requests in a batch that repeat the idempotency key of an earlier, unfinished request.
+ * Returns the ids of the rows in a batch that repeat the idempotency key of an earlier, unfinished row. Such
+ * repeats exist because the SQL function `enqueue` stores a row for every call. The key is applied only when a
+ * worker turns the row into a message.
  *
- * The same statement has a second job. While the first request of a key is waiting, `setRepeatsAside` may
- * postpone the repeats of that key by a minute. If this batch has that first request, the statement shortens
- * the delay of its repeats to `repeatDelayMs`.
+ * The same statement has a second job. While the first row of a key is waiting, `setRepeatsAside` may postpone the
+ * repeats of that key by a minute. If this batch has that first row, the statement shortens the delay of its
+ * repeats to `repeatDelayMs`.
  */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,
@@ -161,14 +169,13 @@ async function sortOutRepeats(
 }
 
 /**
- * Delays the repeats at the front of the queue by a minute, so that they do not fill every batch. A repeat is a
- * request with the idempotency key of an earlier request. It is delayed only if that first request is not
- * leased yet.
+ * Delays the repeats at the front of the queue by a minute, so that they do not fill every batch. The SQL function
+ * `enqueue` stores a row for every call, and a repeat is a row with the idempotency key of an earlier row (the
+ * original). A repeat is delayed only if its original is not leased yet.
  *
- * When the first request is leased, `sortOutRepeats` shortens the delay again. It would miss a delay that is
- * not committed yet, so this statement locks the first request, which keeps it from being leased in the
- * meantime. The full minute passes only if the first request is cancelled, or is leased by an earlier version
- * of this package.
+ * When the original is leased, `sortOutRepeats` shortens the delay again. That function can see only committed
+ * delays. So this statement locks the original, which keeps it from being leased until the delay is committed. The
+ * full minute passes only if the original is cancelled, or is leased by an earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

@@ -23,7 +23,7 @@ interface SweepHeader {
   readonly xid: string
 }
 
-/** The interval between sweeps, unless they are slow. */
+/** The normal interval between sweeps. `sweepWhenDue` lengthens it if sweeps take long. */
 function sweepIntervalMs({ leaseMs }: LeaseRequest): number {
   return Math.min(Math.max(leaseMs / 10, 50), 2000)
 }

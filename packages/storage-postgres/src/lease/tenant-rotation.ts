@@ -68,8 +68,9 @@ export class TenantRotation {
   }
 
   /**
-   * Whether a tenant has rows of this priority that wait for its concurrency limit, its rate limit or its
-   * turn.
+   * Whether a tenant has rows of this priority that wait only for its turn (state `ready`), or for its concurrency
+   * limit or rate limit (`limited`). The state `busy` does not count: it means that each due row is already leased,
+   * or is behind an earlier row of its ordering key.
    */
   isWaiting(tenant: string): boolean {
     return tenant !== '' && (this.#turns.get(tenant)?.state ?? 'busy') !== 'busy'

@@ -36,14 +36,16 @@ export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
   refuseUnbound(run: Run): Promise<void>
 }
 
-/** Creates the binding of a store. Until `bind` is called, the store is not assigned to any partition. */
+/** Creates the binding of a store. This process assigns the store to a partition by calling `bind`. */
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
   /**
-   * The binding that applies if `bind` was not called, although the store is a partition. Using a partition
-   * without `partitionedStorage` is allowed while no other partition has tenants. With this binding, each write
-   * still records its tenants as belonging to this partition. Their rows are stored here, so they must not be
-   * assigned to another partition later.
+   * The binding to use if this process has not called `bind`, but the database records that the store is a
+   * partition. `refuseUnbound` reads that record and sets this variable.
+   *
+   * Using a partition without `partitionedStorage` is allowed while no other partition has tenants. With this
+   * binding, each write still records its tenants as belonging to this partition. Their rows are stored here, so
+   * they must not be assigned to another partition later.
    */
   let implied: typeof bound
   return {

@@ -71,7 +71,7 @@ const loanMs = 2000
 const maxDepth = 3
 
 interface Holding {
-  /** The budget that has granted the permit. Undefined once the permit is released. */
+  /** The `ConnectionBudget` that has granted the permit. Undefined once the permit is released. */
   budget: ConnectionBudget | undefined
   readonly depth: number
 }
@@ -108,7 +108,7 @@ export class ConnectionBudget {
 
   /**
    * Reads the size of the pool, which `pg` also accepts as a numeric string. If the pool does not report a
-   * size, the budget is unlimited.
+   * size, it counts as infinitely large.
    */
   private constructor(pool: PostgresPool) {
     const size = Number((pool as { readonly options?: { readonly max?: unknown } }).options?.max)
@@ -121,7 +121,7 @@ export class ConnectionBudget {
     this.#size = size > 0 ? size : Infinity
   }
 
-  /** The one budget of all storages on a pool. */
+  /** Returns the object that divides the connections of this pool. All storages on the pool use the same one. */
   static of(pool: PostgresPool): ConnectionBudget {
     const budget = budgets.get(pool) ?? new ConnectionBudget(pool)
     budgets.set(pool, budget)
@@ -230,9 +230,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * How many permits the given share has to leave free for others: for groups that hold no permit, for
-   * requests (calls of `bus.transaction` outside handlers), and for inner transactions, which an outer
-   * transaction waits for.
+   * How many permits a share has to leave free for others. A share is one party that competes for permits, such as
+   * a handler group. Permits are reserved for groups that hold none, for requests (calls of `bus.transaction`
+   * outside handlers), and for inner transactions, which an outer transaction waits for.
    */
   #keptFrom({ name, kind, depth, held }: Share): number {
     let idleGroups = 0
@@ -249,11 +249,13 @@ export class ConnectionBudget {
     // requests. It is reserved only if at least two permits then remain for the handler groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
-    // A share that holds no permit yet does not have to leave the reserve for idle groups free. That reserve
-    // exists so that such a share does not wait for the long handlers of other groups. The share may also take
-    // one of the permits that are reserved for inner transactions. That is safe, because an inner transaction
-    // that finds no permit can borrow the store's connection. Calls that wait for locks do not get this second
-    // exception.
+    // A share (a handler group or another party that competes for permits) may take its first permit from two
+    // reserves:
+    // - The reserve for idle groups. It exists so that such a share does not wait for the long handlers of other
+    //   groups.
+    // - The reserve for inner transactions, which is reduced by one for this purpose. That is safe, because an
+    //   inner transaction that finds no permit can borrow the store's connection. Calls that wait for locks may not
+    //   use this reserve.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
     // If there are at least four permits, calls of `bus.transaction` leave one of them free. Otherwise a
@@ -282,8 +284,9 @@ export class ConnectionBudget {
    * True if all permits are taken and one of two conditions holds:
    *
    * - A `bus.transaction` has almost timed out while waiting.
-   * - An inner transaction (one that another transaction waits for) holds a permit. Inner transactions may take
-   *   the permit that is reserved for `bus.transaction`, and borrowing makes up for that.
+   * - An inner transaction holds a permit. That is a transaction which was opened inside another one, on a second
+   *   connection. One permit is normally reserved for `bus.transaction`, but an inner transaction may have taken
+   *   it. The store's connection then serves as a replacement.
    */
   get #lendsToRequests(): boolean {
     return (

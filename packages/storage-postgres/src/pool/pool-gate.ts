@@ -81,7 +81,8 @@ export class PoolGate {
     this.#watchLogins = createLoginWatch(pool)
     const ofPg = pool as Partial<pg.Pool>
     const { options } = ofPg
-    // A pool of `pg` replaces a closed connection if callers are waiting.
+    // When a connection is removed while callers are waiting, a pool of `pg` opens a new one by itself. That login
+    // has to be watched too, so that its socket is closed if the login fails.
     if (ofPg.ending !== undefined) ofPg.on?.('remove', this.#watchLogins)
     this.#server =
       URL.parse(options?.connectionString ?? '')?.host ?? [options?.host, options?.port].join(':')

@@ -120,9 +120,10 @@ export class Listener {
    * Whether the last test notification has shown the connection to be direct, that is, not to pass through a
    * pooler in transaction mode.
    *
-   * The value is kept when the connection is lost, so that the next connection can count as direct without
-   * waiting for a test notification. The exception is a new connection that leads to a pooler in any mode: then
-   * the value is reset, and the connection has to pass the test first.
+   * The value is kept when the connection is lost, so that the next connection can count as direct without waiting
+   * for a test notification. But it is reset if `client.isPooled` detects a pooler on the new connection. That
+   * check does not reveal the pooling mode, so only a test notification can then show that the connection is
+   * direct.
    */
   #isDirect = false
 

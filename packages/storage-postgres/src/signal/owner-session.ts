@@ -243,9 +243,10 @@ export class OwnerSession {
   async #confirm(connection: LockedConnection): Promise<void> {
     if (!connection.isRegistered || connection.isOutdated) {
       connection.isOutdated = false
-      // If this is the first registration (`#trustedUntil` is still infinite), `isRegistered` is set without
-      // waiting for the response, so that a slow response does not abort running handlers. That is safe,
-      // because the owner table has no earlier rows that could make this process look dead.
+      // For the first registration (`#trustedUntil` is still infinite), `isRegistered` is set without waiting for
+      // the response. `#register` gives `#trustedUntil` a deadline. If a slow response came after that deadline and
+      // `isRegistered` were still false, `#revokeIfExpired` would abort the running handlers. Setting the flag
+      // early is safe, because the owner table has no earlier rows that could make this process look dead.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -284,17 +285,20 @@ export class OwnerSession {
 
   async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
-    // `#trustedUntil` gets a finite value before the statement is sent, because the registration may take
-    // effect even if its response is lost.
+    // Before the first registration, `#trustedUntil` is infinite, because other processes cannot take an
+    // unregistered owner for dead. Once the row is written, they can. So the deadline is set before the statement
+    // is sent, since the row may be written even if the response is lost.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process, so the
-    // new row cannot make those leases trusted again. There are two cases:
-    // - A registered connection still holds the lock. Its next query restores the trust.
-    // - Otherwise the existing leases are revoked. Future leases are trusted only if this write has waited for
-    //   all transactions that may have seen this process as dead (`awaitsTakeovers`).
+    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process, and the new
+    // row does not prove otherwise. There are two cases:
+    // - The connection is still open, and its advisory lock was already recorded in the owner table
+    //   (`isRegistered`). Its next successful query proves that the lock was never missing, and so restores the
+    //   trust.
+    // - Otherwise the existing leases are revoked. Future leases are trusted only if this write has waited for all
+    //   transactions that may have seen this process as dead (`awaitsTakeovers`).
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()

@@ -17,8 +17,9 @@ interface Registration {
   /** Whether the statement runs on the connection that holds the lock of `session`. */
   readonly holdsLock: boolean
   /**
-   * Whether the write waits for all transactions that are ending the leases of dead owners. Such a transaction
-   * may have seen these owners as dead, and could otherwise end the leases that they take after this write.
+   * Whether the write waits for all transactions that are ending the leases of dead owners. Such a transaction may
+   * have seen `owners` as dead. Without the wait, it could also end the new leases that `owners` take after this
+   * write.
    */
   readonly awaitsTakeovers: boolean
 }
@@ -33,12 +34,14 @@ const maxRowsPerSession = '300'
  * Builds one process's statements on the owner table. That table maps each lease owner to a session: the key of
  * an advisory lock that shows that the owner's process is alive.
  *
- * A process numbers its sessions consecutively. A registration deletes only the rows of sessions with lower
- * numbers than its own, so a statement that arrives late cannot undo a newer registration.
+ * A process numbers its sessions consecutively. A registration is a write that records the owners under one
+ * session. It deletes only the rows of sessions with lower numbers, so a statement that arrives late cannot undo a
+ * newer registration.
  *
- * The exception is a registration on the connection that holds the lock (`holdsLock`). It proves that the
- * process is alive at the moment it runs. So it replaces all sessions that were numbered before it was sent,
- * including those with higher numbers.
+ * The exception is a registration on the connection that holds the lock (`holdsLock`). It proves that the process
+ * is alive at the moment it runs, so it replaces all sessions that exist when it is sent. Those can have higher
+ * numbers: while the connection is taking the lock of session 5, the process may register through the pool under
+ * session 6.
  */
 export class OwnerTable {
   readonly #names: Names

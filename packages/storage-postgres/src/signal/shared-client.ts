@@ -49,8 +49,9 @@ const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAl
  * Returns a client that shares its connection with other clients where possible. Two clients share a connection
  * if they have the same connection settings and different table prefixes, as a storage and its transport do.
  *
- * Different services and partitions keep separate connections, because a failure of one client ends the shared
- * connection for all.
+ * The prefixes have to differ in order to keep services and partitions apart. The storages of different services or
+ * partitions normally have the same prefix, and so get separate connections. That is intended, because a failure of
+ * one client ends the shared connection for all.
  */
 export function sharedClient(
   connection: PostgresConnection,

@@ -31,7 +31,10 @@ export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
 export interface StorageSignals extends Readonly<Record<Axis, AxisSignals>> {
   /** Wakes all processors. */
   raiseAll(): void
-  /** See `ListenerOptions.onWork`. */
+  /**
+   * Passes the payload of a PostgreSQL notification to the work signal of the group that it names. `undefined` means
+   * that notifications may have been missed, and wakes all processors.
+   */
   hear(payload: string | undefined): void
 }
 

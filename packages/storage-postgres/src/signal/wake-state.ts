@@ -50,7 +50,10 @@ export interface WakeState {
    * `listening`: senders notify. `periodic`: there is no listener, and only the periodic poll finds rows.
    */
   readonly mode: 'polling' | 'listening' | 'periodic'
-  /** The id of the peer that leads the group. While there is a leader, this process stands by. */
+  /**
+   * The id of the leader: another process that has announced that it takes the group's new rows. While there is a
+   * leader, this process does not poll in response to notifications (it stands by).
+   */
   readonly leader: string | undefined
   /**
    * What the next poll is expected to find. `signalled`: there was a sign of work, so a poll is due. `quiet`:
@@ -71,7 +74,10 @@ export interface WakeState {
    * process polls if the counter has changed since that message was leased.
    */
   readonly epoch: number
-  /** The number of notifications since this process or a peer last announced the lead. */
+  /**
+   * The number of notifications since a process, this one or another, last announced that it takes the group's new
+   * rows (that it leads). See `notificationsToLead`.
+   */
   readonly notifications: number
   readonly mayListenAt: number
   readonly mayLeadAt: number
@@ -129,9 +135,9 @@ const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
 const resignMs = 1000
 /**
- * After this many notifications, a process announces that it leads the group even though its polls have found
- * no work, so that its peers stop polling in vain too. Polls find nothing if all the new rows are for handlers
- * that these processes do not have.
+ * After this many notifications, a process announces that it takes the group's new rows (that it leads), even
+ * though its polls have found no work. The other processes then stop polling in vain. Polls find nothing if all the
+ * new rows are for handlers that these processes do not have.
  */
 const notificationsToLead = 3
 const pollingMs = 20
@@ -165,17 +171,18 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
   switch (event.type) {
     case 'pollStarted':
       if (state.activity !== 'signalled') return [state]
-      // This poll resets `activity`, so no other processor of this process will see the value `signalled`. If
-      // the group has other processors here (`isAlone` is false), the work may have been for one of them. So
-      // the extra polls (rechecks) start again, and let that processor find it.
+      // This poll clears `signalled`, which all processors of the group in this process share. If there are several
+      // (`isAlone` is false), the work may have been for another one, which now misses the signal. So `recheckMs`,
+      // the longest wait before an extra poll, is reset to its shortest value. That makes the other processor poll
+      // soon after it starts to wait.
       return [{ ...state, activity: 'unknown', recheckMs: event.isAlone ? state.recheckMs : recheck.firstMs }]
     case 'polled':
       return onPolled(state, event, now)
     case 'timedOut':
       return [onTimedOut({ ...state, activity: 'quiet' }, event.waitedMs, event.isAlone, now)]
     case 'subscribed':
-      // A transaction that wrote before the subscription commits without a notification, so rechecks have to
-      // find its rows.
+      // A transaction that wrote before the subscription commits without a notification, so extra polls at growing
+      // intervals (rechecks) have to find its rows.
       return [{ ...state, recheckMs: recheck.firstMs }]
     case 'notified':
       return onNotified(state, event.sequence)
@@ -218,9 +225,10 @@ function onPolled(
 function onTimedOut(state: WakeState, waitedMs: number, isAlone: boolean, now: number): WakeState {
   if (state.leader !== undefined || now < state.mayListenAt) return state
   if (state.mode === 'polling') return { ...state, mode: 'listening', recheckMs: recheck.firstMs }
-  // The rechecks end only if the group has a single processor in this process. With several, they just become
-  // rarer, because a processor may have missed a signal during a slow poll that is still running. That
-  // processor needs a recheck afterwards.
+  // Lengthens the wait before the next recheck, an extra poll for rows whose signal may have been missed. If the
+  // group has a single processor in this process, the rechecks end once the wait has reached `lastMs`. With several
+  // processors, they only become rarer. One processor may still be in a slow poll, and may have missed a signal
+  // meanwhile. It needs a recheck when that poll ends, however late that is.
   const isLast = isAlone && waitedMs >= recheck.lastMs
   return { ...state, recheckMs: isLast ? Infinity : Math.max(state.recheckMs, waitedMs * recheck.factor) }
 }

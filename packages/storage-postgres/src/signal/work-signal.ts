@@ -116,12 +116,13 @@ export class GroupSignal {
   }
 
   /**
-   * Call this before a poll or claim, and pass the leased rows to the returned function. That function records
-   * for each lease the value that `epoch` had when `trackLeases` was called.
+   * Tracks leases so that the poll after a message's success can be skipped. That poll normally looks for the next
+   * row of the message's ordering key. Call this before a poll or claim, and pass the leased rows to the returned
+   * function.
    *
-   * `epoch` is a counter that increases whenever this process learns of rows that it has not leased. If it is
-   * unchanged when a message succeeds, no row with the same ordering key can be waiting for that message, and
-   * no poll is needed.
+   * `epoch` is a counter that increases whenever this process learns of rows that it has not leased. Each lease is
+   * recorded with the value from before its poll or claim, but only if no rows were left waiting (`isWatched`). If
+   * the counter is unchanged when the message succeeds, no row has arrived since either, so no poll is needed.
    */
   trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
     const { epoch } = this.#state

@@ -103,9 +103,9 @@ export interface Names {
   readonly step: string
   /** Wake-ups: notes that a waiting workflow may be able to continue. */
   readonly wakeUp: string
-  /** The name of the service that owns these tables. */
+  /** The table that records which service owns this store. */
   readonly service: string
-  /** Which partition of its service this store is. */
+  /** The table that records which partition of its service this store is. */
   readonly partition: string
   /** The tenants of the partition. */
   readonly partitionTenant: string

@@ -10,9 +10,12 @@ const trustedMs = 60_000
 type Fronts = Readonly<Record<'timers' | 'triggers', readonly { readonly at: number }[]>>
 
 /**
- * Keeps the last result of the SQL function `timer_fronts`. A front is the earliest due time in one share of
- * the pending timers (see `share` in `timer-tables.ts`). Given an earlier result, the function searches from
- * those fronts instead of from the beginning of the index.
+ * Keeps the last result of the SQL function `timer_fronts`, so that its next search need not start at the beginning
+ * of the index.
+ *
+ * Pending timers are divided into sets that fire in separate batches: the timers of unique jobs form one set per
+ * contract and priority, and all other timers form one set. The result has the earliest due time of each set, which
+ * is called its front. Given an earlier result, the function searches from those fronts.
  *
  * The function also finds all rows that were written since that result, however old the result is. So it does
  * not matter in which order concurrent calls store their results here.

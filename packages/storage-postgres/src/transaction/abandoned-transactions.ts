@@ -162,10 +162,12 @@ export interface StaleTransactions {
    */
   markOf(owner: string): string
   /**
-   * Starts a search for stale transactions in the background. With `'blocking'`, it examines only transactions
-   * that block another session. With `'all'`, it examines the handler transactions of all other stores, which
-   * can read the whole queue. So pass `'all'` only when expired leases, or the leases of a dead owner, have
-   * just been ended.
+   * Finds stale transactions and terminates their sessions, in the background. With `'blocking'`, it examines only
+   * transactions that block another session. With `'all'`, it examines the handler transactions of all other
+   * stores.
+   *
+   * A search with `'all'` may have to read the whole queue table. So pass `'all'` only when expired leases, or the
+   * leases of a dead owner, have just been ended.
    */
   end(which: 'all' | 'blocking'): void
 }
@@ -186,7 +188,10 @@ type Activity = typeof activityAsRole
 /**
  * SQL that finds the handler transactions of lease owners that have no live lease. The `application_name` of a
  * transaction identifies its owner. Transactions younger than a second are left out, because they may have
- * begun before their lease was taken. For a session that this role may not see, the start time is null.
+ * begun before their lease was taken.
+ *
+ * If this role may not see the details of a session, its age is unknown. Such a session is included with a null
+ * start time, so that the caller can report it instead of ending it.
  */
 function findSql({ queue }: AxisNames, activity: Activity): string {
   return `with a as materialized (

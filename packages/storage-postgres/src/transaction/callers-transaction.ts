@@ -55,16 +55,17 @@ export interface HeldTransaction {
   /**
    * Runs a statement that writes nothing.
    *
-   * @throws HeldTransactionEnded when the transaction had ended before the call, or its library no longer accepts statements.
+   * @throws HeldTransactionEnded when the transaction had ended before the call, or when the database library that
+   * manages the transaction, such as Kysely, no longer accepts statements for it.
    */
   readonly run: Run
   /**
    * Runs a statement that writes, and returns its value.
    *
    * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
-   * @throws HeldTransactionUnknown when the client may have left the transaction, and no transaction id has
-   * been read by which to verify that. The client may have left it if, before this or an earlier statement of
-   * this object, it was busy or outside an open transaction. Nothing was written.
+   * @throws HeldTransactionUnknown when the transaction may have ended, and its id has not been read, so that the
+   * write cannot check. Nothing was written. This happens if, before any statement of this object, the client was
+   * outside an open transaction, or was busy with another statement, which could be a COMMIT or ROLLBACK.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
@@ -79,7 +80,7 @@ export interface HeldTransaction {
  */
 export type GuardedText = (condition: string, furtherColumns: string) => string
 
-/** Evaluates an expression that writes. */
+/** Returns a builder for a `select` that evaluates the writing SQL `expression` only if a given condition holds. */
 export function evaluate(expression: string): GuardedText {
   return (condition, furtherColumns) =>
     condition === 'true'
@@ -109,12 +110,14 @@ export interface DecidingTransaction {
   readonly isEnding: boolean
 }
 
-/** The held transaction has ended. Internal only. */
+/** Thrown if the caller's transaction has ended before the store could run a statement in it. Internal only. */
 export class HeldTransactionEnded extends Error {
   /**
-   * The transaction whose outcome decides about the write: the write is still stored if this transaction has
-   * committed. If this is undefined, the write is always rejected. That is the case when even a commit would
-   * not prove that the caller's work was kept, for example after a rollback to a savepoint.
+   * The ended transaction in which the caller wanted to write. If it has committed, the store repeats the missed
+   * write in a transaction of its own.
+   *
+   * If this is undefined, the write is always rejected. That is the case when even a commit would not prove that
+   * the caller's work was kept, for example after a rollback to a savepoint.
    */
   readonly deciding: DecidingTransaction | undefined
   /** The error for the caller, if the write is not stored. */
@@ -136,8 +139,9 @@ export interface HoldOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /**
-   * Whether the store call begins with a write, and sends it before awaiting anything. If so, the caller cannot
-   * end the transaction first, which can save the extra statement that identifies the transaction.
+   * Whether the store call begins with a write, and sends it before awaiting anything. Such a write reaches the
+   * server ahead of any COMMIT or ROLLBACK that the caller sends next. The store may then skip the extra statement
+   * that identifies the transaction.
    */
   readonly atOnce: boolean
 }
@@ -187,9 +191,12 @@ export function holdTransaction(
   const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
   /**
    * Builds the error for a write that came after the end of its transaction. The first argument describes the
-   * transaction that was open when this call read the transaction id. The error names that transaction as
-   * `deciding`, so that the write is still stored if it has committed, only if all of these hold:
-   * - It was the caller's transaction (`isOwn`).
+   * transaction that was open when this call read the transaction id.
+   *
+   * The store catches this error. If the error names a transaction as `deciding`, and that transaction has
+   * committed, the store repeats the write in a transaction of its own. `deciding` is set only if all of these
+   * hold:
+   * - The transaction was the caller's (`isOwn`).
    * - Its commit proves that the caller's writes were kept (`isWhole`).
    * - No rollback of the transaction, or of a savepoint around this call, is known.
    *
@@ -235,17 +242,17 @@ export function holdTransaction(
         return (await first)[0]?.[0] ?? ''
       }
       const known = await marked
-      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The SQL
-      // `condition` is not enough, because it cannot detect a savepoint that was rolled back before the
-      // transaction was marked.
+      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The write
+      // below also checks this in SQL (`condition`), by looking for a value that this call has put in a session
+      // setting. But that check cannot detect a savepoint that was rolled back before the value was set.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // `client` is the transaction that the store gave to a handler, and that handler has returned or
-          // thrown. So the write was not sent. This query asks the same session how the transaction has ended.
-          // If the session can no longer be queried, the write counts as late: it is stored only if the server
-          // reports that the transaction has committed. The same rule applies behind a pooler.
+          // The store gave `client` to a handler, and that handler has returned or thrown, so the write was not
+          // sent. This query asks the same session whether the write was in a savepoint that was rolled back. If
+          // the session cannot be queried, or a pooler has replaced it, the result is just 'ended'. The store then
+          // repeats the write only if the server reports that the transaction has committed.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })

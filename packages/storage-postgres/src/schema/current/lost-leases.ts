@@ -30,8 +30,9 @@ export function takeoverLock({ inbox }: Names): string {
 /**
  * SQL that selects the leased rows of a lane whose `seq` is at least `from`, highest `seq` first.
  *
- * If the table `lane` has a row for this lane, the search also has an upper bound: the greater of `through` and
- * `run_to`. `run_to` is the highest `seq` among the rows of the lane that were last leased together.
+ * If the table `lane` has a row for this lane, the search ends at that row's `run_to`. Lease calls record there the
+ * highest `seq` that they have taken from the lane, so the rows beyond it need not be read. `through` is a `seq` up
+ * to which the search extends even if `run_to` is lower.
  */
 export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, through: string): string {
   const end = `coalesce((select greatest(t.run_to, ${through}) from ${names.lane} t where t.lane = ${lane}), 9e18::bigint)`
@@ -42,14 +43,17 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
 }
 
 /**
- * Builds the function `end_leases`, which ends the lost leases among the rows `p_seqs`, and returns how many
- * leases it has ended. The rows keep their place in the queue. A row without an ordering key also keeps its
- * owner, who can still settle or renew it until it is leased again.
+ * Builds the function `end_leases`, which ends the lost leases among the rows `p_seqs`, and returns how many leases
+ * it has ended. A lease counts as lost if it has expired, or if its owner counts as dead. The rows keep their place
+ * in the queue.
  *
- * Rows of one ordering key that were leased together are called a run. For a row with an ordering key, the
- * function ends the lost leases of its run, starting with the last row. It stops before the first row that the
- * owner has renewed or is settling, because a row may only be repeated if all later rows of its run are
- * repeated too.
+ * The owner may in fact still be working. A row without an ordering key therefore keeps its owner, who can still
+ * settle or renew it until it is leased again.
+ *
+ * Several rows of one ordering key can be leased together. One of them may be repeated only if all later ones are
+ * repeated too. So the function ends their leases from the last row backwards, and stops when it meets a row that
+ * the owner has renewed or is settling. For example, if rows 1 to 3 are leased and the owner is settling row 2,
+ * only the lease of row 3 ends.
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
@@ -97,8 +101,8 @@ end $litebus$`
 
 /**
  * PL/pgSQL statement that turns the rows in `v_exhausted` into dead letters, and adds their number to the
- * counter `v_parked`. These are rows whose lease was lost during their last allowed attempt. They must be
- * locked already.
+ * counter `v_parked`. These are rows whose lease has expired, or whose owner has died, during their last allowed
+ * attempt. They must be locked already.
  */
 export function parkExhausted(names: AxisNames): string {
   return `with x as (
