@@ -47,7 +47,7 @@ export function resolveMigrateOptions(given: MigrateOptions | null | undefined):
   return resolveOptions<MigrateOptions, never>('migrate', own, { shape: migrateShape }).options
 }
 
-/** Installs, checks and explains the schema of one installation. */
+/** Installs and checks the schema of one installation, and returns the SQL of its migrations. */
 export interface SchemaManager {
   /**
    * Brings the schema to the expected version, and sequences ahead of their tables; safe when any number of instances
