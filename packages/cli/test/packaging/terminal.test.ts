@@ -23,7 +23,15 @@ async function runProgram(
   const [command = '', ...rest] = typed === undefined ? line : ['script', '-qec', quoted, '/dev/null']
   const child = spawn(command, rest, {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: { ...process.env, NODE_OPTIONS: '', TERM: 'xterm', CI: undefined, NO_COLOR: undefined, ...env },
+    env: {
+      ...process.env,
+      NODE_OPTIONS: '',
+      TERM: 'xterm',
+      CI: undefined,
+      NO_COLOR: undefined,
+      FORCE_COLOR: undefined,
+      ...env,
+    },
   })
   let text = ''
   for (const stream of [child.stdout, child.stderr])
