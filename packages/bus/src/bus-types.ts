@@ -51,8 +51,8 @@ export interface Bus<TTransaction> extends Host {
  */
 export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
   /**
-   * The storage that the bus uses. If the option `service` is set, this is the storage of that service, which the bus
-   * derives from its option `storage`, and which is separate from the storage of other services.
+   * The storage that the bus uses. If the option `service` is set, the bus derives a separate storage for that
+   * service from the option `storage`, and this property holds the derived one.
    */
   readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
@@ -95,8 +95,11 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
 }
 
 /**
- * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, this type
- * accepts a bus on any storage. Minor releases add members, so type a fake as {@link LiteBus}, or as a `Pick` of this type.
+ * Sends and handles messages, and starts and stops all the components needed for that. Without a type argument, this
+ * type accepts a bus on any storage.
+ *
+ * Minor versions of LiteBus add members to this interface, which would break a test double that implements it.
+ * Declare test doubles as {@link LiteBus}, or as a `Pick` of this interface.
  */
 // The default is `any` because a bus both accepts transactions (in `send`) and hands them out (in `transaction`).
 // With `unknown`, a bus with a concrete transaction type would therefore not be assignable to `MessageBus`.
@@ -104,16 +107,17 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
 export interface MessageBus<TTransaction = any>
   extends LiteBus<TTransaction>, Omit<MessageSender<TTransaction>, 'send' | 'publish'> {
   /**
-   * Like `drain`, for serverless functions: afterwards, the bus stops handling and receiving until the next call, but keeps
-   * its connections. Overlapping calls run one after another.
+   * Handles and publishes the messages that are due, for use in a serverless function. The bus then handles and
+   * receives nothing until the next `runOnce`, but keeps its connections. Overlapping calls run one after another.
    *
-   * @throws InvalidOperationError if the bus was started or stopped.
+   * @throws InvalidOperationError if the bus is already running (after `start`, `run` or `drain`), or if `stop` has
+   * been called.
    */
   readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
   /**
    * Finds a job by the `id` that `send` or `schedule` returned, or by its idempotency key. Works on any bus of this service.
    *
-   * @throws ArgumentError unless the contract comes from `defineJob`, and the bus sends it to its own service.
+   * @throws ArgumentError if the contract does not come from `defineJob`, or if its jobs belong to another service.
    */
   // The type is written as a method and then extracted with `['find']`, because TypeScript checks the parameters of
   // methods less strictly. This lets an implementation of `jobOf` declare its parameter as `id: string`, although the

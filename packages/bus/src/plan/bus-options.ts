@@ -200,8 +200,8 @@ export interface BusOptions<TTransaction> {
    */
   readonly ignore?: IgnoredContracts
   /**
-   * Versions of handled contracts whose messages are completed without running a handler. An entry has no
-   * effect if its version has a handler or an upcaster.
+   * Contract versions to ignore, for contracts that this bus handles in other versions. Messages of a listed version
+   * are completed without running a handler. An entry has no effect if its version has a handler or an upcaster.
    * @defaultValue none
    */
   readonly ignoreVersions?: readonly { readonly name: string; readonly version: number }[]
@@ -328,8 +328,8 @@ const shape: OptionShape<BusOptions<never>> = {
  * The values are not validated here, because the processors validate them.
  *
  * A processor that stops gives its running work `graceMs` to finish. It then aborts that work, and waits for up to
- * `abortWaitMs` more. This default of `abortWaitMs` applies only if the processor's option `graceMs` is set.
- * Otherwise the bus derives `graceMs` and `abortWaitMs` from the time that it has for the whole stop.
+ * `abortWaitMs` more. If the application sets `graceMs`, `abortWaitMs` defaults to the value below. If not, the bus
+ * derives both from the time that it has for the whole stop.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),

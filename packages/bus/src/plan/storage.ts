@@ -58,8 +58,8 @@ export interface CompleteTimers<TTransaction> extends Required<
     transaction: TTransaction | undefined,
   ): ReturnType<TimerStore<TTransaction>['set']>
   /**
-   * Sets the timers by which unique and debounced jobs are stored, without making concurrent transactions wait for
-   * each other.
+   * Unique and debounced jobs are stored as timers. This method sets such timers without making concurrent
+   * transactions wait for each other.
    *
    * If the underlying store has no method `trigger`, this method calls `set` for each timer instead. `set` locks the
    * timer, so other transactions that set the same timer then have to wait.

@@ -48,8 +48,8 @@ export interface BusTransactions<TTransaction> {
   /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
   onRollback(undo: () => void): void
   /**
-   * Runs `work`. Calls `onLost` if a transaction that `work` starts with `run` fails because its connection
-   * breaks or cannot be opened.
+   * Runs `work`, which may open transactions by calling `run`. If one of them fails because its connection breaks or
+   * cannot be opened, calls `onLost`.
    */
   readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
   /** Runs a handler in the scope of its transaction, if it has one. */

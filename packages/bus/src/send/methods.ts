@@ -32,11 +32,10 @@ interface SenderParts<TTransaction> {
   readonly send: Send<TTransaction>
   readonly timers: TimerCalls<TTransaction>
   /**
-   * Helps to prevent deadlocks between transactions that each handle several messages. Two such transactions could
-   * lock the same timers in opposite orders, so they may have to take turns at writing timers.
+   * Called with each handler context, to record which messages share a transaction.
    *
-   * To recognize such transactions, this function is called with each handler context, and records which messages
-   * share a transaction.
+   * Two transactions that each handle several messages could lock the same timers in opposite orders, and deadlock.
+   * The bus uses the record to decide which transactions have to take turns at writing timers.
    */
   readonly noteShared: ((from: HandlerContext<TTransaction>) => void) | undefined
   readonly sendSignal: (from: HandlerContext<TTransaction> | undefined, ...given: never[]) => Promise<unknown>

@@ -11,8 +11,9 @@ import type { Outgoing } from './outgoing.ts'
 const current = processWide('rerunSender', () => new AsyncLocalStorage<HandlerIdentity | undefined>())
 
 /**
- * Runs the code of a handler or step, and remembers that handler or step as the current sender. A call of
- * `bus.send` has no context, so it uses the current sender to find the rerun whose `sends` list applies.
+ * Records a handler or step as the current sender while `work` runs. During a rerun, an operator can limit the
+ * contracts that a handler may send. `bus.send` has no context that tells it about the rerun, so it looks up the
+ * current sender.
  */
 export function asSender<T>(sender: HandlerIdentity | undefined, work: () => T): T {
   const scope = sender && executionOf(sender).rerun
@@ -43,8 +44,8 @@ export function selectForRerun<TTransaction>(outgoing: Outgoing<TTransaction>): 
 }
 
 /**
- * Returns the handler or step in a rerun from which `bus.send` is being called. Code that outlives its
- * handler, such as an interval that the handler has started, has no sender.
+ * During a rerun, returns the handler or step that is calling `bus.send`. Returns undefined outside a rerun, or if
+ * that handler has already ended, as when the call comes from an interval that it started.
  */
 function currentSender(): HandlerIdentity | undefined {
   const sender = current.getStore()

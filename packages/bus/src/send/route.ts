@@ -82,10 +82,9 @@ function inboxWrites<TTransaction>(
   store: WriterOptions<TTransaction>['store'],
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
-  // A bus with `sharesSubscriptions` keeps reading the recorded subscriptions again, because other instances can
-  // change them. The flag is false only for a bus with a single handler group, and such a bus reads them just once.
-  // It needs that one read because its handlers may have moved here from another group. The ids of their inbox rows
-  // are then still derived from the name of that former group.
+  // With `sharesSubscriptions`, the bus rereads the subscriptions regularly, because other instances can change them.
+  // Without it, the bus has a single handler group, and reads them once. That read tells it whether a handler used to
+  // be in another group, whose name still determines the ids of the handler's inbox rows.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]

@@ -82,10 +82,10 @@ export function createSend<TTransaction>(
 
   /**
    * 2. Lets `transactions.guard` decide whether a message that still has no transaction joins one or commits on its
-   *    own. Step 1 adds only the transaction of a running `bus.transaction`. It adds none in a transactional handler,
-   *    or if the sending code has outlived its transaction.
+   *    own. Such a message may come from a transactional handler, or from code that has outlived its transaction. In
+   *    both cases, `send` above adds no transaction.
    *
-   * `added` is the transaction that step 1 has added, if any. If that transaction has ended during the middleware,
+   * `added` is the transaction that `send` has added, if any. If that transaction has ended during the middleware,
    * the message counts as having none.
    */
   function guard(

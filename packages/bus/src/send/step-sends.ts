@@ -32,7 +32,8 @@ export function isInStep({ sent }: HandlerContext): boolean {
  * Sets the option `from`, which identifies the sender of a message, to the context of the current step. The message's
  * id and transaction then come from the step. This is done in two cases:
  * - The step sends the message through the context of its workflow instead of its own context.
- * - The step sends the message with `bus.send`, and has `hasBusSends`. That flag is set, for example, in NestJS.
+ * - The step sends the message with `bus.send`, and is configured to treat such calls as its own sends
+ *   (`hasBusSends`), as in the NestJS integration.
  */
 export function attributeToStep<TTransaction>(
   outgoing: Outgoing<TTransaction>,

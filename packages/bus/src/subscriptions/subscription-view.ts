@@ -85,8 +85,8 @@ function viewOf(
    * Whether a handler has moved from the subscription `from` to the subscription `to`.
    *
    * The option `movedFrom` alone does not prove that, because it is set for a whole group and can stay in place after
-   * the move. The former group may later get a new handler for the same contract. That case is recognized by its age:
-   * if `from` was recorded after `to`, the result is false.
+   * the move. If the former group later gets a new handler for the same contract, that new subscription must not
+   * count as moved. So the result is false if `from` was recorded after `to`.
    */
   const isMove = (from: Subscription, to: Subscription): boolean =>
     to.movedFrom === from.group && !(known.has(from.group) && from.ageMs < to.ageMs)
@@ -114,11 +114,11 @@ function viewOf(
    *
    * A handler keeps its lineage (the name of its first group) when it moves. So the result is true if all of these
    * hold:
-   * - `row` is not recorded in the storage.
-   * - Another group is subscribed with the lineage that the storage remembers for the group of `row`. This suggests
+   * - The storage currently has no subscription for the group of `row`.
+   * - The storage still remembers that group's lineage, and another group is now subscribed with it. This suggests
    *   that the handler is now in that other group.
-   * - `row.lineage`, which `assignLineages` has chosen and which can differ from the remembered lineage, is not used
-   *   in `foreign`. That list has the recorded subscriptions without a handler in this instance.
+   * - This instance is not taking the handler over. If it were, for example in a rollback, `row` would share its
+   *   lineage with a subscription in `foreign` (those without a handler in this instance).
    */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
@@ -168,22 +168,23 @@ function assignLineages(
   const partnerOf = (row: Subscription) => foreign.find((other) => isPartner(row, other))
   const priorityOf = (row: Subscription): number => recordOf(row)?.ageMs ?? (partnerOf(row) ? -1 : -2)
   /**
-   * Whether `other` is older than the subscription from which the handler of `row` is moving. For example, a handler
-   * has moved from group A to B, and now moves to C while A is still subscribed. `row` is C, and `other` is A. Since
-   * A is older than B, it counts as an earlier group of the same handler.
+   * Whether `other` belongs to an earlier group of the same handler. A handler can move twice, from group A to B and
+   * then to C, while A is still subscribed. Given C's subscription as `row`, returns true if `other` is older than
+   * B's subscription, as A's is.
    */
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /**
-   * Whether `row` has to give up its lineage to the recorded subscription `other`. Called only if both would have the
-   * same lineage. A lineage is the name from which the ids of a handler's inbox rows are derived, so two different
-   * handlers must not share one.
+   * Called if this instance's subscription `row` and the recorded subscription `other` would have the same lineage.
+   * Returns true if `row` has to take another lineage. A lineage is the name from which the ids of a handler's inbox
+   * rows are derived, so two different handlers must not share one.
    *
-   * If `row` is not recorded yet, it gives up the lineage, except when `other` is the same handler in another group.
+   * If the subscription `row` is not in the storage yet, it gives up the lineage, except when `other` is the same
+   * handler in another group.
    *
    * If `row` is already recorded, it gives up the lineage only to resolve a race. For example, the groups `mail` and
-   * `sms` both have `movedFrom: 'default'`, and two processes have recorded the lineage `default` for them at the
-   * same moment. `mail` keeps the lineage because its name sorts first, and `sms` gives it up.
+   * `sms` both have `movedFrom: 'default'`, and two processes have recorded their subscriptions at the same moment,
+   * both with the lineage `default`. `mail` keeps the lineage because its name sorts first, and `sms` gives it up.
    */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined
@@ -198,9 +199,10 @@ function assignLineages(
     const isTaken =
       [...assigned.values()].includes(lineage) ||
       foreign.some((other) => other.lineage === lineage && yieldsTo(row, other))
-    // A lineage is normally the name of a group. If another handler already has this lineage, tries the name of this
-    // handler's own group, such as `mail`, and then `mail.2`, `mail.3` and so on. Group names contain no dots, so a
-    // numbered lineage cannot equal the name of another group.
+    // A lineage is the name from which the ids of a handler's inbox rows are derived, normally the handler's first
+    // group. If another handler already uses it, the loop tries the name of this handler's current group, such as
+    // `mail`, and then `mail.2`, `mail.3` and so on. Group names contain no dots, so a numbered lineage cannot equal
+    // the name of another group.
     for (let count = 1; isTaken && used.has(lineage); count += 1)
       lineage = count === 1 ? row.group : `${row.group}.${String(count)}`
     assigned.set(row, lineage)

@@ -15,11 +15,11 @@ import {
 } from './recorded-times.ts'
 
 /**
- * For this long after its creation, a bus is treated as a short-lived script when it deletes old messages. A script
- * is recognized by its call of `drain`, but a new bus may be a script that has not called `drain` yet.
+ * How long a new bus is assumed to be a short-lived script. A bus that calls `drain` counts as a script, and a new
+ * bus may still make that call.
  *
- * The difference matters if another bus has recorded that retention is off. A script without retention options then
- * deletes nothing, whereas a long-running bus applies the default retention times.
+ * Scripts are more cautious about deleting old messages. If another bus has recorded that retention is off, a script
+ * without retention options deletes nothing, whereas a long-running bus applies the default retention times.
  */
 const scriptMs = 60_000
 

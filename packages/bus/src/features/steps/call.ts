@@ -33,8 +33,8 @@ export interface Wait {
    */
   readonly yields?: boolean
   /**
-   * Whether the wait is the backoff of a failed step. Unlike other waits, a backoff continues after the
-   * function has ended.
+   * Whether the wait is the backoff of a failed step. When the workflow's function returns or throws, waits are
+   * normally abandoned. A backoff continues by default, so that the step is still retried.
    */
   readonly isRetry?: boolean
   /**
@@ -46,7 +46,7 @@ export interface Wait {
   readonly onAbort?: 'reject' | 'poll' | 'ignore'
 }
 
-/** The description of a call at the time when the function makes it. */
+/** The description of a call at the time when the workflow's function makes it. */
 export interface CallTerms {
   /** The name under which the call is stored. */
   readonly name: string
@@ -56,7 +56,7 @@ export interface CallTerms {
   /** Whether no earlier run has stored anything about the call. */
   readonly isNew: boolean
   /**
-   * The option `mustFinish`: whether the call continues after a cancellation, and after the function has
+   * The option `mustFinish`: whether the call continues after a cancellation, and after the workflow's function has
    * ended.
    */
   readonly mustFinish: boolean | undefined
@@ -106,8 +106,8 @@ export async function rejectionOf({ waitFor }: Call): Promise<never> {
 }
 
 /**
- * The promise that the function gets for a call. It records whether the function has awaited it, which works
- * because `await` calls the method `then` of a subclass of `Promise`.
+ * The promise that the workflow's function gets for a call. It records whether the function has awaited it, which
+ * works because `await` calls the method `then` of a subclass of `Promise`.
  */
 export class CallPromise<T> extends Promise<T> {
   isAwaited = false

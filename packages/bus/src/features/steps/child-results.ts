@@ -40,10 +40,10 @@ export async function withAccepted(
 }
 
 /**
- * Decodes the result of a child so that each run of the parent gets the same value. `end.accepted` records what
- * the schema returned when the parent first read the result. Defaults that the schema generated then, such as a
- * random id, replace newly generated ones. If the schema now refuses the result, the recorded value is
- * returned.
+ * Decodes the result of a child so that each run of the parent gets the same value. Each run decodes the result
+ * again, so a schema default such as a random id would differ. Such values are therefore taken from `end.accepted`,
+ * which records the schema's output in the first run that read the result. If the schema now refuses the result, the
+ * recorded value is returned.
  */
 export async function resultOf(contract: MessageContract<unknown>, end: Result): Promise<unknown> {
   const { text, version, accepted } = end

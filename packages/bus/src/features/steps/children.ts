@@ -163,8 +163,8 @@ function isOversized(error: unknown): error is Error {
 }
 
 /**
- * Waits until the unfinished children may have ended, and returns false. If the step reaches its deadline or
- * the call is aborted, cancels the children instead, and returns true.
+ * Waits until it is time to check the children again, for example after a wake-up. If the step's deadline passes or
+ * the call is aborted first, cancels the children. Returns whether it has cancelled them.
  */
 async function awaitChange<TTransaction>(
   parts: Parts<TTransaction>,
@@ -287,9 +287,9 @@ async function readEnds<TTransaction>(
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         const [former, version] = [ends[index], record.resultVersion]
-        // Replace the child's entry in `ends` only if its result has changed. The old entry may have the field
-        // `accepted`, which records what the `result` schema returned at the first read, and a new entry would lose
-        // it.
+        // Replace the child's entry in `ends` only if its result has changed. The old entry may hold the validated
+        // result in its field `accepted`. A new entry would lose that field, and defaults that the `result` schema
+        // has generated, such as a random id, would change.
         if (!hasResult(former) || former.text !== text || former.version !== version)
           ends[index] = { text, version }
         length += text.length

@@ -23,7 +23,8 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly transaction?: OpenTransaction<TTransaction>
   /**
-   * The error classes for which `instanceof` works on the failure of a step, as in `[CardDeclined]`.
+   * The error classes that you want to test with `instanceof` when a step fails, as in `[CardDeclined]`. A step's
+   * error is stored and rebuilt, which otherwise loses its class.
    *
    * A failure is stored with the name of its class, which a minifier can change. To keep the name stable, pass an
    * object such as `{ CardDeclined }` to `defineWorkflow`. The key is then stored as the name of the class. The type
@@ -41,9 +42,9 @@ export interface WorkflowOptions<T, TTransaction = unknown, TReturned = never> e
    */
   readonly revision?: number
   /**
-   * What a cancellation of the job does. With `throw`, the calls that the workflow's function makes, such as `step`
-   * and `sleep`, reject, so that its `catch` and `finally` blocks run. Calls with `mustFinish: true` are exempt. With
-   * `stop`, the job ends without running the function again.
+   * What a cancellation of the job does. With `throw`, calls such as `step` and `sleep` reject with an error, so the
+   * workflow's `catch` and `finally` blocks run. Calls with `mustFinish: true` are exempt. With `stop`, the job ends
+   * without running the function again.
    *
    * @defaultValue 'stop', with a warning at the first such cancellation
    */
@@ -85,8 +86,8 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
   'errors' | 'handle'
 > {
   /**
-   * The error classes for which `instanceof` works on the failure of a step, as an object such as
-   * `{ CardDeclined }`, or as a list.
+   * The error classes that you want to test with `instanceof` when a step fails. A step's error is stored and
+   * rebuilt, which otherwise loses its class. Pass an object such as `{ CardDeclined }`, or a list.
    */
   readonly errors?:
     | Readonly<Record<string, { readonly name: string; readonly prototype: Error }>>

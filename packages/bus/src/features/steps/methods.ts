@@ -27,8 +27,10 @@ export type Named = <T>(
 
 /**
  * Creates the {@link Named} function, through which the methods of a workflow's context (`step`, `sleep` and so on)
- * start their calls. That function checks the step name, and handles an abort of the call. It also holds back a call
- * without a stored outcome until the workflow has received the outcomes that earlier runs have stored.
+ * start their calls. That function checks the step name, and handles an abort of the call.
+ *
+ * A resumed workflow first receives the outcomes that earlier runs have stored. Until it has them all, any call that
+ * has no stored outcome has to wait.
  */
 export function namedCalls<TTransaction>(
   { run, log, clock, context, checkCancellation }: RunParts<TTransaction>,
@@ -36,7 +38,8 @@ export function namedCalls<TTransaction>(
 ): Named {
   return (given, kind, work, options, beforeAbort) => {
     // Steps cannot be nested. If the inner call had to wait, the run would have to end, but a run cannot end while
-    // the outer step is still running. The error is thrown into the outer step's work, and ends the run from there.
+    // the outer step is still running. So the inner call throws. The error makes the outer step's callback fail, and
+    // the run then ends.
     if (isInStep(context))
       throw invalidStep(
         `expected the step "${given}" in the handler, found it inside another step; move it out`,
@@ -87,8 +90,8 @@ export function namedCalls<TTransaction>(
 }
 
 /**
- * Calls the application's function with a context that has the step methods and the members of `more`.
- * Returns or throws the result for the message.
+ * Calls the application's function with a context that has the step methods and the members of `more`. Resolves with
+ * the handler result that settles the workflow's message, or rejects with the error that ends this attempt.
  */
 export function runFunction<TTransaction>(
   parts: RunParts<TTransaction>,

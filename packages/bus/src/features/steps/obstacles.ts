@@ -1,6 +1,6 @@
 /*
- * Handles the conditions that keep a run from continuing although no step has failed, such as an outage of
- * the store or changed code.
+ * Handles the conditions that keep a run from continuing although no step has failed, such as a store outage, or
+ * workflow code that no longer matches the stored steps.
  */
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
@@ -15,8 +15,8 @@ const unavailableMs = 1000
 const maxLateMessages = 10_000
 
 /**
- * The functions with which a run reacts to problems other than a failed step, such as an outage of the store or
- * changed code. They postpone the run's message or log a warning.
+ * The functions with which a run reacts to problems other than a failed step, such as a store outage or a change to
+ * the workflow's code. They postpone the run's message or log a warning.
  */
 export interface Obstacles extends Pick<
   RunParts<unknown>,

@@ -34,8 +34,8 @@ interface Opening<TTransaction> {
   readonly lease: Lease
   readonly context: HandlerContext
   /**
-   * `terms` has the options of the workflow. `host` comes from the inbox worker, and provides the message's payload.
-   * Undefined for a resumable handler, for which opening a job only reads the steps.
+   * What is needed to open a workflow's job: its options (`terms`), and access to the payload (`host`, from the inbox
+   * worker). The whole field is undefined for a resumable handler, where `openJob` only reads the steps.
    */
   readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost } | undefined
 }
@@ -55,11 +55,10 @@ export async function openJob<TTransaction>({
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
-   * Loads the job. If `former` is given, the same statement also records the value that the contract's schema
-   * has returned for the payload.
+   * Loads the job. To store the validated payload in the same statement, pass `former`.
    *
-   * `former` is the record that an earlier run has made, or `{}` in the first run. Defaults that the schema
-   * generated in an earlier run, such as a random id, are copied from `former`, so that they do not change.
+   * `former` is what an earlier run has stored about the validated payload, or `{}` in the first run. Defaults that
+   * validation generated earlier, such as a random id, are copied from `former`, so that they do not change.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)
@@ -76,9 +75,9 @@ export async function openJob<TTransaction>({
     return store.open(lease, { terms: workflow.terms, accepted })
   }
   let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
-  // The schema's output may not be recorded yet for this version of the contract. That happens if an earlier
-  // release has run the job first, if an operator has corrected the payload, or if the contract has a new
-  // version.
+  // A job stores its validated payload together with the contract version. Store it now if it is missing or outdated.
+  // That happens if the job began under a release that did not store it, if an operator has corrected the payload, or
+  // if the contract has a new version.
   if (typeof job === 'object' && payload !== undefined && job.accepted?.version !== payload.contract.version)
     job = await open(await acceptedOf(job))
   if (typeof job === 'string') return job

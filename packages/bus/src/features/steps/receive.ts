@@ -36,9 +36,9 @@ export function receiveMethod<TTransaction>(
   /** The latest `receive` call for each signal name. */
   const waits = new Map<string, Call>()
   /**
-   * Set when an aborted `receive` with `last: true` begins to take a signal that has already arrived. The promise
-   * resolves when that `receive` has finished taking the signal. Any other `receive` that starts in the meantime
-   * awaits the promise first, so that it does not take the same signal.
+   * Keeps two `receive` calls from taking the same workflow signal. The option `last: true` marks the last `receive`
+   * for a signal name. Even if such a call is aborted, it takes a signal that has already arrived, which would
+   * otherwise be lost. This promise is pending while it does so, and other `receive` calls await it.
    */
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {
@@ -58,8 +58,8 @@ export function receiveMethod<TTransaction>(
         const dueAt = step.startedAt + checkTimeout(name, timeoutMs)
         for (const signal of new Set(signals)) {
           const other = otherWait(signal, call)
-          // Two open waits for one signal are refused. If both were allowed, the earlier wait would take the
-          // signal, even if that wait has lost a race and nothing reads its result.
+          // Only one `receive` may wait for a signal name at a time. A `receive` that has lost a `Promise.race` keeps
+          // waiting, and would take the signal from the later call, although nothing reads its result.
           if (other !== undefined && !isAborted(other))
             throw invalidStep(
               `expected one wait for ${signal} at a time, found "${name}" while "${other.name}" still waits; instead of a race, pass timeoutMs or several signals to one receive`,
@@ -187,9 +187,9 @@ interface ReceivedSignal extends StoredSignal {
 }
 
 /**
- * Adds the field `accepted` to a stored signal, which records what the schema has returned for it. A signal
- * that cannot be decoded is returned unchanged and still counts as received, so that an operator can replace
- * it.
+ * Validates a signal with its contract's schema, and records the output in the signal's field `accepted`. If decoding
+ * fails, returns the signal unchanged. It is then still saved as the outcome of the `receive`, where an operator can
+ * replace it.
  */
 async function withAccepted(choices: Choices, text: string): Promise<string> {
   const signal = JSON.parse(text) as StoredSignal

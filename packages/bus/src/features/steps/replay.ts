@@ -35,8 +35,8 @@ export class Replay {
   isActive: boolean
 
   /**
-   * Empty unless a redrive is retrying a failed step. It then lists the stored steps that began after that step had
-   * failed, each paired with the failed step.
+   * A workflow can go on to further steps after one step has failed for good. When a redrive retries the failed step,
+   * this lists those later steps, each paired with the failed step. Otherwise it is empty.
    */
   readonly #afterFailure: readonly (readonly [step: StepRecord, failed: StepRecord])[]
 
@@ -109,11 +109,11 @@ export class Replay {
 }
 
 /**
- * If a redrive is retrying a failed step, finds the stored steps that the function called in reaction to an outcome
- * later than that failure. Pairs each of them with the failed step.
+ * Finds the steps that began after a failure that a redrive is now retrying. After the failure, the workflow may have
+ * received other outcomes, and started more steps in response. Returns those steps, each paired with the failed step.
  *
- * Two fields of a stored step show this. `position` numbers the outcomes in the order in which the function got them.
- * `follows` names the last call whose outcome the function had got when it called the step.
+ * Two fields of a stored step show this. `position` numbers the outcomes in the order in which the workflow received
+ * them. `follows` names the call whose outcome the workflow received last before it started this step.
  *
  * For example, `ship` failed at position 3, a parallel step `notify` ended at position 4, and the function then
  * called `refund`. So `refund` follows `notify`, whose position is above 3, and `refund` is returned. `notify` itself

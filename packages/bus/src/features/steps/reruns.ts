@@ -10,11 +10,11 @@ import type { RunParts } from './run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
 /**
- * Returns the `RerunScope` that the steps inherit from their message, which lists the contracts that they may send. A
- * message has a scope if a rerun has created the message, and the operator has given such a list (`sends`).
+ * Returns the `RerunScope` (the list of contracts that may be sent) that the steps inherit from their message. A
+ * message has a scope if it was created by a rerun with the option `sends`.
  *
- * Returns undefined if the message has no scope. Also returns undefined if `overridesCopy` is set. In that case, an
- * operator has since rerun the workflow from a step, and the list of that second rerun replaces the message's list.
+ * Returns undefined if the message has no scope. Also returns undefined if an operator has since rerun the workflow
+ * from a step (`overridesCopy` on the repeated step), because the list of that second rerun applies instead.
  */
 function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>): RerunScope | undefined {
   const [repeated] = log.repeated.values()
@@ -23,10 +23,10 @@ function inheritedScope<TTransaction>({ context, log }: RunParts<TTransaction>):
 
 /**
  * Sets which contracts a step may send. An operator who starts a rerun can list the allowed contracts in the option
- * `sends`. A `RerunScope` holds that list, and counts the sends that are withheld. There are two cases:
+ * `sends`. A `RerunScope` holds that list, and counts the sends that are withheld. The first matching case applies:
  * - If a rerun with `sends` repeats this step, the list of that rerun applies.
- * - Any other step has the same limit as the workflow's message. That message has a limit only if it was created by a
- *   rerun with `sends`.
+ * - If a rerun with `sends` has created the workflow's message, the step inherits that list (see `inheritedScope`).
+ * - Otherwise the step may send anything.
  */
 export function limitSends<TTransaction>(
   parts: RunParts<TTransaction>,
@@ -37,16 +37,16 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // In this case, a single rerun has both created the workflow's message and made this step repeat. The step then
-  // shares `ofCopy`, the object in which the message counts its withheld sends. The bus stores the counts from that
-  // object when the handler ends. Counts in a separate object would only be logged.
+  // If the rerun that repeats this step has also created the workflow's message, the step uses that message's scope
+  // (`ofCopy`). The bus stores that scope's counts of withheld sends when the handler ends. The counts of a separate
+  // scope would only be logged.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }
 
 /**
- * After the work of a step, ends the limit on sends that `limitSends` has created for that step, and logs the
- * sends that were withheld.
+ * After the work of a step, closes the `RerunScope` that `limitSends` has created for that step, and logs the sends
+ * that were withheld.
  */
 export function closeSends(
   { id, context, warn }: Pick<RunParts<unknown>, 'id' | 'warn'> & { readonly context: HandlerContext },
@@ -65,9 +65,10 @@ export function closeSends(
 }
 
 /**
- * Handles a `run` or `runAll` in a rerun that does not allow the contract of the child jobs to be sent. No child is
- * sent in that case, but the step still needs outcomes. It gets the outcomes that its children had when the workflow
- * last succeeded. Inventing an outcome instead, such as `cancelled`, could make the workflow run a compensation.
+ * Supplies the outcomes of child jobs that a rerun withholds. A rerun can list the contracts whose messages it may
+ * send. If the children's contract is not listed, `run` or `runAll` sends no child, but the step still needs
+ * outcomes. It gets the outcomes that its children had when the workflow last succeeded. Inventing an outcome
+ * instead, such as `cancelled`, could make the workflow run a compensation.
  *
  * Returns undefined if the children may be sent. Otherwise loads the steps of the original message, and resolves with
  * a function. Call that function with the ids of the withheld children. It looks up their former outcomes, and

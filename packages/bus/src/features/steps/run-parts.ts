@@ -31,9 +31,9 @@ export interface Steps<TTransaction> {
    * Calls a handler's function once. Steps that earlier runs have stored for the message return their stored
    * outcomes. `context` may be a copy that a wrapper of the handler has made.
    *
-   * A resumable handler, the deprecated predecessor of a workflow, follows different {@link StepRules}, and passes a
-   * function that creates them as `earlierRules`. `earlierRules` is ignored if a workflow has already run the job,
-   * for example before a deployment was rolled back. Such a job keeps the rules of workflows.
+   * `earlierRules` creates the {@link StepRules} of a resumable handler, the deprecated predecessor of a workflow.
+   * Suppose that such a handler was converted to a workflow, and that release was rolled back. Jobs that have already
+   * run as a workflow then ignore `earlierRules`, and keep the rules of workflows.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -44,7 +44,7 @@ export interface Steps<TTransaction> {
 
 /** The access to jobs that a workflow needs for its child jobs. */
 export interface ChildJobs {
-  /** @throws ArgumentError unless the contract is a job of this service. */
+  /** @throws ArgumentError if the contract is not a job of this service. */
   expectJob(contract: MessageContract<unknown>): void
   read(ids: readonly string[]): Promise<ReadonlyMap<string, JobRecord | undefined>>
   statusOf(
@@ -108,8 +108,8 @@ export interface RunParts<TTransaction> {
   /** Records for operators at which step the job is running, waiting or has failed. */
   readonly setCurrent: (step: CurrentStep | undefined) => Promise<void>
   /**
-   * The store records each use of the timer methods `schedule` and `cancel` under an id, so that it can ignore a
-   * repeat. This deletes the records with the given ids, so that a repeat takes effect.
+   * Makes the store forget the given calls of `schedule` and `cancel`, so that repeating them takes effect. Normally
+   * the store remembers each such call by its id, and ignores a repeat.
    */
   readonly forgetTimerCalls: (ids: readonly string[]) => Promise<void>
   /** Reads and decrypts the steps of another inbox row. */
@@ -123,8 +123,8 @@ export interface RunParts<TTransaction> {
   /** Like `warn`, but logs each text only once per contract. */
   readonly warnOnce: (text: string, fields?: LogFields) => void
   /**
-   * Warns of a lost effect or signal. Unlike `warn`, this is not throttled, so that the log names each
-   * message that may need a repair.
+   * Warns that a workflow has left something undone, such as a cleanup step that never ran or a signal that was never
+   * received. Unlike `warn`, this is not throttled, so that the log names each message that may need a repair.
    */
   readonly warnOfLoss: (text: string, fields: LogFields) => void
   /** Creates the context for a step. It has no send methods until `enter` adds them. */
@@ -143,7 +143,7 @@ export interface WorkflowParts<TTransaction> extends RunParts<TTransaction> {
   readonly attempts: StepAttempts
   readonly errors: readonly ErrorClass[] | undefined
   /**
-   * Makes the job refuse further signals with these names. While the sender of a signal has not committed,
+   * Makes the job refuse further signals with these names. If an open transaction is sending a signal to the job,
    * this returns false, and the caller has to try again later.
    */
   readonly closeSignals: (step: string, names: readonly string[]) => Promise<boolean>
@@ -207,8 +207,9 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * True if a redrive of the job would retry nothing. That is the case if this step has had its final failure, and
-   * `beforeStep` has marked every step failure of the job as permanent. A redrive retries only unmarked failures.
+   * True if a redrive of the job would retry nothing. A redrive retries failed steps, except those that may have been
+   * compensated since (`beforeStep` marks them). So the result is true if the step `name` has failed for good, and
+   * all failed steps of the job have that mark.
    *
    * @defaultValue false
    */

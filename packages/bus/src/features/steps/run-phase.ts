@@ -16,8 +16,9 @@ export interface RunOutcome {
 /**
  * The phase of a run.
  *
- * - `running`: the function has not ended, and its calls start.
- * - `lingering`: the function has ended, but other branches continue with their steps, such as a refund.
+ * - `running`: the workflow's function is still executing, and new calls are allowed to start.
+ * - `lingering`: the function has returned or thrown, but branches that it started may still run steps, such as a
+ *   refund.
  * - `ending`: the outcome is fixed. No call starts or settles, and the run waits for the steps that are
  *   running.
  * - `suspended`: the run is over, but the function still awaits a call, which only a later run will continue.
@@ -34,14 +35,14 @@ export type RunEvent =
   /** The function has made a call. */
   | { readonly type: 'called' }
   | { readonly type: 'interrupted'; readonly end: RunEnd }
-  /** The other branches must not continue, because the code of the workflow has changed. */
+  /** The remaining branches must not continue, because the code of the workflow has changed. */
   | { readonly type: 'branchesStopped' }
   /** No step is running, and a call has to wait. */
   | { readonly type: 'waiting'; readonly end: RunEnd }
   /** No step is running, and no call has to wait. */
   | { readonly type: 'idle' }
 
-/** Whether calls start and settle in a phase. */
+/** Whether calls are allowed to start and settle in a phase. */
 export function isOpen({ name }: Phase): boolean {
   return name === 'running' || name === 'lingering'
 }

@@ -8,8 +8,8 @@
  *
  * Terms.
  * - A run is one execution of the function, under one lease of its message. `run-phase.ts` has its phases.
- * - A call is one use of `step`, `sleep`, `receive`, `run` or `runAll`. A call is running while it does work
- *   or uses the store, and waiting while it needs a time, a signal or a child job.
+ * - A call is one use of `step`, `sleep`, `receive`, `run` or `runAll`. A call is running while it does work or uses
+ *   the store. It is waiting if it cannot continue until a time is reached, a signal arrives or a child job ends.
  * - The outcome of a call is its value or error. It is stored with a position, which is its rank among the
  *   outcomes of the job. To deliver an outcome is to settle the promise that the function holds.
  * - The replay is the first part of a run, in which the stored outcomes are delivered again. Calls without a
@@ -20,21 +20,21 @@
  * 1. Deliver the undelivered outcome with the lowest position.
  * 2. Start the calls that the replay has held back.
  * 3. End one wait whose call was aborted, or else the earliest wait that is due.
- * 4. Keep the run alive, if a step is running or a grace (see below) lasts.
+ * 4. Keep the run alive while a step is running, or during a grace period (see below).
  * 5. End the run. If a call still has to wait, the message is postponed until the earliest wait is due, and
  *    the promises of this run never settle.
  *
- * Two rules adjust the times in 3 and 4:
+ * A head start changes when a wait is due in item 3, and a grace period extends item 4:
  * - Head start. Suppose that one sleep is due at 10 s and is followed by a step, and that a second sleep is a
  *   deadline at 30 s. After an outage, both are overdue. If both ended at once, the deadline would win, although the
  *   step should have had 20 s. So the first sleep ends now, and the second is put off by those 20 s. This delay is at
  *   most a minute, and applies only while a step is running.
- * - Grace. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending sleep,
- *   so it may end the run too early. Suppose that this happens after the function's second call, and that the `fetch`
- *   returns 300 ms later. The function then makes a third call although its run is over. This shows the engine its
- *   mistake, so it makes the message due again. The next run in this process gets a grace: after the second call, it
- *   stays alive for a second plus twice the observed delay, here 1600 ms. That gives the `fetch` time to return, and
- *   the function time to make its third call.
+ * - Grace period. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
+ *   sleep, so it may end the run too early. Suppose that this happens after the function's second call, and that the
+ *   `fetch` returns 300 ms later. The function then makes a third call although its run is over. This shows the
+ *   engine its mistake, so it makes the message due again. The next run in this process gets a grace period: after
+ *   the second call, it stays alive for a second plus twice the observed delay, here 1600 ms. That gives the `fetch`
+ *   time to return, and the function time to make its third call.
  *
  * Invariant. An outcome is stored before it is delivered, and every run delivers the outcomes in the order of
  * their positions. An unchanged function therefore takes the same path in each run, and each race has the
@@ -69,8 +69,9 @@ import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } fr
 const changeGraceMs = 1000
 
 /**
- * Extra time for which a run stays alive, because in an earlier run its function was awaiting something
- * outside a step.
+ * Extra time for which a run stays alive. A run can be ended while the workflow's function still awaits something
+ * outside a step, such as a plain `fetch`. The next run then gets this time, so that the function can get past that
+ * `await`.
  */
 export interface Grace {
   /**
@@ -148,9 +149,8 @@ export class WorkflowRun {
   /** Names of the calls that were still waiting when the run ended. */
   waitingSteps: readonly string[] = []
   /**
-   * Name of a call that will never finish, because it belongs to a parallel branch and the function has ended. The
-   * name is used for a warning, which asks the developer to set `mustFinish`. So a call that already sets this
-   * option, to true or to false, is not reported here.
+   * Name of a call that has no option `mustFinish`, and was abandoned in a parallel branch when the workflow's
+   * function ended. A warning names the call, and asks the developer to set `mustFinish` to true or false.
    */
   droppedStep: string | undefined
   /**
@@ -186,7 +186,10 @@ export class WorkflowRun {
     return [...this.#running].findLast(({ kind, isReplay }) => kind === 'step' && !isReplay)?.name
   }
 
-  /** Calls the workflow's function, and returns or throws the result of the run for the inbox processor. */
+  /**
+   * Calls the workflow's function, and resolves with the handler result for the inbox processor, or rejects with the
+   * error that has ended the run.
+   */
   async handle(handle: () => unknown): Promise<unknown> {
     this.#options.onBusy(false)
     this.#scheduleTurn()
@@ -207,8 +210,8 @@ export class WorkflowRun {
 
   /**
    * Applies a cancellation of the job that was stored at the time `at`: aborts all current and future calls, except
-   * those with `mustFinish: true`. A call that waits for a signal or for children first reads the store again. If its
-   * signal was sent or its children ended before `at`, the call gets that outcome instead of the abort.
+   * those with `mustFinish: true`. If a call is waiting for a signal or for children, the store is checked once more
+   * before the abort. If the signal was sent or the children ended before `at`, the call gets that outcome instead.
    */
   cancel(at: number): void {
     if (this.#cancellation.controller.signal.aborted || isOver(this.#phase)) return
@@ -220,8 +223,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Starts the work of a call, and returns the promise for the function. If the run is ending, the work does
-   * not start, and the promise never settles.
+   * Starts the work of a call, and returns the promise that the workflow's function awaits. If the run is ending, the
+   * work does not start, and the promise never settles.
    */
   start<T>(terms: CallTerms, work: (call: Call) => Promise<StepOutcome<T>>): Promise<T> {
     const { signal, stopping } = this.#options.context
@@ -236,9 +239,9 @@ export class WorkflowRun {
       this.#markNotRunning(call)
     }
     const interrupt = (error: unknown): void => {
-      // While the bus is stopping, a step's error may result from the stop, so it ends the run instead of being
-      // passed to the function. The run then throws the reason of the stop in place of `error`. The worker treats
-      // that reason as an interruption, whereas `error` would use up an attempt of the message.
+      // While the bus is stopping, a step may fail just because of the stop. So the workflow's function does not get
+      // the error. Instead the run ends and throws `stopping.reason`, which the worker treats as an interruption.
+      // Throwing `error` would use up an attempt of the message.
       const end = RunEnd.failed(stopping.aborted && !(error instanceof RunEnd) ? stopping.reason : error)
       this.outcomes.noteError(call, end)
       this.failedStep ??= call.name
@@ -255,8 +258,9 @@ export class WorkflowRun {
   }
 
   /**
-   * Holds back a call without a stored outcome until the replay is over, that is, until the function has
-   * received the outcomes that earlier runs have stored. Returns undefined if the replay is over already.
+   * Makes a call wait until the replay is over. The replay is the first part of a run, in which the workflow's
+   * function receives the outcomes that earlier runs have stored. Used for calls that have no stored outcome. Returns
+   * undefined if the replay is over already.
    */
   holdForReplay(call: Call): Promise<void> | undefined {
     if (!this.#replay.isActive) return undefined
@@ -275,8 +279,8 @@ export class WorkflowRun {
     try {
       const returned = await handle()
       const end = new RunEnd(() => {
-        // If the function has not awaited a call that failed, the attempt fails. Otherwise a missing `await`
-        // would lose the effect of that step unnoticed.
+        // If a call has failed and the workflow never awaited it, fail the attempt. Otherwise a missing `await` would
+        // hide the failure.
         for (const error of this.outcomes.unawaitedErrors()) return RunEnd.failed(error).outcome()
         return returned
       })
@@ -329,11 +333,11 @@ export class WorkflowRun {
   }
 
   /**
-   * Records that the function has made a call or has ended.
+   * Records that the workflow's function has made a call or has ended.
    *
-   * In the phase `suspended`, the run is already over and its message postponed. If the function continues in
-   * that phase, it was awaiting something outside a step, and the run has ended too early. `onLate` then gives
-   * the next run extra time: one second, plus twice the time that has passed since the function's previous
+   * In the phase `suspended`, the run is already over and its message postponed. If the function continues in that
+   * phase, it was awaiting something outside a step, and the run has ended too early. `onLate` then makes the next
+   * run wait longer for the function's next call before it ends: one second, plus twice the time since the previous
    * call.
    */
   #noteCall(event: RunEvent): void {
@@ -386,15 +390,16 @@ export class WorkflowRun {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
-    // Waiting calls are resumed only if every running call is a step. A running `sleep`, `receive`, `run` or `runAll`
-    // is only reading or writing the store, and may find a signal or a finished child there. That outcome has to be
-    // delivered before a wait ends, or a deadline could win against a signal that arrived in time.
+    // Before a `sleep`, `receive`, `run` or `runAll` begins to wait, it accesses the store, and counts as running. It
+    // may find a signal or a finished child there. So end no wait while such a call is running, or a deadline could
+    // beat a signal that arrived in time. Running steps do not matter here.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
   /**
-   * Implements `onChange: 'wait'`. Returns true if the function should have called a stored step by now, but
-   * has not. The engine then pauses: it neither delivers an outcome nor resumes a waiting call.
+   * Implements `onChange: 'wait'`. In each run, the workflow's function is expected to call again the steps that
+   * earlier runs have stored. Returns true if one of those calls is overdue. The engine then pauses: it neither
+   * delivers an outcome nor resumes a waiting call.
    *
    * The missing call may mean that the workflow's code has changed, or only that the function is awaiting
    * something outside a step. So the function gets some time to make the call. After that time, the job is
@@ -404,11 +409,12 @@ export class WorkflowRun {
     const { clock, changes, grace } = this.#options
     const change = isOpen(this.#phase) && changes.hold ? this.#replay.findChange() : undefined
     if (change === undefined || changes.hold === undefined) return false
-    // The function has not called one of the stored steps. If the function has also failed, there are two cases:
-    // - The error came from the function's own code. The other branches stop, and the message is retried as usual.
-    // - The error came from a call (`failedStep` is set). Passing that error on would end the job for good, before
-    //   the other branches have run their steps. So the code below treats this as a change to the workflow's code,
-    //   and postpones the job until matching code is deployed.
+    // There is a stored step that the workflow's function has not called in this run. If the function has also
+    // failed, there are two cases:
+    // - The error came from the function's own code. Its parallel branches stop, and the message is retried as usual.
+    // - The error came from a call (`failedStep` is set). Passing that error on would end the job for good, and the
+    //   missing step would never run. The step may be missing because the code has changed, so the job is postponed
+    //   below until matching code is deployed.
     if (this.cause === 'failed' && this.failedStep === undefined) {
       this.#dispatch({ type: 'branchesStopped' })
       return false

@@ -38,8 +38,8 @@ export interface TransactionTerms {
    * Decides what happens if the database refuses the commit, or if the transaction was idle for too long. If true,
    * these two errors count as a failure of the step's work. Otherwise they end the run.
    *
-   * A commit can report an error although it has succeeded, and the step would then wrongly count as failed. That
-   * does no harm: the commit has stored the step as finished, so the store refuses to save a failure for it.
+   * `true` is safe even if the commit has succeeded and only its response was an error. The step is then already
+   * stored as finished, and the store refuses to record a failure for it.
    */
   readonly failsWithCommit?: boolean
 }
@@ -103,8 +103,9 @@ export class StepLog<TTransaction> {
   }
 
   /**
-   * Reserves a step name for one call of this run. Rejects the message if the name is in use, is stored with
-   * another kind, or exceeds the limit on steps.
+   * Reserves a step name for one call of this run. Rejects the workflow's message if this run has already used the
+   * name, if an earlier run stored it for another kind of call (such as a sleep), or if the workflow would have too
+   * many steps.
    */
   claim(name: string, kind: StepRecord['kind']): void {
     if (this.#claimed.has(name))
@@ -142,9 +143,8 @@ export class StepLog<TTransaction> {
   }
 
   /**
-   * Assigns a position to an outcome that is about to be written. The position is its rank in the order in
-   * which the function gets the outcomes of its calls. Also tells the run to hold back later outcomes until
-   * this one is written.
+   * Returns the position of an outcome that is about to be written. Positions number the outcomes in the order in
+   * which the workflow receives them. Also tells the run to hold back later outcomes until the write is done.
    */
   expectOutcome(name: string): number {
     // After a redrive, a step with failed children reads their results again. The step keeps its position in the
@@ -160,7 +160,7 @@ export class StepLog<TTransaction> {
     return ++this.#position
   }
 
-  /** Frees the name of a failed step, so that the function can use the name again. */
+  /** Frees the name of a failed step, so that the workflow can use the name again. */
   release(name: string): void {
     this.#claimed.delete(name)
   }
@@ -232,9 +232,8 @@ export class StepLog<TTransaction> {
       return this.#saved(reached.record)
     } catch (error) {
       committed.resolve(false)
-      // Two errors are rethrown unchanged: a `RunEnd`, and an error that `work` has thrown while its connection
-      // was intact. The latter is recognized by the flag `reached.hasFailed`, because an ORM may replace the
-      // error object.
+      // Rethrow a `RunEnd` (the exception that ends a run), and any error that `work` threw while its connection was
+      // intact. An ORM may replace that error with its own, so the flag `reached.hasFailed` identifies this case.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
       if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()

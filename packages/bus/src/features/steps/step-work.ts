@@ -6,10 +6,12 @@ import type { StepOutcome } from './call.ts'
 import type { NewStep, TransactionTerms } from './step-log.ts'
 
 /**
- * Calls the work of a step once, and stores its value. `terms` is given for a transactional step, and has the options
- * of its transaction. That one transaction then covers both the work and the write of the value.
+ * Calls the step's function `work` once, and stores its value. For a transactional step, `terms` holds the
+ * transaction options, and one transaction covers both the call and the write.
  *
- * @throws the error of the work, a {@link StepResult}, or a {@link RunEnd} if the work is not at fault.
+ * @throws any error that `work` throws.
+ * @throws a {@link StepResult} if `work` returns `retry` or `reject`.
+ * @throws a {@link RunEnd} if the run has to end, for example because the value cannot be stored.
  */
 export async function tryWork<TTransaction>(
   { log, clock, host, maxValueBytes }: RunParts<TTransaction>,

@@ -1,6 +1,6 @@
 /*
- * Assembles one run of a workflow: loads the job, chooses the rules, and calls the function. `run.ts`
- * explains the engine.
+ * Sets up one run: loads the job, picks the `StepRules` for a workflow or for a resumable handler, and calls the
+ * handler's function. `run.ts` explains the engine.
  */
 import {
   InvalidOperationError,
@@ -168,9 +168,9 @@ export function createSteps<TTransaction>(
         open,
         unavailable,
         lendsTransactions: storage.supports.lentTransactions,
-        // `writer` records in each step which kind of handler has stored it. Once a message has such a step, only
-        // handlers with the option `acceptsSteps` can lease the message. If a wrapper around this handler has dropped
-        // that option, storing `writer` would lock the handler out of its own message, so the field is left out.
+        // The field `writer` marks a step with the kind of handler that stored it. A message with a marked step can
+        // be leased only by handlers with the option `acceptsSteps`. If a wrapper around this handler has dropped
+        // that option, the mark is left out, or the handler could not lease its own message again.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),

@@ -12,8 +12,9 @@ export type StepValue<T> = T extends { toJSON(): infer TJson }
       : T
 
 /**
- * The context of one step. The ids of the messages and timers that the step sends are derived from the step's
- * name. Minor releases add members.
+ * The context of one step. The ids of the messages and timers that the step sends are derived from the step's name.
+ *
+ * Minor versions of LiteBus may add members to this interface, which would break your own implementation of it.
  */
 export interface StepContext<TTransaction = unknown> extends MessageBusContext<TTransaction> {
   /**
@@ -40,9 +41,10 @@ export type ChildOutcome<TResult> = { readonly id: string } & (
 )
 
 /**
- * The context of a resumable handler. Each step name can be used once per message. When the handler has to
- * wait, its pending promises never settle, and it is later called again from its start. Minor releases add
- * members.
+ * The context of a resumable handler. Each step name can be used once per message. When the handler has to wait, its
+ * pending promises never settle, and it is later called again from its start.
+ *
+ * Minor versions of LiteBus may add members to this interface, which would break your own implementation of it.
  */
 export interface ResumableContext<TTransaction = unknown> extends Omit<
   MessageBusContext<TTransaction>,

@@ -28,9 +28,9 @@ export interface Waiting extends Wait {
    * A later due time for an overdue wait, which gives a running step time to finish first. It replaces `dueAt` only
    * while a step is running.
    *
-   * For example, this wait is the deadline for a step, and was due 20 s after the sleep that precedes the step. After
-   * an outage, both waits are overdue. `laterDueAt` is then 20 s after the sleep has actually ended, so that the step
-   * still gets its 20 s.
+   * Suppose that a workflow sleeps for 10 s and then runs a step, and races both against a deadline of 30 s. That
+   * leaves the step 20 s. After an outage, the sleep and the deadline are both overdue. The deadline's `laterDueAt`
+   * is then 20 s after the sleep really ends.
    */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -58,11 +58,11 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
  *
  * A wait with `onAbort: 'poll'` is picked first. It is returned without an `error`, and its call then checks the
  * store again. A wait with `onAbort: 'reject'`, the default, is returned with the `error` with which to reject it.
- * When that happens depends on the cause of the abort:
+ * How soon such a wait is returned depends on the cause of the abort:
  * - If the call's own `AbortSignal` has aborted, the wait is returned at once.
- * - If the job was cancelled, the wait is returned only after all aborted step attempts and children have ended. The
- *   workflow must also have received every value that was sent to it before the cancellation. Otherwise the
- *   function's cleanup could run before the effect that it is meant to undo.
+ * - If the job was cancelled, the wait is returned only after the steps and child jobs that the cancellation aborts
+ *   have ended. The workflow must also have received every signal that was sent before the cancellation. Otherwise
+ *   the function's cleanup could run before the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,

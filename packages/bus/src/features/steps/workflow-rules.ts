@@ -54,16 +54,16 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
   const isCancellation = (step: NewStep): boolean =>
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
-   * Returns true if a new call only continues a parallel branch, and so cannot be a compensation for the failed step
-   * named `failure`. Such calls occur with `Promise.all`: one failed step ends the function, while the other branches
-   * keep running. All of these conditions must hold:
+   * Returns true if a new call comes from a parallel branch that cannot know that the step named `failure` has
+   * failed. The call is then no compensation for that step. Such calls occur with `Promise.all`: one failed step ends
+   * the workflow's function, while the other branches keep running. All of these conditions must hold:
    *
    * - The function has already ended with the error of the failed step.
    * - The call is not a direct reaction to the failure. (`follows` names the call whose outcome the function got
    *   last.)
    * - The call does not have `mustFinish: true`, which cleanup steps use.
-   * - The promise of the failed step was not awaited in several places, so no other branch has got its error.
-   * - No call was aborted. The failed branch could use an abort to tell another branch about the failure.
+   * - At most one place has awaited the failed step, so no other branch has got its error.
+   * - No call was aborted. (An abort might have told this branch of the failure.)
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>
     run.cause === 'failed' &&

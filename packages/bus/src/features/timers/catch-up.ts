@@ -32,9 +32,9 @@ export interface CatchUp {
    * Returns true if timers are due, but must not fire yet. The scheduler calls this each time it checks for due
    * timers, with the current time of the store and the due time of the earliest timer.
    *
-   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. `maxLateMs`
-   * does not apply while the outage of a partition keeps messages from reaching this store; see
-   * {@link Receiving.withholds}.
+   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. There is
+   * one exception: this store is a partition, and its messages are stuck elsewhere because some partition is down.
+   * The timers then keep waiting even beyond `maxLateMs`; see {@link Receiving.withholds}.
    */
   holds(storeTime: number, dueAt: number, maxLateMs: number): Promise<boolean>
 }
@@ -71,8 +71,8 @@ interface Outage {
   readonly storeTime: number
   readonly at: number
   /**
-   * The monotonic time by which all messages that the outage had held up on the broker were in the inbox. Undefined
-   * until they are.
+   * During the outage, messages piled up on the broker. This is the monotonic time by which the last of them had
+   * reached the inbox. It is undefined while some are still on their way.
    */
   storedAt?: number
 }
@@ -122,9 +122,11 @@ export function createCatchUp({
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
   /**
-   * Set only after `isWithheld` has returned true, that is, after an outage has kept messages from reaching this
-   * partition. It is the smallest backlog that was seen on the broker since then. Each time the backlog reaches a new
-   * low, `heldSince` is reset. So timers can wait for longer than `catchUpLimitMs` while the backlog keeps shrinking.
+   * The smallest backlog seen on the broker since an outage kept messages from this partition (`isWithheld`).
+   * Undefined if there was no such outage.
+   *
+   * Timers wait for the backlog for at most `catchUpLimitMs`, counted from `heldSince`. Each new low resets
+   * `heldSince`, so the timers keep waiting while the backlog shrinks.
    */
   let leastBacklog: number | undefined
   let hasWarned = false
@@ -165,10 +167,10 @@ export function createCatchUp({
     last = { at: clock.monotonic(), checks }
     const backlog = checks.reduce((sum, one) => sum + one.backlog, 0)
     if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
-    // The backlog normally counts as gone only after two checks; see `isDrained`. That wait is for timers that were
-    // already due when the outage was noticed, which is what `isOverdue` means. If the earliest timer became due
-    // later, the outage has not made it late, and the first check can let it fire. Only an exact count above zero
-    // fails that check, so a source without an exact count passes.
+    // If a timer was already due when the outage was noticed (`isOverdue`), two checks must show that the backlog is
+    // gone; see `isDrained`. A timer that became due later was not delayed by the outage, so the first check can be
+    // enough. It passes if no source reports waiting messages in `ready`. A source that cannot count its messages
+    // exactly passes too.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
   }
@@ -184,10 +186,9 @@ export function createCatchUp({
     storeFailed() {
       failedAt = clock.monotonic()
       observedAt = Number.NEGATIVE_INFINITY
-      // Restarts the waiting time if it has reached `catchUpLimitMs`. At that limit, timers stop waiting for the
-      // backlog of the earlier outage. This failure counts as a new outage, which can leave more replies waiting on
-      // the broker. Without the restart, the limit would already be used up, and the timers could overtake those
-      // replies.
+      // After an outage, timers wait up to `catchUpLimitMs` for replies that are still on the broker. If that time is
+      // used up and the store fails again, the wait starts afresh, so that timers do not overtake the replies that
+      // the new outage holds up.
       if (isOverLimit(heldSince)) heldSince = undefined
     },
     async holds(storeTime, dueAt, maxLateMs) {

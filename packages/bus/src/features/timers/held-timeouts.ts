@@ -39,8 +39,8 @@ export interface HeldTimeouts extends Pick<CatchUp, 'storeFailed'> {
    */
   recordSender(id: string, isOpen: boolean): void
   /**
-   * Lists the workflows that are held by a backlog or by an uncommitted signal. The instance reports them to
-   * operators.
+   * Lists the workflows whose timeout is postponed, because what they await may still be in the backlog of an outage,
+   * or in an open transaction that is sending a signal. The instance reports them to operators.
    */
   report(): NonNullable<ServiceInstance['heldWaits']>
 }

@@ -49,8 +49,11 @@ export interface Scheduler {
    */
   pass(offsetMs?: number): Promise<number>
   /**
-   * Runs passes until nothing is due, or until the monotonic time `deadline`. `isRepeated` says that further drains
-   * will follow, as with `runOnce`. Timers that are held back after an outage can then be left to a later drain.
+   * Runs passes until nothing is due, or until the monotonic time `deadline`.
+   *
+   * After an outage, due timers are held back until the delayed messages have arrived. `isRepeated` is true if the
+   * caller will drain again, as a serverless function does with each call of `runOnce`. This drain may then leave
+   * those timers unfired.
    */
   drain(deadline: number, isRepeated: boolean): Promise<void>
   readonly timeouts: Pick<HeldTimeouts, 'holds' | 'recordSender'> | undefined
