@@ -49,10 +49,10 @@ export function decodeStored(
     name === unreadableContract.name
       ? decryptUnreadable(message, cipher)
       : cipher.decryptMessage(message, 'brief')
-  // If the service encrypts, even an unencrypted message normally needs a key, for its error text and its result. So
-  // a message is decoded without fetching a key only if it is unencrypted, and one of these holds:
+  // An unencrypted message normally needs a key too, to encrypt its error text and its result. It needs none in two
+  // cases:
   // - This service does not encrypt.
-  // - The message is a delivery that the home partition keeps for another partition, and will only forward.
+  // - The home partition stores the message only in order to forward it to another partition.
   if (decrypting === undefined && (!cipher.encrypts || name === unplacedMessages.contract))
     return contracts.decodeNow(name, version, message.text ?? message.body)
   return andThen(decrypting, (decrypted) =>

@@ -108,9 +108,9 @@ export async function dispatchInTransaction<TTransaction>({
 }
 
 /**
- * Creates a function that logs a message for which no transaction could be opened. That happens if other handlers
- * hold all connections of the pool. Leasing keeps working in that state and reports no error, so this log line is the
- * only sign that connections have run out.
+ * Creates a function that writes a log line when no transaction could be opened for a message's handler. That happens
+ * if other handlers hold all connections of the pool. Leasing keeps working in that state and reports no error, so
+ * this log line is the only sign that connections have run out.
  */
 export function noTransactionReporter(givenUp: GivenUpLog): (lease: Lease, error: unknown) => void {
   return ({ id: messageId }, error) => {

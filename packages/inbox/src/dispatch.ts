@@ -69,10 +69,8 @@ export interface DispatcherOptions<TTransaction> {
   /** Receives a report of each message that is skipped because no transaction is available. */
   readonly givenUp: GivenUpLog
   /**
-   * Logs two kinds of event:
-   *
-   * - An error that occurs after a handler has called `completeIn`.
-   * - A handler with `maxPerCommit` temporarily stops committing several messages in one transaction.
+   * Logs errors that occur after a handler has called `completeIn`. Also logs when a handler with `maxPerCommit`
+   * temporarily falls back to one message per transaction.
    */
   readonly logger: Logger
   readonly telemetry: Telemetry
@@ -81,8 +79,9 @@ export interface DispatcherOptions<TTransaction> {
 }
 
 /**
- * Creates the dispatcher of an inbox. The numbered functions below are not `async`, so a message waits for a
- * promise only if one of them has asynchronous work, such as an asynchronous schema or handler.
+ * Creates the dispatcher of an inbox. A dispatch passes through the inner functions that are marked as stages 1 to 5.
+ * They are deliberately not `async`, so a dispatch runs synchronously until something, such as a schema or handler,
+ * returns a promise.
  */
 export function createDispatcher<TTransaction>(options: DispatcherOptions<TTransaction>): Dispatcher {
   const {
@@ -104,8 +103,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
 
   /**
-   * 1. If the message's version is in `ignoreVersions`, completes the message without a handler. Any other
-   * message gets a tracing span, which is the parent span of its handler's sends.
+   * Stage 1 of a dispatch. If the message's version is in `ignoreVersions`, completes the message without a handler.
+   * Any other message gets a tracing span, which is the parent span of its handler's sends.
    */
   function dispatch(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
@@ -113,7 +112,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     return inSpan(telemetry, envelope, () => decode(envelope, context))
   }
 
-  /** 2. Decrypts, parses and validates the payload. */
+  /** Stage 2 of a dispatch. Decrypts, parses and validates the payload. */
   function decode(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     let decoded: DecodedRow | Promise<DecodedRow>
     try {
@@ -134,8 +133,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * 3. For a job or the message of a timer, asks the store whether it has been cancelled since it was leased. A
-   * cancelled message is completed without its handler.
+   * Stage 3 of a dispatch. For a job or the message of a timer, asks the store whether it has been cancelled since it
+   * was leased. A cancelled message is completed without its handler.
    */
   function start(envelope: LeasedEnvelope, row: DecodedRow, context: DispatchContext): Outcome {
     if (!isJob(row.contract) && envelope.message.timerId === undefined) return run(envelope, row, context)
@@ -144,7 +143,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     )
   }
 
-  /** 4. Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of `@litebus/bus`. */
+  /**
+   * Stage 4 of a dispatch. Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of
+   * `@litebus/bus`.
+   */
   function run(envelope: LeasedEnvelope, row: DecodedRow, dispatch: DispatchContext): Outcome {
     const handler = registry.find(row.contract.name, row.contract.version)
     const fenced = envelope.hasSteps === true ? fence(handler, envelope) : undefined
@@ -160,7 +162,10 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     )
   }
 
-  /** 5a. A transactional handler commits its writes, its sends and the completion of its message together, or none of them. */
+  /**
+   * Stage 5a of a dispatch. A transactional handler commits its writes, its sends and the completion of its message
+   * together, or none of them.
+   */
   function runInTransaction(call: HandlerCall<TTransaction>): Outcome {
     const {
       handler,
@@ -181,9 +186,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * 5b. A handler that is not transactional has returned. Normally this function returns the handler's outcome, for
-   * the processor to store. But the handler may have called `completeIn` to complete the message in a transaction
-   * of its own. In that case, the outcome depends on whether that transaction has committed.
+   * Stage 5b of a dispatch. A handler that is not transactional has returned. Normally this function returns the
+   * handler's outcome, for the processor to store. But the handler may have called `completeIn` to complete the
+   * message in a transaction of its own. In that case, the outcome depends on whether that transaction has committed.
    */
   function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
     const { completion, messageId, handler } = context
@@ -202,8 +207,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * 5c. A handler has thrown, and the store had not opened a transaction for it. (The handler may have used its own
-   * transaction, such as one of an ORM.) The attempt normally counts as failed. There are two exceptions:
+   * Stage 5c of a dispatch. A handler has thrown, and the store had not opened a transaction for it. (The handler may
+   * have used its own transaction, such as one of an ORM.) The attempt normally counts as failed. There are two
+   * exceptions:
    *
    * - The handler has already completed the message with `completeIn`. The handler's transaction then decides the
    *   outcome.

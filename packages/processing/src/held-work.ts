@@ -86,8 +86,8 @@ export class HeldWork {
   /** True once the store has said that the lease is lost. */
   lostInStore = false
   /**
-   * True once the dispatcher starts to complete the message in its own transaction. From then on, only the dispatcher
-   * knows whether the message has succeeded.
+   * True once the dispatcher (the code that calls the handler) begins to mark the message as succeeded inside the
+   * handler's transaction. From then on, only the dispatcher knows whether the message has succeeded.
    */
   isCompleting = false
   /** True if this processor leased the row again while still holding it. */
@@ -101,8 +101,8 @@ export class HeldWork {
   /** Monotonic start of the dispatch. */
   startedAt = 0
   /**
-   * The monotonic time at which the dispatch will be aborted. Once it has been aborted, the time at which the
-   * processor stops waiting for it to end.
+   * A monotonic deadline. At first, this is the time at which the dispatch will be aborted. After the abort, it is the
+   * time at which the processor stops waiting for the dispatch to end.
    */
   endsAt = 0
   /** True once the dispatch has exceeded its timeout (`executionBudgetMs`). */
@@ -117,7 +117,7 @@ export class HeldWork {
   /** The index of this row in the array of `HeldLeases`. */
   heldIndex = -1
   /**
-   * The most rows that may run in one batch with this row. It is lowered after a batch with this row has
+   * The maximum number of rows that may run in one batch with this row. It is lowered after a batch with this row has
    * failed.
    */
   batchLimit: number = Number.POSITIVE_INFINITY

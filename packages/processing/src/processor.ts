@@ -65,8 +65,8 @@ export interface Processor extends AsyncDisposable {
    * when to process messages. Resolves when every row of the batch is done. Messages without a handler are leased
    * in a separate batch.
    *
-   * A suspect has to run alone, so the call that finds it normally leaves it to the next call. But a process may
-   * make only one call. The first call on a processor therefore also runs the suspect, after its batch.
+   * A suspect has to run alone, so this method normally leaves it for the next call. But a short-lived process might
+   * never call a second time. So the first call on a processor also runs the suspect, after its batch.
    *
    * @throws InvalidOperationError while the polling loop runs, and after a stop.
    */

@@ -33,12 +33,12 @@ export interface Execution {
   /** Set if this attempt belongs to an operator's rerun. Says which contracts the attempt may send. */
   rerun?: RerunScope | undefined
   /**
-   * Lists the failed steps of a resumable handler, so that their calls of `schedule` and `cancel` can take effect
-   * again when those steps are retried.
+   * Lists the failed steps of a resumable handler, so that the store can forget their calls of `schedule` and
+   * `cancel`.
    *
-   * The store remembers each such call, and normally ignores a repeat. It is told to forget calls in two cases: when
-   * the handler cancels a timer that was set with `schedule`, and when the handler returns `postpone`. With this
-   * list, the store forgets the calls of the failed steps as well as those of the handler itself.
+   * The store remembers such calls in order to ignore repeats. When the handler cancels a timer or returns `postpone`,
+   * the store forgets the handler's affected calls, so that they take effect again in the next run. Failed steps will
+   * run again too, so their calls must be forgotten as well.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
@@ -61,9 +61,9 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
   /** The id of the rerun. */
   readonly rerunId: string
   /**
-   * The withheld messages of each handler or step. `counts` has their number per contract, for the last attempt only.
-   * `sent` is the `context.sent` map of that attempt. Each attempt has a new map, so a different `sent` shows that
-   * the counts have to start again.
+   * For each handler or step, how many messages its latest attempt has withheld, per contract (`counts`). `sent` only
+   * identifies that attempt: each attempt has its own `context.sent` object. If the current attempt's object is not
+   * the one stored here, the counts restart.
    */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */

@@ -41,9 +41,9 @@ const aheadMs = 20
 const longestBatchMs = 1000
 
 /**
- * Sets two limits, in units of `batchSize`: one on the rows that are ready to start or running, and one on the rows
- * that wait for their outcomes to be stored. Allowing several batches lets leasing, dispatching and settling
- * overlap.
+ * A processor may hold this many batches of unfinished rows (startable or running). Separately, it may hold this many
+ * batches of finished rows whose outcomes are not stored yet. Allowing several batches lets leasing, dispatching and
+ * settling overlap.
  */
 const batches = 3
 
@@ -63,9 +63,10 @@ const batches = 3
  *
  * How many rows per ordering key: rows that wait for an earlier row of their key never delay a lease call, since one
  * slow key would then stall all others. Instead, the more such rows are waiting, the fewer rows per key the next call
- * leases. The limit is (2 * `batchSize` - waiting rows) / 4, but at least 1. With a `batchSize` of 100 and 120
- * waiting rows, that is 20. The division by 4 keeps a single key from driving the limit down to 1 for all keys in one
- * call.
+ * leases. The limit is (2 * `batchSize` - waiting rows) / 4, but at least 1. With a `batchSize` of 100 and 120 waiting
+ * rows, that is 20. The rows that a call leases for a busy key become waiting rows themselves. Without the division by
+ * 4, one such key could use up all the room for waiting rows in a single call. Every key would then be limited to one
+ * row per call.
  */
 export function createDemand({
   concurrency,
@@ -129,9 +130,10 @@ export interface Prefetch {
   /** Records a leased batch. */
   leased(envelopes: readonly LeasedEnvelope[]): void
   /**
-   * Releases the queued rows that are on their last attempt, but may never have run. The lease has already counted
-   * that attempt, so a crash would turn them into dead letters. Also starts the timer that releases the other rows
-   * if they wait too long. Call it after the free slots were filled.
+   * Releases the queued rows that are on their last attempt and whose handler has perhaps never started, because
+   * crashes may have used up their earlier attempts. The lease has already counted the last attempt, so a crash now
+   * would turn them into dead letters. Also starts the timer that releases the other rows if they wait too long. Call
+   * it after the free slots were filled.
    */
   watchQueue(): void
   /** Cancels its timer. */
@@ -154,8 +156,8 @@ interface PrefetchOptions {
 const checkMs = 2000
 
 /**
- * Suspended prefetching resumes once the processor starts this many dispatches per slot within `checkMs`. With 10
- * slots, that is 80 dispatches in two seconds.
+ * Prefetching is suspended when rows wait too long for a slot. It resumes once the processor starts this many handler
+ * runs per slot within `checkMs`: with 10 slots, 80 runs in two seconds.
  */
 const resumeTurns = 8
 

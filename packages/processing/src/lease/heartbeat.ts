@@ -12,9 +12,10 @@ export interface Heartbeat {
   /**
    * Prevents the next lease call from returning a message that is still running in this process.
    *
-   * That could happen if the message's lease has expired. An expired lease can be renewed as long as the store has
-   * not ended it. So every local processor of this store renews its leases if one of its running messages has a
-   * lease that has expired by the local clock. Rejects if a renewal fails.
+   * That could happen if the message's lease has expired. An expired lease can be renewed as long as the store has not
+   * ended it. So this method checks each processor in this process that uses the same store. If a processor is running
+   * a message whose lease has expired by the local clock, the method renews that processor's leases. Rejects if a
+   * renewal fails.
    */
   renewExpired(): Promise<void>
   /** Starts a renewal, unless one is under way. */

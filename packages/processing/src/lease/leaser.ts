@@ -142,9 +142,9 @@ interface LeaseSettings {
 }
 
 /**
- * How many consecutive lease calls may take a row of the same ordering key before the store moves that key to the
- * end of its queue. It applies when each call takes only one row per key. With 1, every message of a key would wait
- * behind the whole queue. A higher number delays the other keys.
+ * When lease calls take only one row per ordering key, a key may be served by this many consecutive calls. The store
+ * then moves that key behind the other keys. With 1, every message of a key would wait behind the whole queue. A
+ * higher number delays the other keys.
  */
 const shortRunsPerTurn = 8
 
@@ -205,9 +205,9 @@ export function createLeaser<TTransaction>(
     if (isTooLateFor !== undefined && size.except === undefined && handles?.length === 0) return emptyPass()
     // Renew expired leases first, so that this call does not lease a row that is still running here.
     //
-    // A claim skips the renewal. The store starts a claim by calling `offer.lease`, and expects `store.lease` to be
-    // called synchronously in response, so nothing may be awaited before it. Skipping the renewal is safe, because
-    // a claim leases only new rows, which cannot be running yet.
+    // A claim skips the renewal. For a claim, the store calls this function through a callback (`offer.lease`), and
+    // requires it to reach `store.lease` below without any `await`. Skipping the renewal is safe, because a claim
+    // leases only new rows, which cannot be running yet.
     if (!isClaim) await heartbeat.renewExpired()
     // Computed before the call, so that a lease never expires later locally than in the store.
     const deadline = clock.monotonic() + leaseMs

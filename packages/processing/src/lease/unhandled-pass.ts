@@ -24,21 +24,21 @@ export interface UnhandledPass {
   /** Leases the next batch of unhandled messages, even if no search is due. */
   next(lease: LeaseExcept): Promise<LeasedPass>
   /**
-   * Records that this instance cannot process a message, which has to wait `delayMs` for another instance. Returns
-   * the delay with which to release the message. That is normally 0, so that another instance can lease it at once.
+   * Records that this instance cannot process a message, and should not try it again for `delayMs`. Returns the delay
+   * with which to release the message. Normally returns 0, so that another instance can lease it at once.
    *
-   * But the dispatcher may also turn down a message whose contract name and version it lists in `handles`. This
-   * processor's ordinary lease calls select messages by that list, and would take the message right back. In that
-   * case, the result is `delayMs`.
+   * Returns `delayMs` if the message's contract version is one that this processor normally handles
+   * (`dispatcher.handles`). Without a delay, this processor would lease such a message right back.
    */
   waits(message: StoredMessage, delayMs: number): number
 }
 
-/** A search for unhandled messages starts once in this many poll intervals. */
+/** A search for messages that have no handler starts once in this many poll intervals. */
 const pollsPerPass = 5
 /**
- * The row limit with which a search for unhandled messages starts, so that it leases only a sample of them. The limit
- * is lifted after a batch in which the dispatcher has forwarded, ignored or dead-lettered a message.
+ * A search for messages that have no handler first leases only this many, because they may all just have to be
+ * released again. Once one of them has been forwarded, ignored or dead-lettered instead, the search leases a full
+ * batch.
  */
 const sampleSize = 20
 const shortestRestMs = 10
@@ -49,17 +49,18 @@ const shortestRestMs = 10
 const restPerSearch = 10
 const longestRestMs = 60_000
 /**
- * The most contract versions that are remembered as waiting for a handler. At this number, the search leases
- * nothing. A limit is needed because publishers can send any number of contract names.
+ * The maximum number of contract versions that are remembered as waiting for a handler. Once that many are remembered,
+ * the search for unhandled messages stops leasing. A limit is needed because publishers can send any number of
+ * contract names.
  */
 const maxWaiting = 1000
 
 /**
  * Creates the search for messages that no instance has a handler for.
  *
- * The search first leases a small sample. If all sampled messages of a contract version have to wait for a handler,
- * further lease calls exclude that version until the delay of those messages has passed. So however large a waiting
- * backlog is, only one sample of it is leased per delay.
+ * The search first leases a small sample. For a message that has to wait for a handler, the dispatcher says how long
+ * to wait. If all sampled messages of a contract version have to wait, the search leaves that version out for that
+ * period. So however large a waiting backlog is, only one sample of it is leased per period.
  */
 export function createUnhandledPass({
   dispatcher,
@@ -74,9 +75,9 @@ export function createUnhandledPass({
   const periodMs = pollsPerPass * pollMs
   const waiting = new Map<string, ContractSelector>()
   /**
-   * The time at which all contract versions in `waiting` are included in the search again. A separate time for each
-   * version would produce many different lease filters. That would be costly, because a store remembers for each
-   * filter where its last scan ended.
+   * `waiting` lists the contract versions that the search for unhandled messages leaves out for now. All of them
+   * return to the search at this one time. A separate time for each version would produce many different lease
+   * filters. That would be costly, because a store remembers for each filter where its last scan ended.
    */
   let waitingUntil = Infinity
   /** The ids of the current batch's messages that were released to wait for a handler. Undefined between batches. */
@@ -152,8 +153,8 @@ export function createUnhandledPass({
       // Decide whether this call searches for unhandled messages (`hadTurn`) or makes an ordinary poll. A search that
       // is due has to wait in three cases:
       // - The previous call was a search too.
-      // - The last poll found no due message in the whole group, with or without a handler (`isGroupIdle`). That may
-      //   have changed since, so poll again. If the group is still idle, a search would find nothing, and is skipped.
+      // - The last poll found no due message at all in this handler group, not even an unhandled one (`isGroupIdle`).
+      //   A search would find nothing, so it waits until a poll finds messages again.
       // - The batch of the last search is still being processed (`released` is set).
       hadTurn = !hadTurn && !isGroupIdle && released === undefined && isDue()
       if (hadTurn) {
@@ -168,11 +169,10 @@ export function createUnhandledPass({
       if (isGroupIdle && isDue()) rest(0)
       const now = clock.monotonic()
       if (isDue()) return { pass, batch: { ...batch, more: true } }
-      // Decide whether the loop must wake early for the next search for unhandled messages. `resolvedAt` is when such
-      // a message was last forwarded, ignored or dead-lettered. That frees the next message of its ordering key,
-      // which may lack a handler too, so the next search is scheduled sooner. If it happened within the last
-      // `pollMs`, wake the loop for that search through `nextDueInMs`. Otherwise the search can wait for the next
-      // poll.
+      // Decide whether the loop must wake early for the next search for unhandled messages. Forwarding, ignoring or
+      // dead-lettering such a message frees the next message of its ordering key, which may lack a handler too. So if
+      // a message was resolved in one of these ways within the last `pollMs` (`resolvedAt`), wake the loop through
+      // `nextDueInMs`. Otherwise the search can wait for the next poll.
       if (now - resolvedAt > pollMs) return { pass, batch }
       return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }
     },

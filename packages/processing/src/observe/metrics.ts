@@ -35,8 +35,8 @@ export interface ProcessorMetrics {
 export type ProcessorStateGauge = 0 | 1 | 2
 
 /**
- * The most contract names that are used as attribute values. This bounds the number of series, since senders choose the
- * names of unknown contracts.
+ * The maximum number of distinct contract names in metric attributes. A sender can use any contract name, so without a
+ * limit the number of time series could grow without bound.
  */
 const maxContracts = 100
 

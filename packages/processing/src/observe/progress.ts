@@ -160,8 +160,8 @@ function createMissingKeys({
     { readonly messageId: string; readonly turnAt: number; readonly until: number }
   >()
   /**
-   * The latest retry time given to a message whose encryption key did not fit into `waiting`. That map keeps such a
-   * time (`turnAt`) for each key, but for at most `maxKeys` keys. All further keys share this variable instead.
+   * Each message whose encryption key is missing gets a retry time. `waiting` stores the latest such time (`turnAt`)
+   * per key, for up to `maxKeys` keys. This variable stores it for all other keys together.
    */
   let sharedTurnAt = 0
   const prune = (): void => {

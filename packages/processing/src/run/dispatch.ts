@@ -118,8 +118,9 @@ async function ended(
 export const notRun: DispatchOutcome = { kind: 'unavailable', delayMs: 0 }
 
 /**
- * The outcome of a dispatch that a stop has aborted. It has the same fields as `notRun`, but settle/conclude.ts
- * recognizes this object by its identity, and counts how often stops have aborted the message.
+ * The outcome of a dispatch that was aborted because the processor is stopping. It has the same fields as `notRun`,
+ * but settle/conclude.ts recognizes this object by its identity, and counts how often this has happened to the
+ * message.
  */
 export const abortedByStop: DispatchOutcome = { ...notRun }
 
@@ -149,8 +150,8 @@ export async function afterSuccess(
 }
 
 /**
- * Whether a dispatch has failed only because a stop cancelled it. That does not count as a failure, and uses no
- * attempt.
+ * Whether a dispatch has failed only because the processor cancelled it while stopping. That does not count as a
+ * failure, and uses no attempt.
  */
 export function wasStopped(work: HeldWork, outcome: DispatchOutcome): boolean {
   if (outcome.kind !== 'failed' || !work.context.stopping.aborted) return false

@@ -77,8 +77,8 @@ const exhausted: DispatchOutcome = {
 }
 
 /**
- * Creates an idle runner. `pump` takes a row from the queue, `start` takes a slot and dispatches it, and `finish` frees the slot
- * and passes the outcome to settle/conclude.ts.
+ * Creates an idle runner. A row passes through three inner functions: `pump` takes it from the queue, `start`
+ * dispatches it in a free slot, and `finish` frees the slot and passes the outcome to settle/conclude.ts.
  */
 export function createRunner(options: RunnerOptions): Runner {
   const { limits, slots, queue, concluder, clock, metrics, errorLog } = options

@@ -152,10 +152,10 @@ export function createConcluder(options: ConcluderOptions): Concluder {
   /**
    * Lets the next row of an ordering key start after `work` has succeeded. That success is not stored yet.
    *
-   * The next row starts at once if its contract is in `plainContracts`, that is, if its handler has so far always
-   * left it to the processor to store successes. Any other handler might complete its message in a transaction, and
-   * would have to keep that transaction open until the success of `work` is stored. So its row starts only after
-   * that write.
+   * The next row starts at once if its handler is known to leave the storing of outcomes to the processor
+   * (`plainContracts`). Any other handler might complete its message in its own transaction. The successes of a key
+   * are stored in order, so that transaction would have to stay open until the success of `work` is stored. Such a row
+   * therefore starts only after that write.
    */
   function continueKey(work: HeldWork): void {
     plainContracts.record(work, 'processor')
@@ -203,9 +203,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
       release(work)
       return
     }
-    // If the lease has expired only by the local clock, no other owner is known to take over, and no outcome was
-    // stored. So also call `onPersistFailed`, which lists the row in the report of a stop. The row's result is
-    // `leaseLost` in either case.
+    // A lease may have expired by the local clock without the store confirming the loss. Then perhaps nobody has taken
+    // the row over, and its outcome is not stored. So call `onPersistFailed`, which lists the row in the processor's
+    // shutdown report. The row's result is `leaseLost` in either case.
     if (work.expiredHere && !work.lostInStore) options.onPersistFailed(work)
     done(work, 'leaseLost')
   }
@@ -228,9 +228,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     releaseRestOfKey(work, 'isPostponed' in outcome ? undefined : delayMs)
   }
   /**
-   * Releases a row with a backoff that grows as if each refunded run had used an attempt. For example, the
-   * third refunded run of attempt 5 gets the backoff of attempt 7. `adjust` gets that backoff, and returns the
-   * delay to apply.
+   * Releases a row with a backoff. A release refunds the attempt, so the same attempt can run several times. The
+   * backoff still grows each time: runs 1, 2 and 3 of attempt 5 get the backoffs of attempts 5, 6 and 7. `adjust` gets
+   * that backoff, and returns the delay to apply.
    */
   function refundAfterBackoff(work: HeldWork, adjust: (backoffMs: number) => number): void {
     countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
@@ -259,7 +259,8 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     })
   }
   /**
-   * Counts a refunded run in the store, and then releases the row and the later rows of its key.
+   * Increments the message's stored count of handler runs that used no attempt, such as aborted ones. Then releases
+   * the row and the later rows of its ordering key.
    *
    * `delayAfter` computes the delay of the release from the number of such runs that the message has had. The store
    * keeps that number, so the delay keeps growing across instances and restarts.
@@ -371,11 +372,12 @@ function backoffOf({ policy }: HeldWork, attempt: number): number {
 }
 
 /**
- * Learns which contracts are plain. A contract is plain if the processor has stored a success of it, and no
- * handler has completed one of its messages in a transaction.
+ * Learns which contracts are plain, meaning that their handlers do not complete messages in a transaction. A contract
+ * counts as plain once one of its messages has succeeded, as long as none was completed in a handler's transaction.
  *
- * Only a message of a plain contract starts before the previous success of its key is stored. Any other message
- * would have to wait for that success inside its transaction, while it holds a connection and locks.
+ * To save time, a message of a plain contract may start before the success of the previous message with its ordering
+ * key is stored. Any other message would have to wait for that write inside its transaction, while it holds a
+ * connection and locks.
  */
 interface PlainContracts {
   has(work: HeldWork): boolean

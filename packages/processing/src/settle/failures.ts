@@ -30,8 +30,9 @@ import type { ProcessorMetrics } from '../observe/metrics.ts'
 /**
  * Applies `timeoutBudget` and `onError` to the failures of messages and of their steps.
  *
- * `timeoutBudget` is a token bucket that keeps an outage of a dependency from turning all messages into dead
- * letters. Giving up on a message or step takes a token, if the failure is of a category that the option names.
+ * `timeoutBudget` is a token bucket that keeps an outage of a dependency from turning all messages into dead letters.
+ * It lists the failure categories to which it applies. Giving up on a message or step after such a failure costs a
+ * token. When no token is left, the message or step is retried instead.
  */
 export interface Failures {
   /**
@@ -40,9 +41,9 @@ export interface Failures {
    */
   readonly succeeded: (work: HeldWork, step?: string) => void
   /**
-   * Called when the last attempt of a message or step has failed. Returns true if it gets an extra run, because
-   * `timeoutBudget` is used up: so many failures suggest an outage rather than a bad message. Returns false if the
-   * caller should give up on the message or step.
+   * Called when the last attempt of a message or step has failed. `timeoutBudget` limits how many messages or steps
+   * may be given up. Once that limit is reached, an outage is more likely than a bad message, so this returns true and
+   * the message or step gets an extra run. Returns false if the caller should give up on the message or step.
    */
   readonly keepsAlive: (work: HeldWork, failure: Failure, step?: string) => boolean
   /** Passes an error to `onError`, and logs a retry. */
@@ -58,8 +59,8 @@ interface FailureOptions {
   /** How many messages may be dead-lettered during a dependency outage; undefined: no limit. */
   readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
   /**
-   * The object under which the remaining tokens of `timeoutBudget` are kept. A new processor that gets the same
-   * object continues with the tokens that the earlier processor has left, instead of starting with a full budget.
+   * A key that identifies the `timeoutBudget`. Each dead letter during an outage uses up part of that budget. A new
+   * processor with the same key continues with what is left, instead of a full budget.
    */
   readonly timeoutBudgetKey?: object
   readonly classifier?: FailureClassifier

@@ -56,11 +56,9 @@ export interface DispatchPolicies {
    * True if messages must not be prefetched, because crashes could use up all attempts of a message before it has
    * ever run.
    *
-   * Each lease counts an attempt, even if the process crashes before the message starts. A message can lose only a
-   * few attempts in this way, because it then becomes a suspect, and suspects are not prefetched. The flag is true if
-   * those few are all the attempts that some handler has:
-   * - If `mostAttempts` is above 2, two lost leases make a suspect. The flag is true if any `maxAttempts` is 1 or 2.
-   * - Otherwise, one lost lease makes a suspect. The flag is true if any `maxAttempts` is 1.
+   * Each lease counts an attempt, even if the process crashes before the message starts. After N such lost leases, the
+   * message becomes a suspect, and is no longer prefetched. So the flag is true if any handler has a `maxAttempts` of
+   * N or less. N is 2, or 1 if `mostAttempts` is at most 2.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */

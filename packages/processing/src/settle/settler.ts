@@ -189,8 +189,8 @@ function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void
   for (const entry of entries) {
     const { work, outcome, onAnswer } = entry
     // Report `failed` without a write if the previous row's outcome could not be stored, or if this row is already
-    // `done`. A row is `done` before the store has responded only if the processor has stopped and abandoned it. In
-    // that case the previous row of its key was abandoned too, so storing this outcome could break key order.
+    // `done`. Here, `done` means that the processor abandoned the row when it stopped. The previous row of its key was
+    // abandoned too, so storing this outcome could break key order.
     if (work.mayStore === 'never' || work.stage === 'done') onAnswer(work, outcome, 'failed')
     else if (work.mayStore === 'now' || admitted.has(work.predecessor)) admitted.add(work)
     else
@@ -237,8 +237,8 @@ function byDelay(entries: readonly Releasing[]): ReadonlyMap<number | undefined,
 }
 
 /**
- * Batches all entries added since the last statement into the next one, so that each waits at most one round trip to be
- * sent.
+ * Writes entries to the store in batches. Entries that are added while a statement is running are sent together in the
+ * next statement, so an entry waits at most one round trip to be sent.
  */
 interface GroupCommit<T> {
   add(entry: T): void

@@ -27,10 +27,9 @@ export interface MessageHandler<T, TTransaction = unknown> {
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions
   /**
-   * `false` makes `maxAttempts` a strict limit: the message becomes a dead letter after its last attempt, even if a
-   * dependency is down. If this is not set, the processor's option of the same name applies. That option limits how
-   * many messages become dead letters during the outage of a dependency, and keeps retrying the others beyond
-   * `maxAttempts`. Inbox only.
+   * During an outage of a dependency, the processor's `timeoutBudget` limits how many messages become dead letters,
+   * and retries the rest beyond `maxAttempts`. Set `false` to turn that off for this handler, so that `maxAttempts` is
+   * a strict limit. Inbox only.
    * @defaultValue the processor's
    */
   readonly timeoutBudget?: false

@@ -40,8 +40,9 @@ export type SendMessage<TTransaction> = <T, TInput = T, TContract extends Messag
 ) => Promise<SendReceipt>
 
 /**
- * The part of a handler's context that a bus adds; other processors and consumers do not have it. Messages inherit the
- * handler's transaction, tenant and correlation id, and have the same id on each attempt.
+ * The part of a handler's context that a bus adds. Standalone processors and consumers do not have it. A message sent
+ * through these methods inherits the handler's transaction, tenant and correlation id, and keeps its id when the
+ * handler is retried.
  */
 export interface BusContext<TTransaction = unknown> extends Timers<TTransaction> {
   /** Sends a command or job to its one receiver. */

@@ -23,9 +23,9 @@ interface TimerCallMarks {
   /**
    * True if the call is made in the transaction that completes the handled message.
    *
-   * The store records the id of each call. After a `postpone`, it must delete these records, so that the calls take
-   * effect again in the next run. {@link timerCallsOf} lists the ids to delete. A call with this flag is not listed,
-   * because the `postpone` rolls its transaction back, which already removes the record.
+   * The store records each call's id, and ignores a later call with that id. If the handler postpones its message, its
+   * calls must take effect again in the next run. So the store then deletes the ids that {@link timerCallsOf} lists. A
+   * call with this flag is not listed, because postponing rolls back its transaction, and its record with it.
    */
   readonly commitsOnce?: boolean
 }
@@ -38,15 +38,16 @@ interface TimerCallMarks {
  * depend on the payload or the due time.
  *
  * There are three special cases:
- * - A request for a unique or debounced job gets an id only if it has a `sendKey`. Otherwise a new request could be
- *   mistaken for a repeated one, and be lost.
+ * - `schedule` can also request a unique or debounced job. Such a call gets an id only if it has a `sendKey`.
+ *   Otherwise a new request could be mistaken for a repeated one, and be lost.
  * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
- *   to set the timer again. So for a `cancel`, `undoes` lists the ids of the handler's calls of `schedule`, and the
- *   store deletes its records of those ids.
- * - Once an attempt has set and then cancelled a timer, its later calls for that timer get no id. A retry cancels the
- *   timer again, so it must also repeat the later calls, or a timer that they had set would be lost. The same applies
- *   after `schedule` has requested a unique or debounced job without a `sendKey`, because a retry repeats that
- *   request too.
+ *   to set the timer again. So for a `cancel`, the returned `undoes` lists the ids of the handler's calls of
+ *   `schedule`, and the store deletes its records of those ids.
+ * - Once an attempt has set and then cancelled a timer, its later calls for that timer get no id. Suppose that a
+ *   handler sets a timer, cancels it, and sets it again. The cancel deletes the record of the first call, so a retry
+ *   sets and cancels the timer anew. If the third call were then ignored as a repeat, the timer would be lost. The
+ *   same applies after `schedule` has requested a unique or debounced job without a `sendKey`, because a retry repeats
+ *   that request too.
  */
 export function nextTimerCall(
   from: HandlerIdentity,
@@ -71,9 +72,9 @@ export function nextTimerCall(
     if (sent.has(nameOf('schedule'))) sent.set(nameOf('anew'), 1)
   }
   if (sent.has(nameOf('anew'))) return { undoes }
-  // Numbers the call, and derives an id from that number. A call with a `sendKey`, or for a unique or debounced job,
-  // does not use this id, but is still counted. So the later calls keep their numbers if, for example, a release adds
-  // a `sendKey` to this call between two attempts. Their ids then still match the ids that the store has recorded.
+  // Give each call a number, and derive from it the id by which the store recognizes a repeat. Count even the calls
+  // that do not use this id (those with a `sendKey`, or for a unique or debounced job). Otherwise a deployment that
+  // adds a `sendKey` between two attempts would change the ids of the later calls.
   const callId = nextNumberedId(from, nameOf(kind), transaction, (index) => idOf(kind, index))
   if (sendKey !== undefined) {
     const what = `keyed ${kind === 'cancel' ? kind : (triggers ?? 'timer')} ${sendKey}`

@@ -16,11 +16,11 @@ export interface ScopedTransaction<TValue> {
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that callers pass as the option `transaction` of a write. Set it so that a handler gets the same
-   * message id again when it repeats a write that was rolled back.
+   * The object that callers pass as the option `transaction` of a write. With `handle` set, a handler that repeats a
+   * rolled-back write gets the same message id again.
    *
-   * The id is derived from a number, which counts the handler's writes. If `handle` is set, a rollback frees the
-   * numbers of the writes that it has undone, and the repeated writes reuse those numbers.
+   * This works because a handler's writes are numbered, and each message id is derived from the number of its write. A
+   * rollback frees the numbers of the undone writes, and the repeated writes reuse them.
    */
   readonly handle?: unknown
 }
@@ -30,13 +30,13 @@ export interface TransactionScope<TValue> {
   /** Runs the work of a transaction. */
   run<T>(transaction: ScopedTransaction<TValue>, work: () => T): Promise<Awaited<T>>
   /**
-   * Returns the `value` that was passed to `run` for the transaction around the calling code. Returns undefined if
-   * there is no such transaction, or if its `work` function has ended.
+   * Returns `transaction.value` of the `run` call that the calling code is inside. Returns undefined if there is no
+   * such call, or if its `work` function has ended.
    */
   current(): TValue | undefined
   /**
-   * Returns the `value` that was passed to `run` for the transaction that started the calling code. Unlike `current`,
-   * it does so even after that transaction has ended.
+   * Returns the `value` field of the transaction that started the calling code. Unlike `current`, it does so even
+   * after that transaction has ended.
    */
   origin(): TValue | undefined
   /** Whether the transaction that started the calling code, or a transaction around it, has rolled back. */
@@ -44,7 +44,7 @@ export interface TransactionScope<TValue> {
   /** Calls `undo` if the transaction that started the calling code, or a transaction around it, rolls back. */
   readonly onRollback: (undo: () => void) => void
   /**
-   * Calls `write` with the `value` that was passed to `run` for the surrounding transaction.
+   * Calls `write` with the `value` field of the surrounding transaction.
    * - While the `work` function of that transaction is running, `write` is called at once.
    * - If `work` has returned but the transaction has not ended yet, this first waits for the outcome.
    * - After a commit, or if there is no surrounding transaction, `write` gets `undefined`.
@@ -82,11 +82,11 @@ const refusalMs = 60_000
 const scopes = processWide('transactionScopes', () => ({ exist: false }))
 
 /**
- * Whether {@link createTransactionScope} has been called in this process. If it has, there is code that can read the
- * outcomes that are passed to {@link announceCommit}.
+ * Whether {@link createTransactionScope} has been called in this process. If it has, some scope may need to learn from
+ * {@link announceCommit} whether a transaction has committed.
  *
- * A process can also contain a second, older copy of `@litebus/core`. A scope from version 1.1 or earlier does not
- * count here, because it does not read those outcomes.
+ * A process may also have loaded an older copy of `@litebus/core` (1.1 or earlier). Scopes created by that copy do not
+ * count, because they ignore `announceCommit`.
  */
 export function hasTransactionScope(): boolean {
   return scopes.exist

@@ -48,15 +48,16 @@ type LiteralHint<TReturned> =
   | { readonly [key: string]: MemberHint<TReturned> }
 
 /**
- * The type of a property or array element within {@link LiteralHint}. It keeps `LiteralHint` from becoming the
- * inferred return type of a generic call in a handler's result.
+ * The type of a property or array element within {@link LiteralHint}.
  *
- * For example, in `{ row: await load() }`, the compiler infers the return type of a generic `load` from the type that
- * it expects for `row`. So this type resolves to `any` for every actual `TReturned`.
+ * If a handler returns `{ row: await load() }`, the compiler infers the result of a generic `load` from the type that
+ * it expects for `row`. If that type were `LiteralHint`, the result of `load` would wrongly get it too. To prevent
+ * this, `MemberHint` resolves to `any` once `TReturned` is known.
  */
 // The second branch is never selected, but it keeps nested literals such as `{ state: 'paid' }` from being widened.
 // While `TReturned` is unresolved, the compiler takes the expected type from both branches. It skips a branch that is
-// `any`, which leaves `LiteralHint`. With `unknown`, it would form `unknown | LiteralHint`, which is just `unknown`.
+// `any`, which leaves `LiteralHint`. If the first branch were `unknown` instead of `any`, the compiler would form
+// `unknown | LiteralHint`, which is just `unknown`.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 
@@ -68,9 +69,9 @@ export type JobReturn<TReturned> =
   TReturned | RetryResult | RejectResult | Promise<TReturned | RetryResult | RejectResult>
 
 /**
- * Declares a contract whose handler can return a result and report progress, and whose messages `jobOf` can follow and
- * cancel. The types come from `schema` and `result`, or from the type arguments. Without a schema, the payload
- * can be `void`: it is sent as `undefined`, and stored as `null`.
+ * Declares a job contract. Its handler can return a result and report progress. Use `jobOf` to watch the status of
+ * such a job, or to cancel it. The types come from `schema` and `result`, or from the type arguments. Without a
+ * schema, the payload can be `void`: it is sent as `undefined`, and stored as `null`.
  *
  * @throws ArgumentError as `defineContract` does.
  *

@@ -49,9 +49,11 @@ export interface StepAttempts {
    */
   decide(attempt: FailedAttempt): AttemptDecision
   /**
-   * Records that a step has succeeded, which refills the `timeoutBudget` of that step.
-   * @defaultValue none: a processor of an older version lacks this method. It has one budget for all handlers and
-   * steps, and the success of a step does not refill that budget.
+   * Records that a step has succeeded, which refills the step's `timeoutBudget`. That budget limits how often the step
+   * may fail for good during an outage.
+   *
+   * Optional, because older processors lack this method. Those processors share one budget among all handlers and
+   * steps, and do not refill it when a step succeeds.
    */
   succeeded?(step: string): void
   /** With true, starts the handler's timeout again from zero. With false, suspends that timeout. */

@@ -76,20 +76,20 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // A row's id and idempotency key are derived from its lineage, which is the name of its handler's original group.
-  // If the lineage stays the same, `copyForGroup` would derive the id and key of the old row again. The old row has
-  // to keep both, so that a repeated send is still recognized as a duplicate. The new row therefore gets a different
-  // id, and no idempotency key.
+  // The message moves to another group by getting a new row there. A row's id and idempotency key are derived from its
+  // lineage, the name of its handler's original group. So with an unchanged lineage, the new row would collide with
+  // the old `row`. The old row must keep its id and key to detect repeated sends, so the new row gets another id and
+  // no key.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message, and the store should then recognize the new row as
   // a duplicate. So derive the new row as a send does, from the id and idempotency key with which the message was
   // sent.
   //
-  // That id becomes `messageId`. In the default lineage, it is the old row's own id from before any move
-  // (`originalId`). In another lineage, `originalId` was derived from the sent id, which the row normally keeps in
-  // `sourceId`. If `sourceId` does not yield `originalId`, the sent id is unknown, and a substitute is derived from
-  // `id`.
+  // `messageId` is the id that the sender used:
+  // - If the old row's lineage (`from`) is the default group, the sender's id is `originalId`.
+  // - Otherwise it is normally `sourceId`. To verify this, derive a row id from `sourceId`, and compare it with
+  //   `originalId`. If they differ, the sender's id is lost, so derive a substitute from `id`.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)

@@ -116,9 +116,8 @@ export interface MessageMetadata {
   /** In the outbox: MIME type of the body, where its contract has a serializer of its own. */
   readonly contentType?: string
   /**
-   * In the inbox: the group name from which the id of the row was derived. If the handler has moved between groups,
-   * this is the name of its original group (the `lineage` of its subscription). Absent if the row is in that
-   * original group.
+   * In the inbox: the handler's original group (the `lineage` of its subscription). Set only if the handler has moved
+   * to another group. Row ids are derived from a group name, and this name is still used for them after the move.
    */
   readonly lineage?: string
   /**

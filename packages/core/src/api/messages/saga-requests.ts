@@ -81,8 +81,8 @@ export function findRequest(text: string, scope: string): SagaRequest | undefine
 }
 
 /**
- * Returns the saga instance that has caused a message, if the message's ordering key is the business key of that
- * instance. Otherwise returns undefined. The instance may belong to another service.
+ * Checks whether a message's ordering key is the business key of the saga instance that caused the message. If so,
+ * returns that instance, which may belong to another service. Otherwise returns undefined.
  */
 export function keyOwnerOf({
   sagaInstance,

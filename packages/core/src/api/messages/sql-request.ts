@@ -10,12 +10,13 @@ export const sqlRequests: {
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
 /**
- * The names of two records that serve to warn about calls of the SQL function `enqueue` that omit the contract
- * version. For such a call, `enqueue` reads the `version` record, and raises a warning if the version is above 1. The
- * `omittedVersion` record lets operators see that such a call has happened.
+ * The names of two records that help to detect a missing contract version in calls of the SQL function `enqueue`.
  *
- * A service keeps these records in its storage, for each contract in its option `fromSql`. Both hold the current
- * version of the contract, and both have the key `sqlRequests.prefix` plus the contract name.
+ * For each contract in its option `fromSql`, a service stores the current version in a `version` record. If a call
+ * omits the version and the stored one is above 1, `enqueue` raises a warning. An `omittedVersion` record then shows
+ * operators that this has happened.
+ *
+ * Both records hold the contract's current version, under the key `sqlRequests.prefix` plus the contract name.
  */
 export const sqlRequestFacts: {
   /** Recorded at each start of the service. */

@@ -122,13 +122,12 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts the body of a message, which must already have its id. `wait` says how long to wait for the tenant's
-   * key.
+   * Encrypts the body of a message, which must already have its id. `wait` selects how long to wait for the tenant's
+   * key, and whether a substitute key may be used. With `'full'`, there is no substitute.
    *
-   * Pass `'brief'` for a message that was received from a broker. Such a message has to be stored even if the key
-   * provider lacks the tenant's key, or has been failing to return it for ten seconds. In those two cases,
-   * `'brief'` makes this method encrypt the body with a substitute key. The substitute is derived from the key that
-   * the option `identityKey` names.
+   * With `'brief'`, a substitute is used if the key provider lacks the tenant's key, or has been failing to return it
+   * for ten seconds. Pass `'brief'` for a message from a broker, which has to be stored regardless. The substitute is
+   * derived from the key that the option `identityKey` names.
    */
   encryptMessage(message: NewMessage, wait: KeyWait): NewMessage | Promise<NewMessage> {
     let fetching = this.keyFor(message.tenantId, wait)
@@ -146,9 +145,9 @@ export class Cipher implements EncryptionOptions {
   }
 
   /**
-   * Encrypts a corrected body with the same key as the stored body. The id of a follow-up includes a hash that is
-   * computed with this key. With another key, follow-ups that the handler has already sent would get new ids in its
-   * next attempt, and would be stored twice.
+   * Encrypts a corrected body with the encryption key of the stored body. After the correction, the handler runs again
+   * and may repeat its sends. The ids of those messages are derived with this key, so with another key they would not
+   * be recognized as duplicates.
    */
   async encryptLike(stored: MessageContent, body: Uint8Array): Promise<Uint8Array> {
     if (!isEncrypted(payloadOf(stored))) return body

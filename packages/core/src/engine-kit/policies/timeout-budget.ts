@@ -36,8 +36,9 @@ export interface TimeoutBudget {
 }
 
 /**
- * Creates a budget that starts with `max` tokens, so a few messages that always fail can become dead letters
- * at once. With the defaults, an outage causes 10 dead letters, and then one more every 5 minutes.
+ * Creates a budget of `max` tokens. A message that keeps timing out needs a token to become a dead letter. The budget
+ * starts full, so the first few such messages need not wait. With the defaults, an outage that makes all messages time
+ * out causes 10 dead letters, and then one more every 5 minutes.
  */
 export function createTimeoutBudget(
   options: Required<TimeoutBudgetOptions>,

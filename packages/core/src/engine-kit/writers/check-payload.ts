@@ -154,8 +154,9 @@ function deserialize({ serializer = jsonSerializer }: MessageContract<unknown>, 
 }
 
 /**
- * True if the schema has rejected the message. False for other errors, which do not show that the receiver will
- * fail: for example, a sender may lack the key to decrypt its own messages.
+ * True if `error` means that the schema has rejected the message. A sender decodes its own message to check that the
+ * receiver will accept it. Other errors say nothing about the receiver: for example, the sender may lack a decryption
+ * key that the receiver has.
  */
 function isRejection(error: unknown): error is PayloadError {
   return error instanceof PayloadError && error.deliveryFault?.part === 'schema'

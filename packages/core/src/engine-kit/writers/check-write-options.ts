@@ -75,8 +75,8 @@ function assertObject(axis: string, value: unknown, expected: string): void {
 }
 
 /**
- * Rejects an invalid batch, and options placed directly on a batch item. Without this check, such options
- * would be ignored, even a transaction.
+ * Throws if the batch is invalid, or if an item has an option beside `message` instead of inside `options`. Without
+ * this check, such an option would be ignored silently, even if it is `transaction`.
  *
  * @throws OptionsError naming the first fault.
  */
@@ -100,8 +100,9 @@ function assertItemShape(axis: string, item: WriteItem): void {
 }
 
 /**
- * Rejects unknown options, and `undefined` for an option that decides where or how a message is written. With an
- * undefined transaction, the write would commit on its own and survive a rollback of the caller's work.
+ * Rejects unknown options. Also rejects the value `undefined` for options that decide where or how a message is
+ * written. With an undefined transaction, the write would commit on its own and survive a rollback of the caller's
+ * work.
  *
  * @throws OptionsError naming every fault.
  */
@@ -284,8 +285,9 @@ export function warnOfOptions({ contract, options = {} }: WriteItem, warn: WarnO
  * Warns that a handler's follow-up was not stored, because an earlier run of the handler has sent an equal payload.
  * Without a `sendKey` or an explicit id, LiteBus takes such a follow-up for a repeat.
  *
- * That is correct if the handler has started over. But if the handler has resumed at a checkpoint, the equal
- * payload may be a new message, which is then lost. LiteBus cannot tell the two cases apart.
+ * That is correct if the handler has started over. But a handler may save its own progress, such as a row number, and
+ * continue from there in a retry. An equal payload may then be a new message, which is lost. LiteBus cannot tell the
+ * two cases apart.
  */
 export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'message'>, warn: WarnOnce): void {
   const { from, sendKey, messageId, idempotency } = options

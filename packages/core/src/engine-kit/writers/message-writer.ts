@@ -49,14 +49,16 @@ export interface WriterOptions<TTransaction> {
   /** Contracts that may be written. */
   readonly contracts: readonly MessageContract<unknown>[]
   /**
-   * Whether a write with `bodyIsValidated` may name a contract that is not in `contracts`. An ingress with
-   * `storeEverything` needs this.
+   * Whether a write may name a contract that is not in `contracts`. This applies only to writes of an already
+   * serialized body, with the write option `bodyIsValidated`. An ingress needs this to store deliveries of any
+   * contract (its option `storeEverything`).
    * @defaultValue false
    */
   readonly allowUnknownContracts?: boolean
   /**
-   * The handler group in which the writer stores its messages. Each row has the id of its message, whereas the rows
-   * for `groupsOf` can get derived ids.
+   * The handler group in which the writer stores its messages. With this option, a message is stored as one row that
+   * keeps the message's id. With the alternative option `groupsOf`, a row's id may be derived from the message id and
+   * a group name.
    * @defaultValue the default group
    */
   readonly group?: string
@@ -271,8 +273,9 @@ function withGroups<TTransaction>(
 type Appender<TTransaction> = Required<Omit<MessageAppender<TTransaction>, 'ownsTransaction'>>
 
 /**
- * Wraps a store so that one append writes all rows of each message, and returns one result per message. If
- * `refresh` returns a promise, `rowsOf` is called only after that promise has resolved.
+ * Wraps a store so that each message is written as one row per handler group (`rowsOf`). One append writes all these
+ * rows, and returns one result per message. `refresh` reloads the list of groups, and finishes before `rowsOf` is
+ * called.
  */
 function fanOut<TTransaction>(
   store: Appender<TTransaction>,
@@ -313,9 +316,9 @@ function resultsOf(
 }
 
 /**
- * Adds the transaction to the options of a message that a handler sends, because `idOfSend` needs it. If a handler
- * sends the same message twice, `idOfSend` derives different ids by numbering the sends. But if the transaction of
- * the first send has rolled back, the second send reuses that number, and so gets the same id.
+ * Adds the transaction to the options of a message that a handler sends, so that `idOfSend` can detect a rollback.
+ * `idOfSend` numbers a handler's identical sends to give them different ids. A send that was rolled back must not
+ * count, because repeating it should give the same id.
  */
 function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
   if (transaction === undefined || item.options?.from === undefined) return item

@@ -73,8 +73,8 @@ const limitShape: OptionShape<TenantLimit> = {
 }
 
 /**
- * The most tenants with their own limits. The number is small because every lease call validates and sends all
- * overrides.
+ * The maximum number of tenants that may have their own limits in `overrides`. It is small because every lease call
+ * validates and sends all these limits.
  */
 const maxOverrides = 100
 
@@ -208,7 +208,7 @@ export function hasGroupLimit(options: Pick<ProcessorLimits, 'globalConcurrency'
   return options.globalConcurrency !== undefined || options.rateLimit !== undefined
 }
 
-/** The most messages that a rate limit allows at once, which is the capacity of its token bucket. */
+/** How many messages a rate limit allows at once, which is the capacity of its token bucket. */
 export function burstOf({ max, perMs, burst }: RateLimit): number {
   return burst ?? Math.min(max, Math.ceil((max * defaultBurstMs) / perMs))
 }

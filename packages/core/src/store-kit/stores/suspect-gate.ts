@@ -103,12 +103,13 @@ export class SuspectGate {
    */
   readonly #claims = new Map<string, number | undefined>()
   /**
-   * The processors that may have ordinary messages waiting, because the gate has refused their lease calls since it
-   * last closed. Each closing starts with an empty set. A processor is removed when one of its calls finds no
-   * ordinary message.
+   * The processors that may have ordinary messages waiting. The gate closes to ordinary messages so that a suspect can
+   * run alone. It empties this set when it closes, and then adds each processor whose lease call it refuses. A
+   * processor is removed when one of its calls finds no ordinary message.
    *
-   * While the set has members, reopening the gate calls `onChange`, so that they try again, and the turn of ordinary
-   * messages does not end early.
+   * While the set has members:
+   * - Reopening the gate calls `onChange`, to wake those processors.
+   * - The period reserved for ordinary messages (`#openUntilMs`) is not cut short.
    */
   readonly #refused = new Set<string>()
   readonly #held: Readonly<Record<Axis, Map<string, Held>>> = { inbox: new Map(), outbox: new Map() }

@@ -15,9 +15,8 @@ import { processWide } from '../process/process-wide.ts'
  */
 export interface Absence {
   /**
-   * Returns true if this component should log the error. For an outage at startup, a result of true also records the
-   * cause as reported. For the next minute, the method then returns false for that cause in every component that is
-   * still starting.
+   * Returns true if this component should log the error. During an outage at startup, only the first caller gets true.
+   * For the next minute, every component that is still starting gets false for the same kind of error.
    */
   isNews(error: unknown): boolean
   /**

@@ -69,8 +69,8 @@ export const portRules: {
 })
 
 /**
- * Builds rules of optional options. The parameter `value` is the option's default. Pass `undefined` if the option
- * has no default, or if its default is added with `derived`.
+ * Builders of validation rules for options that may be omitted. The parameter `value` is the option's default. Pass
+ * `undefined` if there is none, or if `optional.derived` computes it from other options.
  */
 export const optional: {
   /** An integer within a range. */
@@ -89,7 +89,7 @@ export const optional: {
   readonly kind: (kind: OptionKind, value: unknown) => DefaultedRule
   /** Adds a default that is computed from the other options. */
   readonly derived: (rule: DefaultedRule, derive: (options: never) => unknown) => DefaultedRule
-  /** Makes `null` select the default too, as it may in configuration from JSON. */
+  /** Makes `null` select the default too, because JSON configuration may use `null` for an unset option. */
   readonly nullable: (rule: DefaultedRule) => DefaultedRule
   /** Adds a custom check. The function `check` composes its own error messages, and adds them to `checks.faults`. */
   readonly checked: (rule: DefaultedRule, check: NonNullable<DefaultedRule['check']>) => DefaultedRule

@@ -133,8 +133,8 @@ export function resolveGroup<T extends object>(
 }
 
 /**
- * The rule of an option that is a group of options with the given shape. `value` is its default. The rule only checks
- * the members; {@link withDefaults} fills in their defaults.
+ * Creates the validation rule for an option whose value is a nested options object, described by `shape`. `value` is
+ * the default for the whole object. The rule only checks the members; {@link withDefaults} fills in their defaults.
  */
 export function groupRule<T extends object>(shape: OptionShape<T>, value?: T): DefaultedRule {
   return optional.checked(optional.kind('object?', value), (checks, name, given: T) =>

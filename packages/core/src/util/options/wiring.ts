@@ -11,8 +11,8 @@ export interface Wiring extends ProcessorWiring {
    */
   readonly isTooLateFor?: (contractName: string) => boolean
   /**
-   * On a relay's option `control`, from which the relay learns what operators have paused: returns true if the latest
-   * attempt to read the paused contracts succeeded.
+   * Returns true if the latest read of the paused contracts succeeded. This function is attached to a relay's
+   * `control` option, the object that tells the relay what operators have paused.
    */
   readonly readsPauses?: () => boolean
   /**
@@ -58,8 +58,8 @@ export interface ProcessorWiring {
    */
   readonly sharedPolling?: object
   /**
-   * A new processor takes over the remaining `timeoutBudget` of an earlier processor with the same object, instead
-   * of starting with a full budget.
+   * An object that serves as a key. If a new processor is given the same key as an earlier one, it continues with what
+   * is left of that processor's `timeoutBudget`, instead of a full budget.
    */
   readonly timeoutBudgetKey?: object
   /**
