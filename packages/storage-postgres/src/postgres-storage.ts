@@ -108,9 +108,9 @@ export interface PostgresStorage extends AsyncDisposable {
 }
 
 /**
- * Declares `BusStorage.savepoint` outside {@link PostgresStorage}. `postgresStorage` returns
- * `Required<PostgresStorage>`, so even an optional member would be required there. Test doubles that
- * applications have written for that type would then no longer compile.
+ * `BusStorage.savepoint` has its own interface. If it were in {@link PostgresStorage}, even as an optional member,
+ * the factory's return type `Required<PostgresStorage>` would make it mandatory. Applications' test doubles of that
+ * type would then no longer compile.
  */
 interface Savepoints {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
@@ -141,8 +141,8 @@ export function postgresStorage(options: PostgresStorageOptions): Required<Postg
  */
 export interface Placement {
   /**
-   * Maps the ordinary names of the store's tables, sequences and deferred triggers to the names that they have in
-   * this movable store. Those names are the same on every server.
+   * Maps the default name of each table, sequence and deferred trigger to its name in this movable store. The mapped
+   * name does not change when the tables move to another server.
    */
   readonly relocations: Relocations
   /** Creates a client for the server that currently has the tables. The client ends when the tables move. */
@@ -160,8 +160,8 @@ export function movableStorage(
 }
 
 /**
- * Builds a storage. `hasChosenNames` tells whether the application has chosen the schema or the table prefix,
- * in which case a named service keeps those names.
+ * Builds a storage. By default, a service gets a schema that is named after it. `hasChosenNames` is true if the
+ * application has set the schema or the table prefix itself; these are then used unchanged.
  */
 function openStorage(
   resolved: ResolvedOptions & { readonly ownsPool?: boolean },
@@ -418,8 +418,8 @@ function openStorage(
       },
       async record() {
         await current.inbox.probe().catch((error: unknown) => {
-          // The error becomes an `OptionsError`, so that the start fails. On a `StoreUnavailableError`, the
-          // start would wait and retry.
+          // An `UnboundPartitionError` is a `StoreUnavailableError`, so `start` would wait and retry. It is converted
+          // to an `OptionsError`, so that `start` fails instead.
           throw error instanceof UnboundPartitionError ? new OptionsError('bus', [error.message]) : error
         })
         await recordOwner(database, current === own ? ownNames : names, profile.service)

@@ -26,9 +26,9 @@ export interface AppendCall {
 }
 
 /**
- * Builds placeholders with casts, such as `$1::uuid, $2::integer`. The casts are needed if the statement runs
- * through a library such as postgres.js. `library-client.ts` then rewrites `$1::uuid` to `$1::text::uuid`, so that
- * the library sends the value as text instead of formatting it again.
+ * Builds placeholders with casts, such as `$1::uuid, $2::integer`. The values are already formatted as text, but a
+ * library such as postgres.js would format them a second time by type. To prevent that, `library-client.ts` rewrites
+ * `$1::uuid` to `$1::text::uuid`, so every placeholder needs a cast.
  */
 const parametersOf = (types: readonly string[]): string =>
   types.map((type, index) => `$${String(index + 1)}::${type}`).join(', ')

@@ -1,5 +1,6 @@
 /*
- * Where a send is written. A message becomes one row in the table `message` and one in `queue`, of the inbox or outbox.
+ * This file stores sent messages. The inbox and the outbox each have the tables `message` and `queue`, and a message
+ * gets one row in both tables.
  *
  * 1. `appendInCallersTransaction` writes on the caller's client, so the message commits or rolls back with the caller's
  *    other writes. Without a transaction, `appendInOwnTransaction` writes on a pooled connection, and commits.
@@ -179,9 +180,9 @@ function wakeProcessors(
     // sends no notification for a delayed message.
     // - If the message is committed, `raise` causes that poll now, even if another process normally polls for this
     //   group.
-    // - Otherwise a poll could not see it yet. The open transaction may be a handler's, which commits when the
-    //   handler succeeds. So `usesDelays` and `rowLeftBehind` cause a poll when a running message of the group
-    //   succeeds.
+    // - If it is not committed, a poll cannot see it yet. The sender may be a handler of this group, whose
+    //   transaction commits when it succeeds. So `usesDelays` and `rowLeftBehind` request a poll after the success of
+    //   a running message of the group. For other senders, a later poll finds the message.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true

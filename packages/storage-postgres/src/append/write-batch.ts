@@ -94,7 +94,7 @@ export async function writeBatch(
   return results.filter((result) => result !== undefined)
 }
 
-/** Inserts the messages at these indexes, or resolves them as duplicates. */
+/** Inserts the messages at these indexes, or records them as duplicates. */
 async function writePart(progress: Progress, indexes: readonly number[]): Promise<void> {
   const { context, messages, results, written } = progress
   let open = indexes
@@ -103,11 +103,11 @@ async function writePart(progress: Progress, indexes: readonly number[]): Promis
     written.add(await insert(progress, firstOfEachIdentity(messages, open)))
     open = open.filter((index) => results[index] === undefined)
     if (open.length > 0) open = await resolveTaken(progress, open)
-    // `open` now has the messages that were neither inserted nor found by the lookup, so their ids and keys are
-    // free. After the first iteration that can be normal: a message may have been left out for sharing an id or key
-    // with an earlier one in the batch, or retention may just have deleted the conflicting row. If it happens
-    // again, the sequence may be behind its table, because the insert also skips a message whose sequence number is
-    // already in use. This checks for that fault.
+    // `open` now has the messages that were not inserted, although `resolveTaken` found no conflicting row. In the
+    // first round that can be normal: a message may have been left out for sharing an id or key with an earlier one
+    // in the batch, or retention may just have deleted the conflicting row. In a later round, check whether the
+    // PostgreSQL sequence is handing out numbers that are already in the table, which also makes the insert skip a
+    // message.
     if (open.length > 0 && round > 1) await refuseSequenceBehind(context.run, [context.axis])
     roundsWithoutProgress = open.length < before ? 0 : roundsWithoutProgress + 1
     if (roundsWithoutProgress === maxRoundsWithoutProgress) {
@@ -145,15 +145,16 @@ function independentParts(messages: readonly NewMessage[]): readonly (readonly n
 }
 
 /**
- * An append inserts its messages, looks up those that were skipped as taken, and repeats both steps for those
- * that the lookup did not find. It fails after this many such rounds in a row that resolve no message.
- * Retention may delete a conflicting row between the insert and the lookup, but not again and again.
+ * An append fails after this many rounds in a row without progress. In a round, it inserts its messages. If an id or
+ * idempotency key already exists, it looks up the existing row. If retention has just deleted that row, another round
+ * is needed, but that does not happen again and again.
  */
 const maxRoundsWithoutProgress = 10
 
 /**
  * Thrown if messages could be neither inserted nor found. The messages are not at fault, so this is a
- * `StoreUnavailableError`, for which an ingress keeps the deliveries instead of discarding them.
+ * `StoreUnavailableError`. On that error, an ingress holds its deliveries and tries again, instead of discarding
+ * them.
  */
 class HiddenConflictError extends StoreUnavailableError {}
 
@@ -223,8 +224,9 @@ async function insert(progress: Progress, indexes: readonly number[]): Promise<s
  * Continues an insert that could not lock the id or key of some messages, because other transactions hold those
  * locks. Each such message is looked up:
  *
- * - If it is stored already, the other transaction is only sending a duplicate, which takes the same lock. The
- *   message is resolved against the stored one, and the rest of the batch is inserted.
+ * - If it is stored already, the other transaction is only sending another duplicate (duplicates take the lock too).
+ *   The message is compared with the stored one. A conflict throws; a duplicate is recorded in `results`, and the
+ *   rest of the batch is inserted.
  * - If it is not stored, the other transaction may be writing it right now, so this throws
  *   `DuplicateInFlightError`.
  *
@@ -241,9 +243,9 @@ async function insertUnlocked(
   const locked = new Set(
     lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
-  // The lookup covers every message that needs a lock (`locking`), and not only those whose lock was held by
-  // another transaction (`locked`). This removes all stored duplicates from the batch at once. A duplicate that
-  // stayed in the batch could make the repeated insert below fail on a lock again.
+  // The insert has failed because other transactions held the locks of some messages (`locked`). Before retrying,
+  // look for stored duplicates among all messages that need a lock (`locking`), and drop them from the batch. Any
+  // duplicate that stayed could make the retry fail on a lock too.
   const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = indexes.filter((index) => results[index] === undefined)
@@ -340,9 +342,9 @@ const writersOfStores = new WeakMap<AxisNames, Map<string, UndoableWrites>>()
 let started = 0
 
 /**
- * Tracks the rows that an append has inserted, and will delete again if the rest of its batch is refused. A
- * concurrent append in the same transaction sees these rows, and must not report its own messages as
- * duplicates of these rows.
+ * Tracks the rows that an unfinished append has inserted. The append deletes them again if the rest of its batch is
+ * refused. A concurrent append in the same transaction can see these rows, but must not report its messages as their
+ * duplicates while the rows may still disappear.
  */
 class UndoableWrites {
   /** The ids that were inserted. */

@@ -231,11 +231,10 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // A chained commit also begins the next transaction on this connection. It is not used if the handler
-          // has sent a statement after its own end (`hasLateStatement`), for example from a send that it did
-          // not await. The store repeats such a send if this transaction has committed. It finds that out with
-          // a query on this connection after the commit, and that query must not run inside the next handler's
-          // transaction.
+          // A chained commit also begins the next transaction on this connection. Do not chain if a statement was
+          // refused because the handler had already ended (`hasLateStatement`), as with a send that was not awaited.
+          // The store retries such a send once a query on this connection has confirmed the commit. That query must
+          // not run inside the next handler's transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans
@@ -271,8 +270,8 @@ export function createDatabase(source: ConnectionSource): Database {
             signal?.removeEventListener('abort', onAbort)
           })
       }
-      // A permit is the right to occupy one connection of the pool. The permit is released once the caller
-      // stops waiting, even if the work never ends.
+      // A permit is the right to occupy one connection of the pool. The permit is released as soon as the caller
+      // stops waiting for `work`, for example after an abort, even if `work` never ends.
       const withPermit = async (limitMs: number): ReturnType<typeof work> => {
         const permit = await budget.forTransaction(shareOf(group), { ...permitWaitLimit, limitMs })
         if (permit === undefined) {

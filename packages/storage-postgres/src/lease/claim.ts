@@ -6,9 +6,9 @@
  * row that was just written, and costs most of the message's latency.
  *
  * Terms.
- * - A slot is the capacity to run one message. With each poll, a processor passes an offer
- *   (`LeaseRequest.offer`): an object through which the store can count its free slots and hand it rows at
- *   any later time.
+ * - A slot is the capacity to run one message. With each poll, a processor passes an offer (`LeaseRequest.offer`): an
+ *   object through which the store can, at any later time, count the processor's free slots and tell the processor
+ *   about claimed rows.
  * - A group is caught up in this process if its last poll left no ready row behind, and the process is
  *   listening for notifications, so that it learns of every new row. Rows are claimed only while the group is
  *   caught up, so that a new row does not overtake a backlog.
@@ -18,9 +18,8 @@
  *   a notification with the row's sequence number.
  * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has other
  *   rows.
- * - The store starts a claim on its own, so the processor still has to fetch the claimed rows from the store.
- *   This is called collecting them. Through the offer, the store gives the processor a token for the claim, and
- *   the processor calls `MessageStore.lease` with that token.
+ * - The store keeps claimed rows in memory, and gives the processor a token through the offer. The processor collects
+ *   the rows by calling `MessageStore.lease` with that token.
  *
  * Invariant. A claim is only a shortcut. A claimed row looks exactly as if a poll had leased it. Declining is
  * always correct, because a poll then finds the row. If a declined row was written without a notification,
@@ -211,10 +210,9 @@ export class GroupClaims {
   /**
    * Whether this many rows can be claimed now.
    *
-   * A claim never takes the last free slot, so that other processes learn when this one is full. To save polls, a
-   * process that keeps up with a group tells the others to ignore notifications and leave new rows to it. It
-   * withdraws that announcement when a poll fills its slots, but not when a claim does. If a claim took the last
-   * slot, new rows would therefore wait for this process although others are idle.
+   * A process that keeps up with a group tells the other processes to leave new rows to it. It withdraws that
+   * announcement when a poll fills its last slot, but not when a claim does. So claims leave the last slot to a poll.
+   * Otherwise the other processes would stay idle while this process is full.
    */
   #hasRoom(rows: number): boolean {
     const { context, signal } = this.#parts

@@ -51,8 +51,8 @@ interface LeaseHeader {
   readonly xid: number | null
   readonly more: boolean
   /**
-   * Whether the call has met rows that have to wait for an earlier row of their ordering key. A row is not
-   * counted as waiting merely because a concurrent call is leasing it.
+   * Whether the call has met rows that have to wait for an earlier row of their ordering key. Rows that were skipped
+   * only because a concurrent call is leasing them do not count.
    */
   readonly hasWaiting: boolean
   readonly isFull: boolean

@@ -65,9 +65,9 @@ interface LeaseSource {
 }
 
 /**
- * Wraps the call of a lease function, so that the function runs only if the group's limits admit
- * `request.limit` rows. The wrapper also charges the leased rows to those limits. If the limits do not admit
- * the call, the result has no rows, not even a header.
+ * Wraps the call of a lease function, so that the function runs only if the group's limits admit `request.limit`
+ * rows. The wrapper also charges the leased rows to those limits. If the limits do not admit the call, the result is
+ * empty: it even lacks the summary row (the header) that a lease function always returns.
  */
 export function withinLimits(axis: AxisNames, request: LeaseRequest, source: LeaseSource): LeaseSource {
   const added = limitArguments(request)

@@ -12,9 +12,9 @@ import type { LeaseContext } from './lease-context.ts'
 const ownLeaseMs = 60_000
 
 /**
- * A group counts as idle after this time without work, and is then checked by the query that all idle groups
- * share. That query would have to read the dead index entries of recently finished rows. The group's own lease
- * calls skip those entries, so a group that has just had work keeps using its own calls.
+ * A group counts as idle after this time without work, and is then checked by the query that all idle groups share.
+ * Switching to that query earlier would be slow: recently finished rows leave dead index entries, which the shared
+ * query has to read, but which the group's own lease calls skip.
  */
 const busyMs = 2000
 
@@ -53,8 +53,8 @@ export function createIdleGroups({ database, axis, monotonic }: LeaseContext): I
   let slowReads = 0
   const { queue } = axis
   const wakeUp = axis.axis === 'inbox' ? `case when ${axis.fn('has_wake_ups')}(p_group) then 0 end` : 'null'
-  // Each subquery is ordered like the index that it should use. `pg_current_xact_id()` fails on a server that
-  // has become a standby, so that idle groups notice a failover.
+  // The `order by` of each subquery matches the index that it should use. The query calls `pg_current_xact_id()` only
+  // to detect a failover: that call fails if the server has become a standby.
   const text = `select p_group, (date_part('epoch', (
         select q.due_at from ${queue} q where q.group_name = p_group and q.due_at is not null and q.lane is null
         order by q.due_at limit 1) - clock_timestamp()) * 1000)::text,

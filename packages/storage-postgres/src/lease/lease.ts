@@ -10,9 +10,9 @@
  * - The SQL function `claim` runs for a new row while a processor is idle, often in the sender's commit
  *   (`claim.ts`). It sets `attempts` to 1.
  *
- * In both cases, the processor gets the rows from the TypeScript function `lease` in this file. For a poll,
- * that function calls `poll`, which calls `leaseWithinLimits`, which calls `leaseOrdinary`. For a claim, it
- * calls `leaseWithinLimits` directly.
+ * In both cases, the processor gets the rows by calling `MessageStore.lease`. For a poll, that method calls `poll`,
+ * then `leaseWithinLimits`, then `leaseOrdinary`, which runs the SQL. For a claim, it skips `poll`, and
+ * `leaseOrdinary` only collects the rows that the claim has leased.
  *
  * The files of this folder use these terms, whose rules are in docs/contributing/leasing.md:
  * - A line is the queue of the rows of one group and priority. It is sorted by the time at which each row
@@ -21,8 +21,9 @@
  * - A suspect is a row that has repeatedly lost its lease, and so may be what crashes its process. It runs
  *   alone in that process.
  * - To park a row is to make it a dead letter.
- * - A sweep recovers rows in the part of the line that scans no longer read: rows whose lease was lost, and
- *   rows that were committed late (`sweep.ts`, `positions.ts`).
+ * - A scan is a poll's read of a line. It starts about where earlier scans have ended.
+ * - A sweep rereads the line before that point, to recover rows whose lease was lost or that were committed late
+ *   (`sweep.ts`, `positions.ts`).
  */
 import {
   gateSuspects,

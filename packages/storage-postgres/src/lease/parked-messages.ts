@@ -26,15 +26,15 @@ interface Parts {
 }
 
 /**
- * Finds the ids of the messages that lease calls have made dead letters, since the SQL functions return only
- * their number.
+ * A call of `lease` can dead-letter messages, but its SQL functions return only how many. This class looks up the ids
+ * of those messages.
  */
 export class ParkedMessages {
   readonly #parked = new Map<string, { messages: ParkedMessage[]; uncounted: number }>()
   #lookedMs = Number.NEGATIVE_INFINITY
 
   /**
-   * Looks up some of the messages that a lease call has dead-lettered at the server time `atMicros`. If the
+   * Looks up some of the messages that a call of `lease` has dead-lettered at the server time `atMicros`. If the
    * lookup fails, the messages are still counted, but their ids are not reported.
    */
   async find({ database, axis, monotonic }: Parts, owner: string, atMicros: number): Promise<void> {

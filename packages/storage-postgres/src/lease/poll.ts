@@ -29,10 +29,9 @@ import type { TenantRotation, Turn } from './tenant-rotation.ts'
 const priorityMemoryMs = 10_000
 
 /**
- * When a lease call finds a row that waits behind an earlier row of its ordering key, the group is assumed to
- * have such rows for this long. During that time, the group does not count as caught up. The store has to
- * assume this because later calls cannot see the row: to save them work, the first call takes the row out of
- * the scanned index until its turn comes.
+ * If a lease call finds a row that waits behind an earlier row of its ordering key, it takes that row out of the
+ * scanned index until the row can run. That saves later calls work, but also hides the row from them. So for this
+ * long afterwards, the store assumes that such rows still exist, and does not count the group as caught up.
  */
 const waitingMemoryMs = 1000
 
@@ -144,9 +143,8 @@ async function leaseLine(context: LeaseContext, state: ScanState, request: LineR
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
     const { parked, suspects } = leased.header
-    // Remembers the suspects that the statement has skipped. There is one case in which the statement ignores
-    // suspects and reports none: with tenant limits, while this process is running another suspect
-    // (`passesSuspects`). In that case, the previous list is kept.
+    // Remembers the suspects that the statement has reported. If tenant limits apply and this process is already
+    // running a suspect (`passesSuspects`), the statement does not look for suspects, so the previous list is kept.
     state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])
     if (leased.envelopes.length + parked > 0 || !leased.more || statements === maxStatements) return leased
   }
@@ -227,18 +225,17 @@ async function callLease(
   const call = { text: `${axis.fn('lease')}(${list})`, values }
   const isLimited = hasGroupLimit(request)
   const source = isLimited ? withinLimits(axis, request, call) : call
-  // `server` is SQL for a value that identifies the server. When that value changes, scans start again at the
-  // beginning of their indexes. The queue's index is sorted by time, and another server's clock may have given rows
-  // a time that scans have already passed.
+  // A lease call normally resumes its index scan at the timestamp that earlier calls have reached. After a change of
+  // server it has to start over, because the new server's clock may be behind and give new rows earlier timestamps.
+  // `server` is SQL for a value that identifies the server, and so reveals such a change.
   //
   // If the tables can move between servers, as on Citus, the value includes the OID of the queue table. A table
   // that has moved away and back has a new OID, so that case restarts the scans too.
   const server = axis.isMovable
     ? `${serverStart} || ':' || ${literal(axis.queue)}::regclass::oid`
     : serverStart
-  // The SQL condition `isAwaited` fails the lease statement if the caller has timed out. The condition is
-  // evaluated for the header, which is the last row and has no sequence, so that the check comes after all
-  // lock waits of the function.
+  // `isAwaited` fails the statement if the caller has timed out. It must run after the SQL function `lease` has
+  // finished waiting for locks, so it is evaluated only for the last row (the header, where `o_seq` is null).
   const text = `select l.*, case when l.o_seq is null then ${server} || ' ' || ${snapshotColumn} end from ${source.text} l where l.o_seq is not null or ${database.isAwaited}`
   const rows = await lostResponses.watch(
     owner,

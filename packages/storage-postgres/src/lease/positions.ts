@@ -12,16 +12,17 @@
  *   of the transaction that wrote it.
  * - Each scan reports the place that it has reached: it saw no waiting row below that place.
  * - The position is the place at which scans start. It is kept in this process, and only increases.
- * - The candidate is a place that a scan has reached, and that is to become the next position. First, the
- *   transactions that may still commit rows below it have to be identified.
- * - A writer is a transaction that was still open when the position moved, and so may have rows below the
- *   position. It is remembered together with the previous position.
- * - The lookback limits how far an ordinary scan goes back for a writer. It is measured in rows, and not in
- *   time. By default, a scan goes back by at most 20,000 rows. If the writer's previous position lies further
- *   back, its rows are left to the sweep (`sweep.ts`). Besides ending expired leases, that periodic statement
- *   recovers rows that scans have missed. It has a position of its own, and no such limit.
+ * - The candidate is a place that a scan has reached. It becomes the position once it is known which transactions may
+ *   still commit rows below it.
+ * - A writer is a transaction that was still open when the position moved, and so may have rows below the position.
+ *   It is saved together with the previous position. When the writer ends, the next scan goes back to that saved
+ *   position.
+ * - The lookback is the maximum distance that an ordinary scan goes back, measured in rows (20,000 by default). If a
+ *   writer's saved position lies further back, its rows are left to the sweep (`sweep.ts`). Besides ending expired
+ *   leases, that periodic statement recovers rows that scans have missed. It has a position of its own, and no such
+ *   limit.
  *
- * The position moves in three scans:
+ * Advancing the position takes three scans:
  * 1. A scan reaches a place, which becomes the candidate.
  * 2. A later scan reports its own transaction id. That id is a bound: any transaction with a row below the
  *    candidate has a smaller id. The reason is that places grow with time, and a transaction gets its id before
@@ -91,8 +92,9 @@ export interface ScanTicket {
   readonly writers: ReadonlyMap<number, number>
   /**
    * The highest index key that any scan had reached when this ticket was issued. It is a candidate for a future
-   * `start`. It cannot be used yet, because open transactions may still commit rows below it, and it takes two
-   * more scans to identify those transactions.
+   * `start`. It cannot be used yet, because open transactions may still commit rows below it. Identifying them takes
+   * two scans. The first reports its own transaction id, which is higher than all of theirs. The snapshot of the
+   * second shows which transactions with lower ids are still open.
    */
   readonly candidate: number | undefined
 }
@@ -134,9 +136,9 @@ export interface ScanReport {
   /** The index key that the scan has reached: it saw no waiting row with a lower key. */
   readonly value: number
   /**
-   * An estimate of how many rows the scan has moved past. It includes the rows that the scan has leased, and
-   * those that other processes have leased or the filter excludes. {@link Lookback} measures distances in the
-   * index by adding up these numbers.
+   * Roughly how many rows the scan has passed: rows that it leased, rows leased by other processes, and rows excluded
+   * by the filter. The sum over several scans measures how far they have advanced. {@link Lookback} uses that measure
+   * to limit how far a scan goes back for rows that were committed late.
    */
   readonly leased: number
   /**
@@ -176,10 +178,10 @@ export interface Lookback {
 }
 
 /**
- * The lookback of each kind of scan. Whenever a long transaction ends, a scan starts further back, and has to
- * read the dead index entries in that range. With tenant limits, that range also has live rows, which were left
- * waiting because their tenants are at their limits. Fetching those rows costs more, so that lookback is much
- * shorter.
+ * How far back each kind of scan may start. A long transaction can commit rows that scans have already passed, so the
+ * next scan goes back and rereads that part of the index. Normally it passes only dead index entries there. With
+ * tenant limits, it also has to fetch the waiting rows of tenants that are at their limits. That costs more, so
+ * `tenantLimits` is much shorter.
  */
 export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
@@ -198,9 +200,9 @@ export class ScanPositions {
    * The transactions that may have rows below `#position` (the writers). Each transaction id maps to the point in
    * the index to which a scan has to go back to find those rows.
    *
-   * A writer may end without the next scan going back that far. The point is then still needed, but the id is not,
-   * because it only served to detect the end. So all such entries are merged into one under the dummy id 0
-   * (`nobody`), which keeps the lowest of their points.
+   * Sometimes a writer has ended, but the scan did not go back to its point, for example because the point was too
+   * far back. A later scan still needs the point, but not the id. The entries of such writers are merged under the
+   * dummy id 0 (`nobody`), with the lowest of their points.
    */
   readonly #writers = new Map<number, Point>()
   #candidate: number | undefined
@@ -213,9 +215,12 @@ export class ScanPositions {
   }
 
   /**
-   * Returns where a new scan starts. The ticket also lists the writers, each with the earlier point at which
-   * the scan starts if that writer has ended. A writer is left out if its point lies more than `rows` rows back.
-   * Its rows are then found by a scan with a longer lookback, or by the sweep, which also looks for missed rows.
+   * Returns a ticket that says where a new scan starts. A transaction that was open during earlier scans (a writer)
+   * may commit rows below that point. So the ticket lists each writer with an earlier point. If the writer has ended,
+   * the scan starts there instead.
+   *
+   * Writers whose points lie more than `rows` rows back are left out. Their rows are found by a scan that looks
+   * further back, or by the sweep.
    */
   begin({ rows }: Lookback = this.#lookback): ScanTicket {
     const writers = new Map<number, number>()
@@ -239,8 +244,9 @@ export class ScanPositions {
   /**
    * After a scan, records how much remains to be searched for rows that were committed late.
    *
-   * Each entry in `#writers` is a transaction that may have rows in one range of the index: from the entry's
-   * `point` up to `#position`, where scans normally start. The entry is updated once that transaction has ended:
+   * Scans cannot see uncommitted rows, so `#position`, where scans start, may move past such rows. For each
+   * transaction that was open then, `#writers` keeps the lowest index key (`point`) at which it may have written.
+   * Once that transaction has ended, the range from `point` to `#position` has to be scanned again:
    *
    * - If this scan covered the whole range, the entry is deleted.
    * - If it covered only the lower part of the range, `point` moves up to the key that the scan has reached.

@@ -5,13 +5,13 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * How far the starting point of scans may lag before a scan requests a transaction id in order to advance it. The
- * index of the queue is sorted by time, so the lag is in microseconds: the time that scans have reached in the
- * index, minus the time at which they start.
+ * Scans of the queue's index, which is sorted by time, start at a saved position in order to skip finished rows. When
+ * that position is this many microseconds behind the point that scans have reached, a scan explicitly requests a
+ * transaction id.
  *
- * The starting point can advance only after a scan that had an id, because that id tells which open transactions
- * may still commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases nothing, so
- * without this request the starting point of an idle process would never advance.
+ * The position can advance only after a scan that had an id, because the id tells which open transactions may still
+ * commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases nothing, so without the
+ * request, the position of an idle process would never advance.
  */
 const idleLeadMicros = 2_000_000
 
@@ -55,9 +55,9 @@ export class PassedRows {
   /** With tenant limits, where the next search for tenants with newly due rows starts. */
   readonly arrivals: ScanPositions = new ScanPositions(lookbacks.tenantLimits)
   /**
-   * `arrivedSequence` is the latest known value of the PostgreSQL sequence that numbers messages, as of the last
-   * search for tenants. Its growth estimates how many rows have arrived since. `isSwept` tells whether a sweep has
-   * run since that search.
+   * `arrivedSequence` is the value that the PostgreSQL sequence for messages had at the last search for tenants. The
+   * current value minus this one is roughly the number of rows that have arrived since. `isSwept` tells whether a
+   * sweep has run since that search.
    */
   arrivedSequence = 0
   isSwept = false
@@ -67,8 +67,8 @@ export class PassedRows {
    */
   readonly low: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /**
-   * Where scans start among the group's wake-ups, which are notes that a waiting workflow may be able to
-   * continue. Wake-ups are ordered by the id of the transaction that wrote them.
+   * The position at which the next scan of the group's wake-ups starts. A wake-up is a record saying that a waiting
+   * workflow may be able to continue. Wake-ups are ordered by the id of the transaction that wrote them.
    */
   readonly wakeUps: ScanPositions = new ScanPositions(lookbacks.unlimited)
   /** The latest server state that a lease call has reported. */
@@ -148,8 +148,8 @@ export class ScanState {
       sequence: Math.max(sequence, passed.progress.sequence),
     }
     this.lastTenant = header.tenant ?? this.lastTenant
-    // A scan also moves past the rows that other processes lease, and those that its filter excludes. The
-    // growth of the message sequence serves as an estimate of their number.
+    // Estimates how many rows this scan has moved past. Besides the rows that it leased, these include rows leased by
+    // other processes and rows excluded by its filter. So the estimate also uses the growth of the message sequence.
     const rows = Math.max(envelopes.length, sequence - progress.sequence)
     const report = { xid: header.xid ?? undefined, snapshot, leased: rows }
     passed.line.end(tickets.line, { ...report, value: header.front })

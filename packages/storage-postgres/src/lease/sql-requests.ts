@@ -49,9 +49,9 @@ export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): Le
   let served = new Set<string>()
   let searchAt = -Infinity
   /**
-   * Whether suspects are waiting, according to the last lease call that included all contracts. The store keeps
-   * a separate list of suspects for each set of contracts, and leases suspects only from the list for all
-   * contracts. So a call that leaves out contracts does not update this value.
+   * Whether suspects are waiting, according to the last lease call that included all contracts. A call that leaves
+   * out contracts reports only the suspects of the remaining contracts. Suspects are leased only from what a call
+   * with all contracts has found, so only such calls update this value.
    */
   let suspectsWaiting = false
   return async (request) => {
@@ -139,9 +139,9 @@ function firstCall({ message, dead }: AxisNames): string {
  * repeats exist because the SQL function `enqueue` stores a row for every call. The key is applied only when a
  * worker turns the row into a message.
  *
- * The same statement has a second job. While the first row of a key is waiting, `setRepeatsAside` may postpone the
- * repeats of that key by a minute. If this batch has that first row, the statement shortens the delay of its
- * repeats to `repeatDelayMs`.
+ * The query also brings postponed repeats forward. `setRepeatsAside` may postpone repeats by a minute while the
+ * original row with their idempotency key waits. If the original is in this batch, it is about to be handled, so the
+ * delay of its repeats is cut to `repeatDelayMs`.
  */
 async function sortOutRepeats(
   { database, axis }: LeaseContext,
@@ -169,13 +169,13 @@ async function sortOutRepeats(
 }
 
 /**
- * Delays the repeats at the front of the queue by a minute, so that they do not fill every batch. The SQL function
- * `enqueue` stores a row for every call, and a repeat is a row with the idempotency key of an earlier row (the
- * original). A repeat is delayed only if its original is not leased yet.
+ * The SQL function `enqueue` stores a row even if an earlier row (the original) has the same idempotency key. Such a
+ * row is a repeat. This function delays the repeats at the front of the queue by a minute, so that they do not fill
+ * every batch. It delays only repeats whose original is not leased yet.
  *
- * When the original is leased, `sortOutRepeats` shortens the delay again. That function can see only committed
- * delays. So this statement locks the original, which keeps it from being leased until the delay is committed. The
- * full minute passes only if the original is cancelled, or is leased by an earlier version of this package.
+ * Leasing the original shortens that delay (`sortOutRepeats`), but would miss an uncommitted delay. So this statement
+ * locks the original until the delay is committed. The full minute passes only if the original is cancelled, or is
+ * leased by an earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

@@ -5,8 +5,8 @@ import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 export interface Turn {
   readonly tenant: string
   /**
-   * The time, in microseconds, from which the search for the tenant's rows starts. None of its known rows
-   * became ready earlier.
+   * The lower bound of the search, in microseconds: only rows of the tenant that became ready at or after this time
+   * are read. Earlier lease calls have left no older row behind.
    */
   readonly start: number
   readonly state: TenantVisit[2]
@@ -18,9 +18,10 @@ export interface Turn {
 const searchBreadth = 250
 
 /**
- * The most rows per tenant that a lease call is planned with. At first, a call visits one tenant for each row
- * of its batch. But searching one more tenant costs more than leasing one more row, so while batches are full,
- * calls take more rows from fewer tenants. A batch of 100 rows may then visit only 20 tenants.
+ * When a lease call chooses how many tenants to visit (search for rows), it counts on at most this many rows from
+ * each. At first, a call visits one tenant for each row of its batch. But searching one more tenant costs more than
+ * leasing one more row, so while batches are full, calls take more rows from fewer tenants. A batch of 100 rows may
+ * then visit only 20 tenants.
  */
 const longestTurn = 5
 /** Taking several rows per tenant never reduces the number of tenants that a call visits below this. */
@@ -38,9 +39,9 @@ const sampled = 4
  * searches the rows of only some tenants, which is called visiting them. The rotation chooses those tenants. It
  * does not enforce their limits; the database does.
  *
- * A tenant stays in the rotation while it has due rows, even if all of them are leased. The reason is that a
- * leased row can be released, and then returns to its old position in the queue. Tenants are added to the
- * rotation only for rows at the end of the queue, so a removed tenant would not be added again for that row.
+ * A tenant stays in the rotation while it has due rows, even if all of them are leased. A tenant joins the rotation
+ * only when a new row for it appears at the end of the queue. A released row returns to its old position, so it would
+ * not bring a removed tenant back.
  */
 export class TenantRotation {
   /**
@@ -77,9 +78,9 @@ export class TenantRotation {
   }
 
   /**
-   * The tenants whose rows may be searched. A batch is filled from one priority after another, and `ahead` has
-   * the rotations of the priorities that came before this one. A tenant is left out if it still has rows
-   * waiting to be leased at one of those priorities. Those rows then get the tenant's next free slot or token.
+   * The tenants whose rows may be searched. Each priority has its own rotation (queue of tenants), and `ahead` has
+   * the rotations of the priorities that were searched earlier for this batch. A tenant with rows waiting there is
+   * skipped here, so that those rows get its next free slot or rate-limit token.
    */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
@@ -108,8 +109,8 @@ export class TenantRotation {
   }
 
   /**
-   * Records the result of a lease call that has visited `turns`, and returns whether and when the caller
-   * should lease again.
+   * Records the result of a lease call. `turns` has one entry for each tenant that was chosen for the call. Returns
+   * whether and when the caller should lease again.
    */
   learn(
     turns: readonly Turn[],

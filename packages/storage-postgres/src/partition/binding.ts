@@ -12,7 +12,7 @@ export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 
 /**
  * Thrown if one partition is used as if it were the only store. The messages are not at fault, so this is a
- * `StoreUnavailableError`, for which an ingress keeps the deliveries.
+ * `StoreUnavailableError`. On that error, an ingress holds its deliveries and tries again later.
  */
 export class UnboundPartitionError extends StoreUnavailableError {}
 
@@ -40,12 +40,10 @@ export interface PartitionBinding extends Pick<PartitionRecord, 'bind'> {
 export function createPartitionBinding(names: Names): PartitionBinding {
   let bound: Parameters<PartitionRecord['bind']> | undefined
   /**
-   * The binding to use if this process has not called `bind`, but the database records that the store is a
-   * partition. `refuseUnbound` reads that record and sets this variable.
-   *
-   * Using a partition without `partitionedStorage` is allowed while no other partition has tenants. With this
-   * binding, each write still records its tenants as belonging to this partition. Their rows are stored here, so
-   * they must not be assigned to another partition later.
+   * A process may open a partition directly, without `partitionedStorage`, while no other partition has tenants. It
+   * then never calls `bind`, so `refuseUnbound` reads the partition's name from the database into this variable.
+   * Writes use it to record that their tenants are stored here, so that those tenants are not assigned to another
+   * partition later.
    */
   let implied: typeof bound
   return {

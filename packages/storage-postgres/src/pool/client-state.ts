@@ -28,8 +28,9 @@ interface ProtocolConnection {
 }
 
 /**
- * Starts tracking the status of a client that does not expose it. Returns true if tracking has just begun:
- * {@link trackedStatusOf} has the status after the next response.
+ * Starts tracking the transaction status of a client that has no `getTransactionStatus`. Returns true if this call
+ * has started the tracking. In that case, {@link trackedStatusOf} knows the status only once the server has sent its
+ * next response.
  */
 export function startTrackingStatus(client: PostgresTransaction): boolean {
   if (client.getTransactionStatus !== undefined || lastStatuses.has(client) || isBusy(client) === undefined)

@@ -11,8 +11,9 @@ import { PoolGate } from './pool-gate.ts'
  */
 interface Permit {
   /**
-   * Runs `work` under this permit. A transaction that `work` starts while the permit is held counts as an
-   * inner transaction: it needs a second connection, and the outer transaction waits for the inner one.
+   * Runs `work` under this permit. If `work` starts a further transaction before the permit is released, that
+   * transaction needs a second connection while the first one stays occupied. So the budget treats it as nested (an
+   * inner transaction), and lets it use the permits that are reserved for such transactions.
    */
   run<T>(work: () => T): T
   release(): void
@@ -24,9 +25,12 @@ interface Permit {
 }
 
 /**
- * One party in the competition for permits: a handler group, the inner transactions of one depth, or the
- * calls that wait for locks. An inner transaction is opened on a second connection while another transaction
- * waits for it.
+ * A share is a party that competes for permits (the right to use a connection of the pool). It is one of:
+ *
+ * - A handler group.
+ * - The store operations that wait for database locks.
+ * - All inner transactions at the same nesting depth. An inner transaction is opened from inside another transaction,
+ *   on a second connection.
  */
 interface Share {
   readonly name: string
@@ -47,16 +51,16 @@ interface Share {
 export const requestsGroup = '(application)'
 
 /**
- * The number of connections that are left to the store. Its own statements take milliseconds, so a single
- * connection is enough.
+ * The number of pool connections that are kept free of the application's transactions, so that the store can run its
+ * own statements. These take milliseconds, so one connection is enough.
  */
 const leftFree = 1
 
 /**
- * A fraction of all permits, which is used for two separate limits:
+ * A permit is the right to use a connection of the pool. This fraction of all permits sets two separate limits:
  *
- * - At most this fraction is reserved for groups that currently have no transaction.
- * - At most this fraction is held by calls that wait for locks.
+ * - At most this fraction is reserved for handler groups that currently have no transaction.
+ * - At most this fraction is held by store operations that wait for a database lock.
  */
 const part = 0.25
 
@@ -242,25 +246,23 @@ export class ConnectionBudget {
       if (other.kind === 'group') idleGroups += 1
       else if (other.depth > depth) idleDepths += 1
     }
-    // The reserve for inner transactions is capped, so that a pool that is too small for every depth still
-    // serves the outer transactions.
+    // One permit is normally reserved for each nesting level of inner transactions. That reserve is capped, so that a
+    // small pool still has a permit for the outer transactions.
     const forInner = Math.min(idleDepths, Math.max(0, this.#permits - 1 - depth))
     // While no request (a `bus.transaction` outside handlers) holds a permit, one permit is reserved for
     // requests. It is reserved only if at least two permits then remain for the handler groups.
     const isReserved = this.#shares.get(requestsGroup)?.held === 0 && this.#permits - forInner > 2
     const forRequests = Number(isReserved && name !== requestsGroup && kind !== 'inner')
-    // A share (a handler group or another party that competes for permits) may take its first permit from two
-    // reserves:
-    // - The reserve for idle groups. It exists so that such a share does not wait for the long handlers of other
-    //   groups.
-    // - The reserve for inner transactions, which is reduced by one for this purpose. That is safe, because an
-    //   inner transaction that finds no permit can borrow the store's connection. Calls that wait for locks may not
-    //   use this reserve.
+    // If this share (a handler group or another party that competes for permits) holds no permit yet, it may take a
+    // reserved one:
+    // - Any permit reserved for idle groups, so that it does not wait for the long handlers of other groups.
+    // - One of the permits reserved for inner transactions. That is safe, because an inner transaction that finds no
+    //   permit can borrow the store's connection. The share of kind `locks` may not take this permit.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
-    // If there are at least four permits, calls of `bus.transaction` leave one of them free. Otherwise a
-    // burst of such calls could take every permit before the first of them opens an inner transaction, which
-    // needs a second connection.
+    // Calls of `bus.transaction` leave one permit free. Without this rule, a burst of them could take every permit,
+    // and leave none for an inner transaction, which needs a second connection. Pools with fewer than four permits
+    // (`permits * part < 1`) are exempt.
     return name === requestsGroup && this.#permits * part >= 1 ? Math.max(1, kept) : kept
   }
 
@@ -280,13 +282,13 @@ export class ConnectionBudget {
   }
 
   /**
-   * Whether a `bus.transaction` outside handlers may borrow the connection that is kept free for the store.
-   * True if all permits are taken and one of two conditions holds:
+   * A transaction needs a permit to take a connection of the pool. One connection has no permit, and is kept for the
+   * store's own statements. This tells whether a `bus.transaction` outside handlers may borrow that connection. It
+   * may if all permits are taken and one of two conditions holds:
    *
    * - A `bus.transaction` has almost timed out while waiting.
-   * - An inner transaction holds a permit. That is a transaction which was opened inside another one, on a second
-   *   connection. One permit is normally reserved for `bus.transaction`, but an inner transaction may have taken
-   *   it. The store's connection then serves as a replacement.
+   * - An inner transaction (one opened inside another, on a second connection) holds a permit. It may have taken the
+   *   permit that is normally reserved for `bus.transaction`.
    */
   get #lendsToRequests(): boolean {
     return (

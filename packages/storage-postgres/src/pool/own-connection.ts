@@ -33,8 +33,8 @@ export interface ConnectionSource {
   /** Milliseconds to wait for the answer to one statement of the store's own. */
   readonly statementTimeoutMs: number
   /**
-   * Receives a warning when the first connection is slow to open, or when the application has released a
-   * connection to the pool within a transaction.
+   * Receives a warning when the first connection is slow to open, or when the application has returned a connection
+   * to the pool with its transaction still open.
    */
   readonly logger: Logger
   /**

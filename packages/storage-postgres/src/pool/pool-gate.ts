@@ -156,9 +156,9 @@ export class PoolGate {
   }
 
   /**
-   * If another pool has no connection because the same server is at its connection limit, returns an error,
-   * with which the caller closes its client to make room. A busy pool would otherwise never close a
-   * connection, and a transport or another partition would have to wait for its whole backlog.
+   * Makes room for another pool that has no connection because the same server is at its connection limit. If there
+   * is such a pool, returns an error to pass to `client.release`, which then closes the connection. Without this, the
+   * other pool (of a transport or another partition) would wait until this pool had finished its backlog.
    */
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
@@ -218,8 +218,8 @@ export class PoolGate {
   }
 
   /**
-   * Records a failed login, and fails all waiting callers with the same error, so that they do not each try
-   * to log in. If an open connection may still serve the callers, they are not failed, and keep waiting.
+   * Records a failed login. If the pool still has a connection that may serve the waiting callers, they keep waiting.
+   * Otherwise they all fail with this error, so that they do not each try to log in.
    */
   #onFailedLogin(error: Error): void {
     this.#logins.failed(error)
@@ -257,9 +257,9 @@ export class PoolGate {
    */
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return
-    // Raises `limit` to the number of connections that the pool has now. The gate cannot count connections that
-    // the application has checked out directly, so `limit` may have been set too low. Such connections are
-    // counted once the application has returned them, and they are idle.
+    // When the server refused a connection, `limit` was set to the number of connections that the gate knew of. That
+    // missed any that the application had checked out directly. Those show up as idle once they are returned, so
+    // raise `limit` to the current count.
     if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
     if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
     else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))

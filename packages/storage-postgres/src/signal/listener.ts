@@ -79,12 +79,12 @@ interface Connection {
 const echoPrefix = 'echo:'
 
 /**
- * Payload prefix of announcements. With an announcement, a process tells the other processes that it will lease
- * the new rows of a group, so that they need not poll, or that it has stopped doing so (`wake-state.ts`).
+ * Payload prefix of announcements. A process announces one of two things: that it will lease a group's new rows, so
+ * that other processes need not poll; or that it no longer leases them on their behalf (`wake-state.ts`).
  *
  * The prefix begins with `echoPrefix` for the sake of older versions of this package, which do not know
- * announcements. They take such a payload for the test notification of another listener, and ignore it. With
- * any other prefix, the packages of schema version 2 would poll after every announcement.
+ * announcements. They take such a payload for the test notification of another listener, and ignore it. With any
+ * other prefix, those older versions (schema version 2) would poll after every announcement.
  */
 export const announcementPrefix: string = `${echoPrefix}lead:`
 
@@ -239,8 +239,8 @@ export class Listener {
    */
   async #check(connection: Connection, echoes = 1): Promise<void> {
     const payload = echoPrefix + randomUUID()
-    // While this connection runs a statement, even a pooler in transaction mode passes notifications on. So
-    // an arrival at such a time does not prove that notifications also arrive while the connection is idle.
+    // A pooler in transaction mode drops notifications while the connection is idle, but forwards them while a
+    // statement runs. So behind a pooler, a test notification that arrives during a statement proves nothing.
     const heard = new Promise<{ readonly isProof: boolean }>((resolve) => {
       connection.hear = (found) => {
         if (found === payload)

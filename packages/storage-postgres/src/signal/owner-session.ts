@@ -51,9 +51,9 @@ type RegisterStatement = (holdsLock: boolean) => OwnerStatement
 
 const ticksPerTimeout = 10
 /**
- * A timer ticks ten times per `timeoutMs`, and each tick sends a statement as a sign of life. If that
- * statement succeeds, this process trusts its leases for this many ticks from the time of sending. Of the two
- * remaining ticks, one is for noticing that the trust has expired, and one for the aborted handlers to end.
+ * How many ticks this process trusts its leases after sending a successful sign of life (a statement that shows that
+ * it is alive). Other processes may take over the leases after `timeoutMs`, which is 10 ticks. Stopping at 8 leaves
+ * one tick to notice that the trust has expired and abort the handlers, and one for the handlers to end.
  */
 const trustedTicks = 8
 /**
@@ -70,9 +70,9 @@ const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
 const rememberedOwners = 100
 /**
- * The SQLSTATEs after which a write to the owner table that has failed on the listening connection is
- * repeated through the pool. The option `listen` may name a role without privileges on the tables, or with a
- * default isolation level that causes a serialization failure.
+ * If a write to the owner table fails on the listening connection with one of these SQLSTATEs, it is retried through
+ * the pool. The listening connection can have another role (option `listen`), which might lack privileges (42501) or
+ * default to a stricter isolation level (40001).
  */
 const statesForPool = new Set<string | undefined>(['42501', '40001'])
 
@@ -84,10 +84,11 @@ const statesForPool = new Set<string | undefined>(['42501', '40001'])
  * lease owner to its session. Other processes end an owner's leases after they have seen the lock of that
  * owner's session missing for `timeoutMs`.
  *
- * This process regularly sends a statement as a sign of life: either a query on the connection that holds the
- * lock, or the write of a new row to the owner table. If a statement that was sent at time T succeeds, no other
- * process can take this one for dead before T + `timeoutMs`. So this process trusts its leases until shortly
- * before that time.
+ * This process regularly sends a statement as a sign of life: either a query on the connection that holds the lock,
+ * or the write of a new row to the owner table. A successful query proves that the lock is still held. A new row
+ * makes other processes start counting `timeoutMs` again. Either way, if a statement that was sent
+ * at time T succeeds, no other process can take this one for dead before T + `timeoutMs`. So this process trusts its
+ * leases until shortly before that time.
  *
  * When that trust expires, no more work starts. The trust can expire while the connection that holds the lock
  * is still open, for example because the event loop was blocked. Running work then continues, because the
@@ -101,11 +102,12 @@ export class OwnerSession {
   readonly #owners = new Set<string>()
   #connection: LockedConnection | undefined
   /**
-   * The key of the advisory lock of the listening connection. A write to the owner table deletes the rows with
-   * this process's earlier keys, but keeps the rows with this key.
+   * The key of the advisory lock of the listening connection. Each new listening connection locks a new key, and each
+   * row of the owner table records a key. A write to that table deletes this process's rows with earlier keys, but
+   * always keeps the rows with this key.
    *
-   * The field is set before the lock is taken. A write that is sent in the meantime may reach the server late,
-   * when the lock is already held, and must not delete the rows of that lock.
+   * The field is set before the lock is taken, because a write that is sent meanwhile may reach the server after the
+   * lock is held. That write would otherwise delete the new rows.
    */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
@@ -243,10 +245,10 @@ export class OwnerSession {
   async #confirm(connection: LockedConnection): Promise<void> {
     if (!connection.isRegistered || connection.isOutdated) {
       connection.isOutdated = false
-      // For the first registration (`#trustedUntil` is still infinite), `isRegistered` is set without waiting for
-      // the response. `#register` gives `#trustedUntil` a deadline. If a slow response came after that deadline and
-      // `isRegistered` were still false, `#revokeIfExpired` would abort the running handlers. Setting the flag
-      // early is safe, because the owner table has no earlier rows that could make this process look dead.
+      // On the first registration (`#trustedUntil` is still infinite), set `isRegistered` before the response
+      // arrives. Otherwise a slow response could outlast the deadline that `#register` sets, and `#revokeIfExpired`
+      // would abort the running handlers. This is safe: other processes take a process for dead only if its row in
+      // the owner table names a lock that nobody holds, and this process has no row yet.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -265,10 +267,9 @@ export class OwnerSession {
   }
 
   /**
-   * Shows that this process is alive while there is no listening connection to hold the advisory lock. It
-   * registers the lease owners through the pool under a new lock key. No connection holds that lock either. But
-   * other processes take this one for dead only after the lock has been missing for `timeoutMs`, and for a new
-   * key that period starts again.
+   * Shows that this process is alive while it has no listening connection to hold its advisory lock. Other processes
+   * take a process for dead once its lock has been missing for `timeoutMs`. So each call registers the lease owners
+   * under a new lock key, through the pool. Nobody holds that lock either, but a new key restarts the period.
    */
   #beatThroughPool(): Promise<void> {
     return (this.#throughPool ??= this.#register(this.#table.nextSession(), (statement) =>
@@ -292,11 +293,11 @@ export class OwnerSession {
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // If `#trustedUntil` has passed, other processes may already have ended the leases of this process, and the new
-    // row does not prove otherwise. There are two cases:
-    // - The connection is still open, and its advisory lock was already recorded in the owner table
-    //   (`isRegistered`). Its next successful query proves that the lock was never missing, and so restores the
-    //   trust.
+    // Other processes end this process's leases if its advisory lock stays missing. Until `#trustedUntil`, they
+    // cannot have done so. After that time, the row just written does not prove that the leases are intact. There are
+    // two cases:
+    // - The connection is still open, and its advisory lock was already recorded in the owner table (`isRegistered`).
+    //   Its next successful query proves that the lock was never missing, and so extends `#trustedUntil`.
     // - Otherwise the existing leases are revoked. Future leases are trusted only if this write has waited for all
     //   transactions that may have seen this process as dead (`awaitsTakeovers`).
     if (!this.#isTrusted()) {

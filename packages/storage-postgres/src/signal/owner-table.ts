@@ -10,8 +10,10 @@ interface Registration {
   readonly owners: readonly string[]
   readonly session: string
   /**
-   * The key of the advisory lock that this process holds or is taking, if any. The write deletes the rows with
-   * this process's earlier keys, but not the rows with this key.
+   * The key of the advisory lock that this process holds or is taking, if any. Each row of the owner table names a
+   * lock key, and a process uses new keys over time, for example when it reconnects. The write records `owners` under
+   * the key `session`, which may be newer than `locked`. It deletes the rows of former keys, except those of
+   * `locked`.
    */
   readonly locked: string | undefined
   /** Whether the statement runs on the connection that holds the lock of `session`. */
@@ -25,22 +27,24 @@ interface Registration {
 }
 
 /**
- * If a session has more rows than this, a registration deletes its rows for owners that are no longer in
- * `owners`. Without a limit the rows would pile up, because each call of `runOnce` adds new owners.
+ * The owner table has one row for each lease owner of a process. When a process registers its current owners, and has
+ * more rows than this under the same lock key (`session`), the rows of its former owners are deleted. Otherwise they
+ * would pile up, because each call of `runOnce` adds new owners.
  */
 const maxRowsPerSession = '300'
 
 /**
- * Builds one process's statements on the owner table. That table maps each lease owner to a session: the key of
- * an advisory lock that shows that the owner's process is alive.
+ * Builds one process's statements on the owner table. A process shows that it is alive by holding an advisory lock,
+ * and the table maps each lease owner to the key of that lock. The key is called a session here; it is not a
+ * PostgreSQL session.
  *
- * A process numbers its sessions consecutively. A registration is a write that records the owners under one
- * session. It deletes only the rows of sessions with lower numbers, so a statement that arrives late cannot undo a
- * newer registration.
+ * A process starts a new session, for example when it reconnects, by adding 1 to the key. A registration is a write
+ * that records the owners under one session. It deletes only the rows of sessions with lower numbers, so a statement
+ * that arrives late cannot undo a newer registration.
  *
- * The exception is a registration on the connection that holds the lock (`holdsLock`). It proves that the process
- * is alive at the moment it runs, so it replaces all sessions that exist when it is sent. Those can have higher
- * numbers: while the connection is taking the lock of session 5, the process may register through the pool under
+ * The exception is a registration on the connection that holds the lock (`holdsLock`). Such a registration is known
+ * to be current, so it also deletes the higher-numbered sessions that this process had started before sending it. For
+ * example, while the connection is taking the lock of session 5, the process may register through the pool under
  * session 6.
  */
 export class OwnerTable {

@@ -49,9 +49,8 @@ const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAl
  * Returns a client that shares its connection with other clients where possible. Two clients share a connection
  * if they have the same connection settings and different table prefixes, as a storage and its transport do.
  *
- * The prefixes have to differ in order to keep services and partitions apart. The storages of different services or
- * partitions normally have the same prefix, and so get separate connections. That is intended, because a failure of
- * one client ends the shared connection for all.
+ * Different services or partitions should not share a connection, because a failure of one client ends the connection
+ * for all. Their storages normally have the same prefix, so clients with the same prefix never share.
  */
 export function sharedClient(
   connection: PostgresConnection,

@@ -58,8 +58,8 @@ export class Sleeper {
   }
 
   /**
-   * Adds the contracts and tenants that a processor leases to the request for notifications. Senders notify
-   * only for messages that match the added contracts and tenants.
+   * Extends this process's request for notifications with the contracts and tenants of one processor. Senders notify
+   * only for messages that match the request.
    */
   addFilter({ contracts, handles, tenants }: Pick<LeaseRequest, 'contracts' | 'handles' | 'tenants'>): void {
     const before = this.#contracts.size + this.#tenants.size

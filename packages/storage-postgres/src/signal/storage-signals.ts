@@ -11,8 +11,9 @@ import { Sleeper } from './sleepers.ts'
 import { GroupSignal } from './work-signal.ts'
 
 /**
- * The work signals of the inbox or the outbox. Each group has its own signal, so that a busy group neither
- * wakes an idle group nor withdraws that group's request for notifications.
+ * The work signals of the inbox or the outbox. A group asks for notifications while it is idle, and withdraws that
+ * request when it gets busy. Each group has its own signal, so that a busy group neither wakes an idle group nor
+ * turns off the idle group's notifications.
  */
 export interface AxisSignals extends Pick<SignalParts, 'listener' | 'notify'> {
   readonly budget: NotificationBudget

@@ -6,18 +6,19 @@
  * server-wide lock. And if ten processes react to each notification, nine of them poll in vain.
  *
  * Terms.
- * - In the mode `listening`, a process has subscribed by writing a row to the table `sleeper`. Senders notify
- *   a group only while it has such a row. In the mode `polling`, the process has unsubscribed, and polls
- *   every 20 ms.
+ * - In the mode `listening`, a process has subscribed to notifications by writing a row to the table `sleeper`.
+ *   Senders notify a group only while it has such a row. In the mode `polling`, the process has unsubscribed, and
+ *   polls every 20 ms.
  * - A process keeps up if a poll has taken all ready rows and left a slot free.
- * - A leader is a process that keeps up, and announces this to its peers: the processes with the same group
- *   and filter. The peers then stand by, and ignore notifications. An announcement holds for 500 ms.
- * - A recheck is an extra poll after 5, 20, 80 and 320 ms. It finds the rows of transactions that wrote
- *   before the subscription began, and so commit without a notification.
- * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not
- *   leased, for example from a notification, or from a poll that left rows behind. When a message succeeds,
- *   the next row of its ordering key becomes ready, so the process normally polls. It skips that poll if the
- *   epoch has not changed since the message was leased, because no such row can exist then.
+ * - A leader is a process that keeps up, and announces this to its peers: the processes with the same group and the
+ *   same filter (tenants and contracts). The peers then stand by, and ignore notifications. An announcement holds for
+ *   500 ms.
+ * - A recheck is an extra poll after 5, 20, 80 and 320 ms. It finds the rows of transactions that wrote before the
+ *   process subscribed, and so commit without a notification.
+ * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not leased,
+ *   for example from a notification, or from a poll that left rows behind. The epoch lets the process skip a poll.
+ *   After a message succeeds, the process normally polls for the next row of that ordering key. Such a row would have
+ *   raised the epoch, so the poll is skipped if the epoch is unchanged since the message was leased.
  *
  * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
  * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a
@@ -66,7 +67,7 @@ export interface WakeState {
    * search the queue, and would overtake older rows.
    */
   readonly isCaughtUp: boolean
-  /** The wait before the next recheck: a poll for rows whose signal may have been missed. */
+  /** The wait before the next recheck: a poll for rows whose notification may have been missed. */
   readonly recheckMs: number
   /**
    * A counter that increases whenever this process learns that rows may exist which it has not leased. Such a
@@ -75,8 +76,8 @@ export interface WakeState {
    */
   readonly epoch: number
   /**
-   * The number of notifications since a process, this one or another, last announced that it takes the group's new
-   * rows (that it leads). See `notificationsToLead`.
+   * The number of notifications since any process last announced itself as leader. The leader is the process that
+   * takes the group's new rows. See `notificationsToLead`.
    */
   readonly notifications: number
   readonly mayListenAt: number
@@ -100,12 +101,13 @@ export type WakeEvent =
   | { readonly type: 'notified'; readonly sequence?: string | undefined }
   // Notifications slow the senders down.
   | { readonly type: 'overBudget' }
-  // This process has learned of possible work by itself, for example by releasing or redriving messages. The
-  // leader may not have been notified of that work, so this process polls even while it stands by.
+  // This process has learned of possible work by itself, for example by releasing or redriving messages. Normally it
+  // may leave polling to another process, the leader. But the leader may not know of this work, so this process polls
+  // anyway.
   | { readonly type: 'localWork' }
-  // A claim did not get a row that a notification had named, for example because another call had locked the
-  // row. No poll is needed now. But the row may be waiting behind a running message, so the success of that
-  // message has to cause a poll.
+  // A row may exist for which a poll would not help yet. For example, a claim has missed a notified row because
+  // another call had locked it. The row may be waiting for a running message of its ordering key, so the process has
+  // to poll when that message succeeds.
   | { readonly type: 'rowLeftBehind' }
   | { readonly type: 'succeeded'; readonly leasedInEpoch: number }
   // A claim has leased a row that a notification had named.
@@ -135,9 +137,9 @@ const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
 const resignMs = 1000
 /**
- * After this many notifications, a process announces that it takes the group's new rows (that it leads), even
- * though its polls have found no work. The other processes then stop polling in vain. Polls find nothing if all the
- * new rows are for handlers that these processes do not have.
+ * New rows may all be for handlers that no listening process has. Each notification then makes every process poll and
+ * find nothing. So after this many notifications, a process announces that it leads (takes the group's new rows)
+ * although it has found no work, and the other processes stop reacting to notifications.
  */
 const notificationsToLead = 3
 const pollingMs = 20
@@ -171,18 +173,17 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
   switch (event.type) {
     case 'pollStarted':
       if (state.activity !== 'signalled') return [state]
-      // This poll clears `signalled`, which all processors of the group in this process share. If there are several
-      // (`isAlone` is false), the work may have been for another one, which now misses the signal. So `recheckMs`,
-      // the longest wait before an extra poll, is reset to its shortest value. That makes the other processor poll
-      // soon after it starts to wait.
+      // This poll clears `signalled`. If the group has several processors in this process (`isAlone` is false), that
+      // signal may have been meant for another processor, which now misses it. A waiting processor polls anyway after
+      // `recheckMs`, so that delay is reset to its minimum.
       return [{ ...state, activity: 'unknown', recheckMs: event.isAlone ? state.recheckMs : recheck.firstMs }]
     case 'polled':
       return onPolled(state, event, now)
     case 'timedOut':
       return [onTimedOut({ ...state, activity: 'quiet' }, event.waitedMs, event.isAlone, now)]
     case 'subscribed':
-      // A transaction that wrote before the subscription commits without a notification, so extra polls at growing
-      // intervals (rechecks) have to find its rows.
+      // A transaction may have written rows before this process asked for notifications. Its commit sends no
+      // notification, so extra polls at growing intervals (rechecks) have to find those rows.
       return [{ ...state, recheckMs: recheck.firstMs }]
     case 'notified':
       return onNotified(state, event.sequence)
@@ -225,10 +226,10 @@ function onPolled(
 function onTimedOut(state: WakeState, waitedMs: number, isAlone: boolean, now: number): WakeState {
   if (state.leader !== undefined || now < state.mayListenAt) return state
   if (state.mode === 'polling') return { ...state, mode: 'listening', recheckMs: recheck.firstMs }
-  // Lengthens the wait before the next recheck, an extra poll for rows whose signal may have been missed. If the
-  // group has a single processor in this process, the rechecks end once the wait has reached `lastMs`. With several
-  // processors, they only become rarer. One processor may still be in a slow poll, and may have missed a signal
-  // meanwhile. It needs a recheck when that poll ends, however late that is.
+  // Lengthens the wait before the next recheck, an extra poll for rows whose notification may have been missed. If
+  // the group has a single processor in this process, the rechecks end once the wait has reached `lastMs`. With
+  // several processors, the rechecks become rarer but never end, because one of the processors may be stuck in a slow
+  // poll, miss a notification, and need a recheck whenever that poll returns.
   const isLast = isAlone && waitedMs >= recheck.lastMs
   return { ...state, recheckMs: isLast ? Infinity : Math.max(state.recheckMs, waitedMs * recheck.factor) }
 }
@@ -241,8 +242,9 @@ function onNotified(before: WakeState, sequence: string | undefined): Transition
 }
 
 /**
- * Applies the announcement of a peer. All processes receive announcements in the same order, so they agree
- * that the last announced leader leads.
+ * Applies another process's announcement that it starts or stops being the leader, which takes the group's new rows.
+ * All processes receive announcements in the same order, so they agree on the leader: the process that announced a
+ * start last.
  */
 function onPeerAnnounced(state: WakeState, peer: string, announcement: Announcement): Transition {
   if (announcement === 'left') return peer === state.leader ? endStandby(state) : [state]

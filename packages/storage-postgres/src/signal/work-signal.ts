@@ -33,8 +33,8 @@ interface GroupSignalParts {
 }
 
 /**
- * Each processor polls under its own owner name. After two consecutive polls of the group had different
- * owners, this process is assumed, for this long, to have several processors for the group.
+ * How long this process assumes that it has several processors for the group. It assumes so when two consecutive
+ * polls use different owner names, since each processor has its own name.
  */
 const sharedMs = 60_000
 /**
@@ -53,9 +53,9 @@ export class GroupSignal {
   readonly #leaseEpochs = new WeakMap<Lease, number>()
   #state: WakeState
   /**
-   * A hash of the filter with which this process leases. A process leaves new rows to another one only if
-   * both have the same hash, and so lease the same rows. Set only while the listener works, and the group has
-   * a single processor here.
+   * A hash of the filter with which this process leases. A process can stop polling and let another process lease the
+   * new rows. Both must lease the same rows, so they compare this hash. It is undefined if the listening connection
+   * is down, or if the group has several processors in this process.
    */
   #filter: string | undefined
   #owner: string | undefined
@@ -120,9 +120,10 @@ export class GroupSignal {
    * row of the message's ordering key. Call this before a poll or claim, and pass the leased rows to the returned
    * function.
    *
-   * `epoch` is a counter that increases whenever this process learns of rows that it has not leased. Each lease is
-   * recorded with the value from before its poll or claim, but only if no rows were left waiting (`isWatched`). If
-   * the counter is unchanged when the message succeeds, no row has arrived since either, so no poll is needed.
+   * `epoch` is a counter that increases whenever this process learns of rows that it has not leased. If the poll or
+   * claim left no rows waiting (`isWatched` checks this), each lease is stored with the `epoch` from before that
+   * call. If `epoch` is the same when the message succeeds, no new row has arrived in the meantime, so no poll is
+   * needed.
    */
   trackLeases(): (envelopes: readonly LeasedEnvelope[]) => void {
     const { epoch } = this.#state
@@ -224,8 +225,8 @@ export class GroupSignal {
   }
 
   /**
-   * Tells other processes to stop leaving the group's new rows to this one, and withdraws the request for
-   * notifications.
+   * Withdraws this process's request for notifications. If other processes have been leaving the group's new rows to
+   * this process, it also tells them to poll for themselves again.
    */
   async close(): Promise<void> {
     this.#setFilter(undefined)
@@ -269,8 +270,9 @@ export class GroupSignal {
       case 'announce': {
         if (this.#filter === undefined) return
         const fields = [action.announcement, id, this.#filter]
-        // Announcements are sent one after another, to keep their order. A lost announcement does no harm,
-        // since the previous one expires after `leadMs`.
+        // Announcements (that this process starts or stops taking the group's new rows for all) are sent one after
+        // another, to keep their order. Errors are ignored: if an announcement is lost, the other processes rely on
+        // this process for at most `leadMs`, and then poll for themselves again.
         this.#announcing = this.#announcing.then(() => broadcast(fields)).catch(() => undefined)
       }
     }

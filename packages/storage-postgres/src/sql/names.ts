@@ -22,9 +22,9 @@ export interface AxisNames {
   /** The steps and signals of workflows. Undefined for the outbox. */
   readonly step: string | undefined
   /**
-   * Positions that speed up the leasing of ordering keys with many messages. Such a key has one row, with two
-   * facts: which of its messages were last leased together, and the sequence number at which the search for its
-   * next messages starts.
+   * A helper table that speeds up leasing when an ordering key has many messages. It has one row per such key. The
+   * row records which messages were last leased together, and the sequence number at which to search for the next
+   * ones.
    */
   readonly lane: string
   /** Token buckets and concurrency slots of tenants. */
@@ -112,8 +112,8 @@ export interface Names {
   /** The subscriptions: which contracts each handler group gets. */
   readonly subscription: string
   /**
-   * The lineage of each current or former subscription. The id of a group's copy of a message is derived from a
-   * name, the lineage, which is the name of the group by default. When a handler moves to another group, its
+   * Stores a lineage for each current or former subscription. A lineage is the string from which the id of a group's
+   * copy of a message is derived. By default it is the group's name. When a handler moves to another group, its
    * lineage stays the same, so that a redelivered message gets the same id and is recognized as a duplicate.
    */
   readonly lineage: string
@@ -143,9 +143,9 @@ export interface Names {
   /** The audit and progress of replays. */
   readonly replay: string
   /**
-   * A table that is always empty. On Citus, triggers run a `delete` on it whenever LiteBus writes. Citus
-   * manages this table, so it then counts the coordinator as a participant of the transaction, and uses
-   * two-phase commit.
+   * An empty table whose only purpose is to make Citus use two-phase commit. On Citus, triggers run a `delete` on it
+   * whenever LiteBus writes. Because Citus manages the table, that `delete` makes Citus count the coordinator node as
+   * a participant of the transaction.
    */
   readonly citusMarker: string
   /** The keys by which consumers without an inbox recognize duplicate deliveries. */
@@ -202,8 +202,8 @@ export function dollarQuoted(tag: string, code: string): string {
 }
 
 /**
- * The quoted, qualified names of the tables, sequences and deferred triggers of a store that can move between
- * servers, keyed by the names that they have in an ordinary store.
+ * A movable store (one that can move between servers) gives its tables, sequences and deferred triggers other names.
+ * This maps each default name to the quoted, qualified name in such a store.
  */
 export type Relocations = ReadonlyMap<string, string>
 

@@ -69,9 +69,9 @@ export function textArray(values: readonly (string | null)[]): string {
 }
 
 /**
- * Quotes an element of an array literal, which means escaping `"` and `\`. `JSON.stringify` does that several
- * times faster than a replacement. It cannot be used for control characters, which it escapes differently.
- * The same applies to lone surrogates, but no store accepts those.
+ * Quotes an element of an array literal, which means escaping `"` and `\`. `JSON.stringify` does that several times
+ * faster than `replaceAll`. But it writes control characters as escapes that PostgreSQL does not decode, so text with
+ * those characters uses `replaceAll`. Lone surrogates would have that problem too, but no store accepts them.
  */
 function quoted(text: string): string {
   if (!special.test(text)) return `"${text}"`

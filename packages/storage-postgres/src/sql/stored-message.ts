@@ -178,8 +178,8 @@ export function decodeTrace(text: string | null | undefined): TraceContext | und
 }
 
 /**
- * Builds a message from columns `id, created, tenant, contract, version, ordering key, key, metadata, trace, body` at
- * an offset.
+ * Builds a message from the columns of `row`, starting at index `offset`. Their order is: id, created, tenant,
+ * contract, version, ordering key, idempotency key, metadata, trace, body.
  */
 export function decodeMessage(
   row: Row,
@@ -222,10 +222,9 @@ export function decodeMessage(
 export type BodiesAre = 'madeOnDemand' | 'madeAtOnce'
 
 /**
- * Adds the body, as the driver returned it, to a message. JSON handlers read the text, so bytes are created
- * lazily, since creating them costs more than all other fields. A relay needs the bytes of every body, so it
- * passes the value `madeAtOnce`, with which the bytes are created immediately. That avoids the cost of a
- * getter.
+ * Adds the body, as the driver returned it, to a message. A body that arrives as text is all that JSON handlers need.
+ * Converting it to bytes is expensive, so by default a getter does that on first use. A relay always needs bytes, so
+ * it passes `madeAtOnce` to convert immediately, which saves the cost of the getter.
  */
 export function withBody(
   fields: Pick<StoredMessage, 'id' | 'contractName' | 'contractVersion' | 'createdAt'>,

@@ -85,9 +85,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     if (transaction === undefined) return alone()
     const held = lateCalls.hold(transaction, { doing, atOnce: false })
     try {
-      // Waits until the earlier timer calls of this transaction have been prepared, but not until their writes
-      // have finished. This call may be inside a savepoint, and writes from outside a savepoint can be queued
-      // until it ends. Waiting for them would then deadlock.
+      // Waits until the earlier timer calls of this transaction have been prepared, but not until their writes have
+      // finished. If this call is inside a savepoint, the store may hold back the earlier calls' writes until that
+      // savepoint ends. The savepoint waits for this call, so waiting for those writes would deadlock.
       const { values, rows } = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
       return await held.write(...binding.guard([textOf, values], rows, 'callers'))
@@ -138,10 +138,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   const expire = (table: string, column: string, before: string, condition = 'true'): string =>
     `delete from ${table} where ctid = any (array(select ctid from ${table} t where ${column} < ${before} and ${condition}
       order by ${column} limit ${String(pruneBatch)} for update skip locked)) returning 1`
-  // The creation time of the oldest inbox message that is still queued or is a dead letter. `pruneSql` keeps
-  // all rows of `timerFiring` that are not older. Such a row may record that a timer was cancelled after it had
-  // fired, which keeps the timer's message from being handled. So the row has to outlast that message, which
-  // can stay paused or dead-lettered for any length of time.
+  // The creation time of the oldest inbox message that is still queued or is a dead letter. `pruneSql` deletes only
+  // `timerFiring` rows that are older than this time. A row may record that a timer was cancelled after it fired.
+  // That record prevents the timer's message from being handled, so it must exist as long as the message, which can
+  // stay paused or dead-lettered indefinitely.
   const oldestUnfinished = `(select created_at from ${inbox.message}
     where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
   const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`

@@ -24,8 +24,9 @@ import type { Row, Run } from '../sql/statement.ts'
 const keepAliveSettings = Object.entries({ tcp_keepalives_idle: '20', tcp_keepalives_interval: '4' })
 const forTransaction = keepAliveSettings.map(([name, value]) => `set local ${name} = ${value}; `).join('')
 /**
- * Applies the settings to the whole session, but only on a direct connection. A pooler reports a made-up
- * process id to its clients, so the condition is false there, and its shared sessions stay unchanged.
+ * Applies the settings to the whole session, unless the connection goes through a pooler. `$1` is the process id that
+ * the client got when it connected. A pooler makes that id up, so it differs from `pg_backend_pid()`, and the
+ * pooler's shared sessions stay unchanged.
  */
 const forSession = `select ${keepAliveSettings.map(([name, value]) => `set_config('${name}', '${value}', false)`).join(', ')}
   where pg_backend_pid()::text = $1`
@@ -52,8 +53,9 @@ export function keepAliveSql(client: object): string {
 }
 
 /**
- * Ends the sessions of transactions whose connection broke. The server may not notice, as behind a load balancer that has
- * forgotten the connection, and would keep the locks of those transactions if their sessions were not ended.
+ * Ends the sessions of transactions whose connection broke. The server may not notice that a connection broke, for
+ * example if a load balancer has silently dropped it. The server would then keep the transaction's locks until the
+ * session is ended.
  */
 interface Orphans {
   /** Runs a transaction, and remembers its session if the connection breaks. */
@@ -75,12 +77,13 @@ export const activityAsLogin = (pid: string): string =>
 const activityAsRole = (pid: string): string => `pg_stat_get_activity(${pid})`
 
 /**
- * SQL condition on the activity of a session: it is running a commit that has to be left to finish. That is the case
- * in two situations:
+ * SQL condition on a row of `pg_stat_activity`. After a timeout or a broken connection, the store normally interrupts
+ * what the session is doing. This condition is true for a commit that has to be left to finish instead:
  * - The commit waits for a synchronous standby. Interrupting it would make the transaction visible before it is replicated.
- * - The commit is working, for example on deferred constraints. Each retry would be interrupted at the same point.
+ * - The commit is still executing, for example checking deferred constraints. If it were interrupted, every retry of
+ *   the transaction would be interrupted at the same point.
  *
- * The condition is false for a commit that waits for a lock, because such commits could pile up on the server.
+ * A commit that waits for a lock is interrupted as usual. Otherwise blocked sessions could pile up on the server.
  */
 export const commitIsUnderWay = `(wait_event is not distinct from 'SyncRep'
   or (state = 'active' and query ~ '(^|;)[[:space:]]*commit(;|$)' and wait_event_type is distinct from 'Lock'))`
@@ -151,9 +154,9 @@ export function createOrphans(logger: Logger): Orphans {
  * Ends the transactions that a frozen or unreachable process keeps open after it has lost its leases. A healthy
  * process ends such transactions itself.
  *
- * Each handler transaction is recognized by a mark in its `application_name`. The mark names the lease owner
- * and not the lease. The reason is that the store can begin a transaction together with the commit of the
- * previous one, before it knows which message the new transaction will handle.
+ * Each handler transaction is recognized by a mark in its `application_name`. The mark is set at BEGIN, which the
+ * store may send together with the previous COMMIT. The next message, and so its lease, is not known at that time, so
+ * the mark names only the lease owner.
  */
 export interface StaleTransactions {
   /**
@@ -178,8 +181,8 @@ const digestOf = (text: string): string =>
 
 const transactionStart = 'extract(epoch from a.xact_start)::text'
 /**
- * True for a session that waits for its client or for a lock. False for a session that is committing: its
- * transaction is not stale, although its lease is already gone.
+ * A handler transaction without a lease counts as abandoned only while it waits for its client or for a lock. A
+ * committing transaction has no lease either, because it has just completed its message, and must be left alone.
  */
 const isWaiting = "a.wait_event_type in ('Client', 'Lock')"
 
@@ -233,8 +236,9 @@ export function createStaleTransactions(
   let isSearching = false
 
   /**
-   * Ends the stale transactions that are visible through `activity`. If a session is hidden or may not be
-   * ended, returns log fields that describe it.
+   * Ends the transactions that have outlived their leases. `activity` builds the SQL that lists the server's
+   * sessions. If the role lacks the privilege to see or terminate a session, returns log fields that describe the
+   * problem.
    */
   const endAll = async (activity: Activity, isAll: boolean): Promise<LogFields | undefined> => {
     let obstacle: LogFields | undefined

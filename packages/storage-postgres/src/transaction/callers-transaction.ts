@@ -6,8 +6,9 @@
  * we send afterwards commits on its own, or runs in the transaction of the connection's next user. We call
  * such a write late.
  *
- * The rule. A late write is stored, in a transaction of the store, only if there is proof that its own transaction
- * committed. Every other late write is rejected and logged, and writes nothing (`late-calls.ts`).
+ * The rule. A late write needs proof that the application's transaction committed. The proof comes from the server,
+ * or from the application's database library. With proof, the store repeats the write in a new transaction. Every
+ * other late write is rejected and logged, and writes nothing (`late-calls.ts`).
  *
  * A call follows the rule in three steps:
  *
@@ -17,8 +18,9 @@
  * 2. Otherwise the call marks the transaction, before it awaits anything: it reads the transaction id, and
  *    adds a unique value to a session setting (`marks.ts`). Its write carries a condition that is true only
  *    in the marked transaction, so the write does nothing anywhere else.
- * 3. If that condition is false, the server is asked whether the marked transaction committed. The answer is proof only if
- *    the marked transaction was the caller's, and the call was not in a savepoint that may have been rolled back.
+ * 3. If that condition is false, the server is asked whether the marked transaction committed. The marking statement
+ *    may itself have come too late and marked another transaction; the answer then proves nothing. Nor does it if the
+ *    call was in a savepoint that may have been rolled back.
  *
  * Example. Kysely accepts statements until the server has answered its ROLLBACK:
  *
@@ -63,9 +65,10 @@ export interface HeldTransaction {
    * Runs a statement that writes, and returns its value.
    *
    * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
-   * @throws HeldTransactionUnknown when the transaction may have ended, and its id has not been read, so that the
-   * write cannot check. Nothing was written. This happens if, before any statement of this object, the client was
-   * outside an open transaction, or was busy with another statement, which could be a COMMIT or ROLLBACK.
+   * @throws HeldTransactionUnknown when the transaction may have ended and its id was never read, so the write cannot
+   * verify that it is still in the same transaction. Nothing was written. This is assumed if, just before one of this
+   * object's statements, the client was outside a transaction or busy with another statement (possibly COMMIT or
+   * ROLLBACK).
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
@@ -101,8 +104,9 @@ export interface WriteHow {
 }
 
 /**
- * The caller's transaction, which had ended when a write reached the server. If it has committed, the write
- * is repeated in a transaction of the store. Otherwise the write is rejected.
+ * A write can reach the server after the caller's transaction has already ended. This identifies that transaction,
+ * whose outcome decides: after a commit, the store repeats the write in a new transaction; otherwise it rejects the
+ * write.
  */
 export interface DecidingTransaction {
   readonly transactionId: string
@@ -159,11 +163,10 @@ interface Marked extends Guard {
  * Returns a handle whose writes take effect only in the transaction that is open on `client` now, and never
  * in a later transaction on the same client.
  *
- * That needs no extra statement if the client is idle inside a transaction, and the call sends its first
- * write before it awaits anything (`atOnce`). That write reaches the server ahead of whatever the caller does
- * next, and can return the transaction id, which later writes check. In every other case, this function
- * immediately sends a statement that reads the transaction id and sets a mark in the session, which costs one
- * more round trip.
+ * The writes check the transaction id, so the handle has to learn that id. With `atOnce`, the user of the handle
+ * promises to write before any `await`. If the client is also idle inside a transaction, that first write reaches the
+ * server ahead of whatever the application does next, and can return the id. In every other case, this function
+ * immediately sends a statement that reads the id and sets a mark in the session, which costs one more round trip.
  *
  * @throws InvalidOperationError when the handle is no client of `pg`.
  */
@@ -191,14 +194,13 @@ export function holdTransaction(
   const isRolledBack = (): boolean => watch?.isRolledBack() === true || scope?.isRolledBack() === true
   /**
    * Builds the error for a write that came after the end of its transaction. The first argument describes the
-   * transaction that was open when this call read the transaction id.
+   * transaction that was open when the handle read the transaction id.
    *
-   * The store catches this error. If the error names a transaction as `deciding`, and that transaction has
-   * committed, the store repeats the write in a transaction of its own. `deciding` is set only if all of these
-   * hold:
+   * If that transaction committed, the store repeats the write in a new transaction. The error's field `deciding`
+   * tells the store which transaction to check. It is set only if all of these hold:
    * - The transaction was the caller's (`isOwn`).
-   * - Its commit proves that the caller's writes were kept (`isWhole`).
-   * - No rollback of the transaction, or of a savepoint around this call, is known.
+   * - The write was not in a savepoint that could have been rolled back unnoticed (`isWhole`).
+   * - No rollback of the transaction, or of a savepoint around the write, is known.
    *
    * `refusal` is the error with which the database library has refused a statement, if it has.
    */
@@ -242,17 +244,18 @@ export function holdTransaction(
         return (await first)[0]?.[0] ?? ''
       }
       const known = await marked
-      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The write
-      // below also checks this in SQL (`condition`), by looking for a value that this call has put in a session
-      // setting. But that check cannot detect a savepoint that was rolled back before the value was set.
+      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The write below
+      // checks for a rollback too: a marker was put in a session setting, which a rollback undoes, and `condition`
+      // tests that the marker is still there. But that test misses a savepoint that was rolled back before the marker
+      // was set.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // The store gave `client` to a handler, and that handler has returned or thrown, so the write was not
-          // sent. This query asks the same session whether the write was in a savepoint that was rolled back. If
-          // the session cannot be queried, or a pooler has replaced it, the result is just 'ended'. The store then
-          // repeats the write only if the server reports that the transaction has committed.
+          // The handler has already finished, so its client refused the write. The store may repeat the write, unless
+          // it was requested inside a savepoint that was later rolled back. This query asks the same session about
+          // that. If the session is unreachable or a pooler has replaced it, the result is 'ended', and the outcome
+          // of the transaction alone decides whether the write is repeated.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -285,12 +288,12 @@ function withoutTransaction(options?: { readonly cause: unknown }): HeldTransact
 }
 
 /**
- * Throws if the database library runs statements outside a transaction that is still open. Called after a
- * statement was found to have run outside the caller's transaction.
+ * Called when a statement has run outside the caller's transaction. Usually that transaction had ended. But it is
+ * also possible that the caller's database library (such as an ORM) does not run our statements in it.
  *
- * Usually the reason is that the transaction has ended. To find out, this function sends a test statement,
- * which the library refuses after the end of a transaction. If the library accepts the statement, the
- * transaction is still open and may yet roll back, so the write must not be stored.
+ * A test statement tells which, because the library refuses statements after the end of a transaction. If the library
+ * accepts the test, this function throws: the transaction is still open and may yet roll back, so the write must not
+ * be stored.
  */
 async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
@@ -314,13 +317,14 @@ async function markTransaction(
   mark: Mark,
   { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
 ): Promise<Marked> {
-  // The statement that marks the transaction also has to find out whether it runs inside the caller's
-  // transaction. There are three cases:
+  // The statement that marks the transaction also has to find out whether it runs inside the caller's transaction.
+  // How it does so depends on the client:
   // - On a plain client, it first sets a savepoint, which the server refuses outside a transaction.
   // - A database library sends statements one by one, so setting and releasing a savepoint would take two more
   //   round trips. Instead, the `select` gets the column `isInTransactionColumn`, which computes the answer.
-  // - If `isWhole` is false, the library cannot guarantee that a commit has kept the caller's writes. A late
-  //   write is then rejected whatever the answer is, so the column is a constant.
+  // - With some libraries, a commit does not prove that the caller's writes were kept, because a savepoint may have
+  //   been rolled back unnoticed (`isWhole` is false). A write that arrives after the transaction has ended is then
+  //   always rejected, so the answer is not needed and the column is a constant.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

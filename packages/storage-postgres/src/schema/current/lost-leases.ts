@@ -47,13 +47,13 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
  * it has ended. A lease counts as lost if it has expired, or if its owner counts as dead. The rows keep their place
  * in the queue.
  *
- * The owner may in fact still be working. A row without an ordering key therefore keeps its owner, who can still
- * settle or renew it until it is leased again.
+ * The owner may in fact still be working. So when the lease of a row without an ordering key ends, the owner stays
+ * recorded, and can still settle or renew the row until it is leased again.
  *
- * Several rows of one ordering key can be leased together. One of them may be repeated only if all later ones are
- * repeated too. So the function ends their leases from the last row backwards, and stops when it meets a row that
- * the owner has renewed or is settling. For example, if rows 1 to 3 are leased and the owner is settling row 2,
- * only the lease of row 3 ends.
+ * Several rows of one ordering key can be leased together. A row whose lease ends will run again. To keep the order,
+ * all later rows of its key must then run again too. So the function ends their leases from the last row backwards,
+ * and stops when it meets a row that the owner has renewed or is settling. For example, if rows 1 to 3 are leased and
+ * the owner is settling row 2, only the lease of row 3 ends.
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
