@@ -9,6 +9,7 @@ export class AdminGuard {
 
 /** Publishes and handles orders. Its handler is in the root module, which Nest would destroy first. */
 const shop = `
+import { Transactional } from '@nestjs-cls/transactional'
 import { setTimeout } from 'node:timers/promises'
 import { LiteBusService, OnMessage, type MessageContext } from '@litebus/nestjs'
 import { Controller, Inject, Injectable, Module, Post } from '@nestjs/common'
@@ -44,9 +45,11 @@ class Invoices {
 class SlowController {
   constructor(readonly bus: LiteBusService, readonly http: HttpAdapterHost) {}
 
+  @Transactional()
   async onModuleInit() { await this.bus.publish(orderPlaced, { id: 'first', total: 1 }, { messageId: '018f0000-0000-7000-8000-000000000001' }) }
 
   @Post('slow/order')
+  @Transactional()
   async place() {
     console.log('slow request')
     while (this.http.httpAdapter.getHttpServer().listening) await setTimeout(20)
