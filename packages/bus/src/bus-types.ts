@@ -82,7 +82,8 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
   /** Returns the objects that `service` needs on the broker, for use in infrastructure code. Does not connect. */
   topology(): readonly TopologyResource[]
   /**
-   * Prepares the storage, as `start` does first, but starts no handlers. Use it to send messages before handlers run.
+   * Runs only the first part of `start`: it prepares the storage, but starts no handlers. Use it to send messages
+   * before handlers run.
    */
   prepare(): Promise<void>
   /**

@@ -243,8 +243,8 @@ export interface BusOptions<TTransaction> {
    */
   readonly shutdownBudgetMs?: number
   /**
-   * How long the process may stay alive after `run` has stopped the bus and open HTTP requests are answered, in
-   * milliseconds. `false` leaves exiting to the application.
+   * How long `run` waits before it forces the process to exit, in milliseconds. The time starts once the bus has
+   * stopped and the open HTTP requests have been answered. `false` leaves exiting to the application.
    * @defaultValue 1000
    */
   readonly exitAfterMs?: number | false
@@ -324,12 +324,12 @@ const shape: OptionShape<BusOptions<never>> = {
 }
 
 /**
- * Defaults for two options of `worker` and `relay`. In a bus, they replace the defaults of the standalone processors.
- * The values are not validated here, because the processors validate them.
+ * Defaults for the options `abortWaitMs` and `unknownContractWaitMs` of `worker` and `relay`. In a bus, they replace
+ * the defaults of the standalone processors. The values are not validated here, because the processors validate them.
  *
  * A processor that stops gives its running work `graceMs` to finish. It then aborts that work, and waits for up to
  * `abortWaitMs` more. If the application sets `graceMs`, `abortWaitMs` defaults to the value below. If not, the bus
- * derives both from the time that it has for the whole stop.
+ * derives `graceMs` and `abortWaitMs` from the time that it has for the whole stop.
  */
 export const partDefaults = defaultsOf({
   abortWaitMs: optional.any(2000),

@@ -91,14 +91,14 @@ type Capability =
  */
 export interface CompleteStorage<TTransaction> {
   /**
-   * The storage as an adapter such as `postgresStorage` provides it, without fallbacks. Applications get it as
-   * `bus.storage`.
+   * The original storage object from the adapter (such as `postgresStorage`), without fallbacks. Applications get it
+   * as `bus.storage`.
    */
   readonly given: BusStorage<TTransaction>
   readonly supports: Readonly<Record<Capability, boolean>>
   /**
-   * `inbox` and `outbox` are the stores as the storage provides them. The writers and processors add their
-   * own fallbacks for missing members.
+   * `inbox` and `outbox` are the storage's original stores. The writers and processors add their own fallbacks for
+   * missing members.
    */
   readonly inbox: MessageStore<TTransaction>
   readonly outbox: MessageStore<TTransaction>

@@ -45,7 +45,10 @@ export interface BusTransactions<TTransaction> {
    * transaction has ended in the meantime.
    */
   readonly origin: () => TTransaction | undefined
-  /** Calls `undo` if a surrounding transaction or savepoint rolls back, before the caller of `run` continues. */
+  /**
+   * If a surrounding transaction or savepoint rolls back, calls `undo`. That call happens before the caller of `run`
+   * continues.
+   */
   onRollback(undo: () => void): void
   /**
    * Runs `work`, which may open transactions by calling `run`. If one of them fails because its connection breaks or

@@ -15,8 +15,8 @@ import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
 import type { Send } from './send.ts'
 
 /**
- * The key of the method that `sendSignal` calls on a bus or context. It is a symbol, because a named method
- * would add a required member to types that applications implement.
+ * The key of the method that `sendSignal` calls on a bus or context. The method is internal. A symbol keeps it out of
+ * the public bus and context types, so applications that implement those types need not provide it.
  */
 export const signalKey: unique symbol = Symbol.for('litebus.sendSignal')
 

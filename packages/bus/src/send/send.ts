@@ -81,9 +81,10 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 2. Lets `transactions.guard` decide whether a message that still has no transaction joins one or commits on its
-   *    own. Such a message may come from a transactional handler, or from code that has outlived its transaction. In
-   *    both cases, `send` above adds no transaction.
+   * 2. Passes a message that still has no transaction to `transactions.guard`, which decides whether it joins the
+   *    surrounding transaction or commits on its own. `send` above adds only the transaction of an open
+   *    `bus.transaction`. So a message has none yet if it comes from a transactional handler, or from code that has
+   *    outlived its transaction.
    *
    * `added` is the transaction that `send` has added, if any. If that transaction has ended during the middleware,
    * the message counts as having none.

@@ -115,10 +115,10 @@ function viewOf(
    * A handler keeps its lineage (the name of its first group) when it moves. So the result is true if all of these
    * hold:
    * - The storage currently has no subscription for the group of `row`.
-   * - The storage still remembers that group's lineage, and another group is now subscribed with it. This suggests
-   *   that the handler is now in that other group.
-   * - This instance is not taking the handler over. If it were, for example in a rollback, `row` would share its
-   *   lineage with a subscription in `foreign` (those without a handler in this instance).
+   * - Another group is subscribed with the lineage that was last recorded for `row`. This suggests that the handler
+   *   is now in that other group.
+   * - `row` shares no lineage with a subscription in `foreign` (those without a handler in this instance). A shared
+   *   lineage would mean that this instance is taking the handler over, as after a deployment is rolled back.
    */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
@@ -175,9 +175,9 @@ function assignLineages(
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /**
-   * Called if this instance's subscription `row` and the recorded subscription `other` would have the same lineage.
-   * Returns true if `row` has to take another lineage. A lineage is the name from which the ids of a handler's inbox
-   * rows are derived, so two different handlers must not share one.
+   * Returns true if this instance's subscription `row` must give up its lineage to the recorded subscription `other`.
+   * A lineage is the name from which the ids of a handler's inbox rows are derived, so two different handlers must
+   * not share one. Called only if `row` and `other` would have the same lineage.
    *
    * If the subscription `row` is not in the storage yet, it gives up the lineage, except when `other` is the same
    * handler in another group.

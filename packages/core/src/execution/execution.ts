@@ -36,14 +36,17 @@ export interface Execution {
    * Lists the failed steps of a resumable handler, so that the store can forget their calls of `schedule` and
    * `cancel`.
    *
-   * The store remembers such calls in order to ignore repeats. When the handler cancels a timer or returns `postpone`,
-   * the store forgets the handler's affected calls, so that they take effect again in the next run. Failed steps will
-   * run again too, so their calls must be forgotten as well.
+   * The store remembers such calls in order to ignore repeats. After `postpone`, it forgets the handler's calls.
+   * After `cancel`, it forgets the calls of `schedule` for that timer. The forgotten calls take effect again if the
+   * handler runs again. Failed steps would then run again too, so their calls must be forgotten as well.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */
   writeProgress?: ((text: string) => void) | undefined
-  /** Runs a workflow on the stored steps of the message. The bus sets it, and defines the type of `workflow`. */
+  /**
+   * Runs a workflow, reusing the message's stored steps. The bus sets this function. `workflow` is typed `never`
+   * because its real type is defined in the bus package.
+   */
   runWorkflow?: ((context: never, workflow: never) => Promise<unknown>) | undefined
   /** Set once the work of a step has started. */
   step?: StartedStep | undefined
@@ -61,9 +64,9 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
   /** The id of the rerun. */
   readonly rerunId: string
   /**
-   * For each handler or step, how many messages its latest attempt has withheld, per contract (`counts`). `sent` only
-   * identifies that attempt: each attempt has its own `context.sent` object. If the current attempt's object is not
-   * the one stored here, the counts restart.
+   * For each handler or step, how many messages its latest attempt has withheld, per contract (`counts`). The field
+   * `sent` holds that attempt's `context.sent` object. Each attempt has its own, so a different object means a new
+   * attempt, and the counts restart.
    */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */

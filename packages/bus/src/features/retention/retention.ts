@@ -15,11 +15,12 @@ import {
 } from './recorded-times.ts'
 
 /**
- * How long a new bus is assumed to be a short-lived script. A bus that calls `drain` counts as a script, and a new
- * bus may still make that call.
+ * How long a new bus is assumed to be a short-lived script. A bus counts as a script if it calls `drain`. A new bus
+ * might call it later, so every bus is treated as a script for this long after its creation.
  *
- * Scripts are more cautious about deleting old messages. If another bus has recorded that retention is off, a script
- * without retention options deletes nothing, whereas a long-running bus applies the default retention times.
+ * Scripts are more cautious about deleting old messages. Suppose that another bus has recorded that retention is off.
+ * A script without retention options then deletes nothing. A long-running bus still applies the default retention
+ * times, because a bus that turns retention off only leaves the deletion to other instances.
  */
 const scriptMs = 60_000
 

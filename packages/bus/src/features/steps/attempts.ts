@@ -187,10 +187,12 @@ async function tryAttempt<TTransaction>(
   const signal = AbortSignal.any([context.signal, timeout.signal])
   const entered: HandlerContext<TTransaction>[] = []
   const timed = async (transaction: TTransaction | undefined): Promise<unknown> => {
-    // `asked` is the abort signal in the context of the step's work. Like the local `signal`, it aborts on a timeout.
-    // It also aborts if the job is cancelled, or if the workflow aborts the `AbortSignal` that it has passed in the
-    // step's options. These two cases only ask the work to stop. The attempt still waits for the work until the
-    // timeout, and if the work returns a value in that time, the value is stored.
+    // `asked` is the abort signal that the step's work gets. It aborts whenever `signal` above does, as on a timeout.
+    // It also aborts in two cases that only ask the work to stop:
+    // - The job is cancelled.
+    // - The workflow aborts the `AbortSignal` in the step's options.
+    // In these two cases, the attempt still waits for the work until the timeout, and stores any value that it
+    // returns.
     const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
     const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
     onStart?.()

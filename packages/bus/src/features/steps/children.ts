@@ -220,8 +220,8 @@ async function watch<TTransaction>(
 }
 
 /**
- * Estimates whether all children have ended by reading only the last. Children start in their order, so the
- * last child tends to end last.
+ * Reads only the last child, to estimate whether all children have ended. Children start in the order of the list, so
+ * the last child tends to end last.
  */
 async function mayHaveEnded<TTransaction>(
   { rules, jobs, reach }: Parts<TTransaction>,
@@ -297,9 +297,10 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // `happenedAt` is the time at which the last child ended. It is still 0 if all children ended only between the
-  // calls of `measureChildren` and `jobs.read`. The largest number then stands in for the unknown time. Waiting calls
-  // are resumed in the order of their `happenedAt`, so this step continues after every call with a known time.
+  // `happenedAt` is the time at which the last child ended. It comes from the query `measureChildren` above, and is 0
+  // if no child had ended by then. The children may still have ended before the next query read their results.
+  // `Number.MAX_VALUE` then stands in for the unknown time. Waiting calls are resumed in the order of their
+  // `happenedAt`, so this step continues after every call with a known time.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

@@ -38,8 +38,8 @@ export class Outcomes {
   }
 
   /**
-   * Records that the outcome of a call is being stored. `position` is its rank in the order of delivery. The
-   * outcomes that come later in that order are not delivered in the meantime.
+   * Records that the outcome of a call is being stored. The workflow's function receives outcomes in the order of
+   * `position`, so later outcomes are held back until this one is stored.
    */
   expect(name: string, position: number): void {
     this.#storing.set(name, position)

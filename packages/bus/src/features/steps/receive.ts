@@ -36,9 +36,10 @@ export function receiveMethod<TTransaction>(
   /** The latest `receive` call for each signal name. */
   const waits = new Map<string, Call>()
   /**
-   * Keeps two `receive` calls from taking the same workflow signal. The option `last: true` marks the last `receive`
-   * for a signal name. Even if such a call is aborted, it takes a signal that has already arrived, which would
-   * otherwise be lost. This promise is pending while it does so, and other `receive` calls await it.
+   * Keeps two `receive` calls from taking the same workflow signal. This promise is pending while an aborted
+   * `receive` with `last: true` takes a signal that has already arrived. Other `receive` calls await the promise.
+   *
+   * `last: true` marks the final `receive` for a signal name. If that call left the signal behind, it would be lost.
    */
   let taking: Promise<unknown> | undefined
   const otherWait = (signal: string, call: Call): Call | undefined => {

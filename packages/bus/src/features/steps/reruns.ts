@@ -37,9 +37,9 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // If the rerun that repeats this step has also created the workflow's message, the step uses that message's scope
-  // (`ofCopy`). The bus stores that scope's counts of withheld sends when the handler ends. The counts of a separate
-  // scope would only be logged.
+  // A rerun scope says which sends are allowed, and counts those that are withheld. If the same rerun has also
+  // created the workflow's message, reuse that message's scope (`ofCopy`). Its counts are stored when the handler
+  // ends, whereas those of a new scope would only be logged.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }

@@ -207,9 +207,8 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * True if a redrive of the job would retry nothing. A redrive retries failed steps, except those that may have been
-   * compensated since (`beforeStep` marks them). So the result is true if the step `name` has failed for good, and
-   * all failed steps of the job have that mark.
+   * True if the step `name` has failed for good, and a redrive would retry no step of the job. A redrive skips failed
+   * steps that may have been compensated. The method `beforeStep` above marks those steps.
    *
    * @defaultValue false
    */

@@ -24,11 +24,12 @@
  * 5. End the run. If a call still has to wait, the message is postponed until the earliest wait is due, and
  *    the promises of this run never settle.
  *
- * A head start changes when a wait is due in item 3, and a grace period extends item 4:
+ * Two rules modify this list. The first postpones overdue waits (item 3), and the second keeps the run alive longer
+ * (item 4):
  * - Head start. Suppose that one sleep is due at 10 s and is followed by a step, and that a second sleep is a
  *   deadline at 30 s. After an outage, both are overdue. If both ended at once, the deadline would win, although the
- *   step should have had 20 s. So the first sleep ends now, and the second is put off by those 20 s. This delay is at
- *   most a minute, and applies only while a step is running.
+ *   step should have had 20 s. So the first sleep keeps its head start: it ends now, and the second is put off by
+ *   those 20 s. This delay is at most a minute, and applies only while a step is running.
  * - Grace period. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
  *   sleep, so it may end the run too early. Suppose that this happens after the function's second call, and that the
  *   `fetch` returns 300 ms later. The function then makes a third call although its run is over. This shows the
@@ -63,8 +64,8 @@ import { isOpen, isOver, nextPhase, type Phase, type RunEvent, type RunOutcome }
 import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } from './waits.ts'
 
 /**
- * With `onChange: 'wait'`, how long a run waits for the function to call a stored step before it reports a
- * change.
+ * If the workflow's function does not call a step that an earlier run has stored, its code may have changed. With
+ * `onChange: 'wait'`, the run waits this long for the call before it assumes that the code has changed.
  */
 const changeGraceMs = 1000
 
@@ -89,7 +90,8 @@ interface ChangeCheck {
   /** Logs a change. The run then continues. */
   readonly warn: (change: Change) => void
   /**
-   * Set with `onChange: 'wait'`. Returns a `RunEnd` that postpones the job until matching code is deployed.
+   * Defined only if the workflow has `onChange: 'wait'`. Returns a `RunEnd` that postpones the job until a deployment
+   * brings code that matches the stored steps.
    */
   readonly hold: ((change: Change) => RunEnd) | undefined
 }
@@ -390,9 +392,9 @@ export class WorkflowRun {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
-    // Before a `sleep`, `receive`, `run` or `runAll` begins to wait, it accesses the store, and counts as running. It
-    // may find a signal or a finished child there. So end no wait while such a call is running, or a deadline could
-    // beat a signal that arrived in time. Running steps do not matter here.
+    // A `sleep`, `receive`, `run` or `runAll` first accesses the store, where it may find a signal or a finished
+    // child. It counts as running until then. Do not resume any waiting call in that time, because a deadline could
+    // then beat a signal that arrived in time. Running steps do not delay the waiting calls.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
@@ -402,8 +404,8 @@ export class WorkflowRun {
    * delivers an outcome nor resumes a waiting call.
    *
    * The missing call may mean that the workflow's code has changed, or only that the function is awaiting
-   * something outside a step. So the function gets some time to make the call. After that time, the job is
-   * postponed until matching code is deployed.
+   * something outside a step. So the function gets some time to make the call. After that time, the job is postponed
+   * until a deployment brings code that matches the stored steps.
    */
   #awaitsStoredCall(): boolean {
     const { clock, changes, grace } = this.#options
@@ -429,8 +431,8 @@ export class WorkflowRun {
   }
 
   /**
-   * Starts the calls that were held back while the stored outcomes were being delivered. Returns whether
-   * there were any.
+   * Starts the calls that were held back, and returns whether there were any. A run holds back new calls while it
+   * hands the workflow's function the stored outcomes of earlier calls.
    */
   #endReplay(): boolean {
     const { held } = this.#replay

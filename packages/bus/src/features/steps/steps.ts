@@ -114,9 +114,8 @@ export function createSteps<TTransaction>(
     const { steps: store } = storage
     if (store === undefined || lease === undefined) throw outdated()
     const context = given as MessageBusContext<TTransaction>
-    // If this job is a child, and its parent cancels it, the cancellation aborts this separate signal instead of
-    // `context.signal`. The run can then still wait for its running steps, and enforce their timeouts. After an abort
-    // of `context.signal`, the run could do neither.
+    // A parent cancels a child job through this separate `AbortSignal`. Aborting `context.signal` would end the run
+    // at once, but the run still has to wait for its running steps and enforce their timeouts.
     const { signal: halted } = (lease.cancellation = new AbortController())
     return {
       store,
@@ -170,7 +169,7 @@ export function createSteps<TTransaction>(
         lendsTransactions: storage.supports.lentTransactions,
         // The field `writer` marks a step with the kind of handler that stored it. A message with a marked step can
         // be leased only by handlers with the option `acceptsSteps`. If a wrapper around this handler has dropped
-        // that option, the mark is left out, or the handler could not lease its own message again.
+        // that option, the mark is left out. With the mark, the handler could not lease its own message again.
         writer: host?.acceptsSteps === true ? writer : undefined,
         maxBytes: limits.total,
         onOutcome: run.outcomes.expect.bind(run.outcomes),

@@ -31,8 +31,8 @@ export type ChildOptions = Pick<
 >
 
 /**
- * How a child job has ended. `noResult` means that its result expired before the parent read it, and
- * `unknown` that the child was purged.
+ * How a child job has ended. `noResult` means that its result expired before the parent read it. `unknown` means that
+ * the child was purged.
  */
 export type ChildOutcome<TResult> = { readonly id: string } & (
   | { readonly state: 'succeeded'; readonly result: TResult }

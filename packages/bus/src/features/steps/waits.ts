@@ -60,9 +60,9 @@ export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLing
  * store again. A wait with `onAbort: 'reject'`, the default, is returned with the `error` with which to reject it.
  * How soon such a wait is returned depends on the cause of the abort:
  * - If the call's own `AbortSignal` has aborted, the wait is returned at once.
- * - If the job was cancelled, the wait is returned only after the steps and child jobs that the cancellation aborts
- *   have ended. The workflow must also have received every signal that was sent before the cancellation. Otherwise
- *   the function's cleanup could run before the effect that it is meant to undo.
+ * - If the job was cancelled, two things must happen first. All aborted steps and child jobs must have ended, and the
+ *   workflow must have received every workflow signal that was sent before the cancellation. Otherwise the function's
+ *   cleanup could run before the effect that it is meant to undo.
  */
 export function nextAborted(
   all: Iterable<Waiting>,
@@ -95,8 +95,8 @@ export function nextPollAt(polling: readonly Waiting[]): number {
  * Called when an overdue wait (the first argument) is about to end. Puts off the other overdue waits, so that the
  * original gaps between the due times are preserved, up to a minute.
  *
- * For example, if sleeps were due at 10 s and 30 s, and the first ends only at 100 s, the second is put off until 120
- * s. Without this, an overdue deadline would win its race against any step that follows the first wait.
+ * For example, a workflow sleeps for 10 s and then runs a step. It races both against a deadline at 30 s. If the
+ * workflow resumes only at 100 s, the deadline is put off until 120 s, so that the step still gets its 20 s.
  */
 export function keepHeadStart(
   { dueAt, happenedAt = dueAt }: Wait,

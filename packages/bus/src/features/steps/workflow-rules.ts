@@ -55,14 +55,17 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
     isAbortedStep(step) && step.failureCode === abortCodes.byCancellation
   /**
    * Returns true if a new call comes from a parallel branch that cannot know that the step named `failure` has
-   * failed. The call is then no compensation for that step. Such calls occur with `Promise.all`: one failed step ends
-   * the workflow's function, while the other branches keep running. All of these conditions must hold:
+   * failed. A call after a failure normally counts as a possible compensation, but a call from such a branch does
+   * not.
+   *
+   * Such calls occur with `Promise.all`: one failed step ends the workflow's function, while the other branches
+   * keep running. All of these conditions must hold:
    *
    * - The function has already ended with the error of the failed step.
    * - The call is not a direct reaction to the failure. (`follows` names the call whose outcome the function got
    *   last.)
    * - The call does not have `mustFinish: true`, which cleanup steps use.
-   * - At most one place has awaited the failed step, so no other branch has got its error.
+   * - The failed step's promise was awaited at most once, so no other branch has got its error.
    * - No call was aborted. (An abort might have told this branch of the failure.)
    */
   const isSibling = ({ mustFinish }: Call, follows: string | undefined, failure: string): boolean =>

@@ -139,7 +139,9 @@ declare const madeByLiteBus: unique symbol
  * has failed can be used again.
  *
  * When the workflow has to wait, its pending promises never settle, and the function is later called again from its
- * start. Only LiteBus creates this type, and minor releases add members, so test a workflow on a test bus.
+ * start.
+ *
+ * Do not build this context by hand in tests, because minor versions of LiteBus add members to it. Use a test bus.
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
   ResumableContext<TTransaction>,

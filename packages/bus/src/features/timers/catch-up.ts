@@ -122,8 +122,8 @@ export function createCatchUp({
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
   /**
-   * The smallest backlog seen on the broker since an outage kept messages from this partition (`isWithheld`).
-   * Undefined if there was no such outage.
+   * The smallest backlog seen on the broker after an outage has prevented messages from reaching this partition
+   * (`isWithheld`). Undefined if there was no such outage.
    *
    * Timers wait for the backlog for at most `catchUpLimitMs`, counted from `heldSince`. Each new low resets
    * `heldSince`, so the timers keep waiting while the backlog shrinks.
@@ -169,8 +169,8 @@ export function createCatchUp({
     if (backlog < (leastBacklog ?? 0)) [leastBacklog, heldSince] = [backlog, now]
     // If a timer was already due when the outage was noticed (`isOverdue`), two checks must show that the backlog is
     // gone; see `isDrained`. A timer that became due later was not delayed by the outage, so the first check can be
-    // enough. It passes if no source reports waiting messages in `ready`. A source that cannot count its messages
-    // exactly passes too.
+    // enough. That check passes if each source's count of waiting messages (`ready`) is 0 or undefined. The count is
+    // undefined if the source cannot count exactly.
     if (!isOverdue && before === undefined) return checks.every(({ ready = 0 }) => ready === 0)
     return checks.every((current, index) => isDrained(before?.checks[index], current))
   }

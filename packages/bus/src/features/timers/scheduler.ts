@@ -26,7 +26,9 @@ import { createTickOf } from './series.ts'
 import { createTicker } from './ticker.ts'
 
 const pruneEveryMs = 600_000
-/** The delay before the next pass, if the due timers could not be fired because other transactions had locked them. */
+/**
+ * The delay before the next try to fire due timers, if other transactions had locked them.
+ */
 const lockedMs = 100
 
 /** Moves due timers and ticks to the inbox. Every instance runs one; there is no leader. */
@@ -252,8 +254,8 @@ export function createScheduler<TTransaction>(
       }),
     async stop(budget) {
       stopping.abort()
-      // Waits only briefly for a running pass. Its writes are atomic, so an interrupted pass leaves nothing half
-      // done.
+      // If due timers are being fired right now, wait only briefly for that to finish. The writes are atomic, so an
+      // interruption leaves nothing half done.
       if (running !== undefined)
         await withTimeoutOr(running, { clock, limitMs: Math.min(500, budget.graceMs) }, undefined)
     },

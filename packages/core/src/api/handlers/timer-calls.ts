@@ -34,10 +34,10 @@ interface TimerCallMarks {
  * Returns the id of a handler's call of `schedule` or `cancel`. The store records these ids, so that a call has no
  * effect when a retry repeats it. A call without an id takes effect in every attempt.
  *
- * The id is derived from the timer, the `sendKey`, and the number of such calls earlier in the attempt. It does not
- * depend on the payload or the due time.
+ * The id is derived from the timer, the `sendKey`, and the number of the attempt's earlier calls of the same method
+ * for that timer. It does not depend on the payload or the due time.
  *
- * There are three special cases:
+ * There are four special cases:
  * - `schedule` can also request a unique or debounced job. Such a call gets an id only if it has a `sendKey`.
  *   Otherwise a new request could be mistaken for a repeated one, and be lost.
  * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
@@ -45,9 +45,9 @@ interface TimerCallMarks {
  *   `schedule`, and the store deletes its records of those ids.
  * - Once an attempt has set and then cancelled a timer, its later calls for that timer get no id. Suppose that a
  *   handler sets a timer, cancels it, and sets it again. The cancel deletes the record of the first call, so a retry
- *   sets and cancels the timer anew. If the third call were then ignored as a repeat, the timer would be lost. The
- *   same applies after `schedule` has requested a unique or debounced job without a `sendKey`, because a retry repeats
- *   that request too.
+ *   sets and cancels the timer anew. If the third call were then ignored as a repeat, the timer would be lost.
+ * - Once `schedule` has requested a unique or debounced job without a `sendKey`, later calls for that key get no id
+ *   either. A retry repeats the request, so it must also repeat the calls that followed it.
  */
 export function nextTimerCall(
   from: HandlerIdentity,

@@ -51,13 +51,14 @@ type LiteralHint<TReturned> =
  * The type of a property or array element within {@link LiteralHint}.
  *
  * If a handler returns `{ row: await load() }`, the compiler infers the result of a generic `load` from the type that
- * it expects for `row`. If that type were `LiteralHint`, the result of `load` would wrongly get it too. To prevent
- * this, `MemberHint` resolves to `any` once `TReturned` is known.
+ * it expects for `row`. If that type were `LiteralHint`, the result of `load` would wrongly get it too. So the
+ * compiler sees `LiteralHint` here only while it infers `TReturned`. When it infers the result of `load`, it sees
+ * `any`.
  */
 // The second branch is never selected, but it keeps nested literals such as `{ state: 'paid' }` from being widened.
-// While `TReturned` is unresolved, the compiler takes the expected type from both branches. It skips a branch that is
-// `any`, which leaves `LiteralHint`. If the first branch were `unknown` instead of `any`, the compiler would form
-// `unknown | LiteralHint`, which is just `unknown`.
+// Until `TReturned` is inferred, the compiler expects the union of the branches, leaving out any branch of type
+// `any`. That leaves `LiteralHint`, whose literal types keep `'paid'` from widening to `string`. `unknown` cannot
+// replace `any` here, because `unknown | LiteralHint` is just `unknown`.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 

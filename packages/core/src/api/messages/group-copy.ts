@@ -77,9 +77,9 @@ export function forwardedCopy(
   delete message.sourceKey
   delete message.idempotencyKey
   // The message moves to another group by getting a new row there. A row's id and idempotency key are derived from its
-  // lineage, the name of its handler's original group. So with an unchanged lineage, the new row would collide with
-  // the old `row`. The old row must keep its id and key to detect repeated sends, so the new row gets another id and
-  // no key.
+  // lineage, the name of its handler's original group. If the handler itself has moved to the other group, the
+  // lineage stays the same, so the new row would collide with the old `row`. The old row must keep its id and key to
+  // detect repeated sends, so the new row gets another id and no key.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message, and the store should then recognize the new row as
@@ -87,9 +87,11 @@ export function forwardedCopy(
   // sent.
   //
   // `messageId` is the id that the sender used:
-  // - If the old row's lineage (`from`) is the default group, the sender's id is `originalId`.
-  // - Otherwise it is normally `sourceId`. To verify this, derive a row id from `sourceId`, and compare it with
-  //   `originalId`. If they differ, the sender's id is lost, so derive a substitute from `id`.
+  // - If the old row's lineage (`from`) is the default group, it is `originalId`, the id of the handler's first row
+  //   for this message.
+  // - With any other lineage, `originalId` was derived from the sender's id, which `sourceId` normally holds. To
+  //   verify this, repeat the derivation with `sourceId`. If the result is not `originalId`, the sender's id is
+  //   unknown, so derive a substitute from `id`.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)

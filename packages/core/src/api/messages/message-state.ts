@@ -2,7 +2,8 @@
 export type Axis = 'inbox' | 'outbox'
 
 /**
- * The state of a message, with the same names for inbox and outbox. The public status names are:
+ * The state of a message. Inbox and outbox share these values. Users see each state under a status name, which can
+ * differ between inbox and outbox:
  *
  * | state | inbox | outbox |
  * | --- | --- | --- |

@@ -10,13 +10,15 @@ export const sqlRequests: {
 } = Object.freeze({ group: 'litebus-sql', prefix: 'litebus.sql:' })
 
 /**
- * The names of two records that help to detect a missing contract version in calls of the SQL function `enqueue`.
+ * Two kinds of record that the storage keeps per contract, to detect calls of the SQL function `enqueue` that omit
+ * the contract version.
  *
  * For each contract in its option `fromSql`, a service stores the current version in a `version` record. If a call
  * omits the version and the stored one is above 1, `enqueue` raises a warning. An `omittedVersion` record then shows
  * operators that this has happened.
  *
- * Both records hold the contract's current version, under the key `sqlRequests.prefix` plus the contract name.
+ * A record is identified by its kind, and by `sqlRequests.prefix` plus the contract name. Its value is the contract's
+ * current version.
  */
 export const sqlRequestFacts: {
   /** Recorded at each start of the service. */

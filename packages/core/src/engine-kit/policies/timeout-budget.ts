@@ -85,7 +85,10 @@ function createBucket(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock
 
 /** One budget per handler and step, since the success of one handler says nothing about the dependency of another. */
 export interface TimeoutBudgets {
-  /** Whether a message or step may fail permanently. If the budget applies to the category, this takes a token. */
+  /**
+   * Whether a message or step is allowed to fail permanently now. If the budget covers this category of failure, such
+   * as timeouts, each permanent failure uses one token, and the result is false when none is left.
+   */
   allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void

@@ -172,7 +172,10 @@ export function writeFaults(options: WriteOptions): readonly string[] {
   return faults
 }
 
-/** Whether a value is an object with named fields; an array or a `Map` would otherwise pass as an empty one. */
+/**
+ * Whether a value is an object with named fields. Arrays and `Map`s are excluded, because they would be mistaken for
+ * an object without fields.
+ */
 function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Map)
 }

@@ -97,9 +97,9 @@ export function gateSuspects<TTransaction>(
         const next = await leaseOnce(request).catch((error: unknown) => {
           if (parked === 0) throw error
         })
-        // `next` is undefined if this store call has failed, and an earlier store call in this `lease` has turned
-        // messages into dead letters (`parked > 0`). The caller has to learn of those dead letters, so return the
-        // earlier batch and drop the error. If the fault persists, the caller's next `lease` fails.
+        // `next` is undefined if the latest `leaseOnce` has failed after an earlier one had turned messages into dead
+        // letters (`parked > 0`). The caller has to learn of those dead letters, so return the earlier batch and drop
+        // the error. If the fault persists, the caller's next `lease` fails.
         if (next === undefined) return { ...found.batch, withheld: true }
         found = { ...next, batch: joined(found.batch, next.batch) }
       }

@@ -15,9 +15,9 @@ export type GateDecision = 'shared' | 'suspect' | 'closed'
 /** Options of a {@link SuspectGate}. */
 export interface SuspectGateOptions {
   /**
-   * The longest continuous time for which suspects may block ordinary messages, in milliseconds. After that
-   * time, ordinary messages get an equally long turn. A suspect waits up to half this time for the messages
-   * that are already leased to finish, and then runs alongside them.
+   * The longest time for which the gate pauses the leasing of ordinary messages so that suspects can run alone, in
+   * milliseconds. Ordinary messages then get an equally long turn. If messages that were leased earlier are still
+   * running after half this time, a waiting suspect starts anyway.
    * @defaultValue 5000
    */
   readonly patienceMs?: number
@@ -49,7 +49,10 @@ export interface GateGrant {
   readonly leases: readonly Lease[]
   /** The monotonic time at which the leases expire locally. */
   readonly untilMs: number
-  /** Whether the call saw suspects that it did not lease. Ordinary messages may be paused to give them a turn. */
+  /**
+   * Whether the call saw suspects that it did not lease. If so, the gate may pause ordinary messages so that those
+   * suspects can run.
+   */
   readonly suspectsWaiting: boolean
 }
 
@@ -151,7 +154,10 @@ export class SuspectGate {
     return typeof this.#suspect === 'object'
   }
 
-  /** Decides what `claimant` may lease now. Every answer but `closed` must be followed by {@link SuspectGate.granted}. */
+  /**
+   * Decides what `claimant` may lease now. Unless the answer is `closed`, the caller must call the method
+   * {@link SuspectGate.granted} after its lease call.
+   */
   ask(claimant: string, nowMs: number): GateDecision {
     const isAwaited = this.#claims.size > 0 || this.#suspect !== undefined
     if (isAwaited || nowMs >= this.#nextPruneMs) this.#prune(nowMs)

@@ -64,7 +64,8 @@ export interface ProcessorWiring {
   readonly timeoutBudgetKey?: object
   /**
    * Tells the store, in each lease request, that the handlers support these workflow features: cancellation, aborted
-   * calls and `revision`. Without the flag, a store that several processes share does not lease jobs that use them.
+   * calls and `revision`. Without the flag, a store that several processes share gives this processor no jobs that
+   * use those features.
    *
    * The bus sets the flag, because the bus package runs the workflows. The processor cannot infer the support from
    * its own version, since the installed bus package may be older.
