@@ -46,8 +46,8 @@ interface BatchTerms {
    */
   readonly guard: LeaseGuard | undefined
   /**
-   * A signal that the store may return with a batch, to let the processor collect successes instead of storing each
-   * at once. The store aborts the signal when the collected successes have to be stored.
+   * If set, the processor may delay storing the successes of this batch, in order to store several at once.
+   * The store aborts this `AbortSignal` when they have to be stored.
    */
   readonly settleBy: AbortSignal | undefined
 }
@@ -68,8 +68,8 @@ export class HeldWork {
    */
   readonly guard: LeaseGuard | undefined
   /**
-   * A signal that the store may return with a batch, to let the processor collect this row's success with others.
-   * The store aborts the signal when the collected successes have to be stored.
+   * If set, the processor may delay storing this row's success, in order to store several successes at once.
+   * The store aborts this `AbortSignal` when they have to be stored.
    */
   readonly settleBy: AbortSignal | undefined
   /** The `maxAttempts`, backoff and timeout that apply to this row. */

@@ -65,8 +65,9 @@ export interface Processor extends AsyncDisposable {
    * when to process messages. Resolves when every row of the batch is done. Messages without a handler are leased
    * in a separate batch.
    *
-   * A suspect has to run alone, so this method normally leaves it for the next call. But a short-lived process might
-   * never call a second time. So the first call on a processor also runs the suspect, after its batch.
+   * If the lease call finds a suspect, which has to run alone, a later call of this method runs it instead of a batch.
+   * Only the first call on a processor runs the suspect straight after its batch, since a short-lived process may
+   * never call again.
    *
    * @throws InvalidOperationError while the polling loop runs, and after a stop.
    */

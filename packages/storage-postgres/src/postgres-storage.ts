@@ -468,7 +468,10 @@ function openStorage(
  */
 const longestTidyingMs = 1000
 
-/** An object whose methods, also those of nested objects, call whichever object `current` returns at the time. */
+/**
+ * Returns a proxy that forwards each method call to the object that `current()` returns at that moment. Methods of
+ * nested objects are forwarded too.
+ */
 function forwardTo<T extends object>(current: () => T): T {
   const members = (Object.entries(current()) as [keyof T, unknown][]).map(([name, value]) => {
     if (typeof value === 'function')

@@ -61,12 +61,12 @@ const batches = 3
  * limit shrinks to one second's worth of rows: 100 rows in four seconds give a limit of 25. A failed call halves
  * the limit, down to one row, because the call may have timed out on too many large messages.
  *
- * How many rows per ordering key: rows that wait for an earlier row of their key never delay a lease call, since one
- * slow key would then stall all others. Instead, the more such rows are waiting, the fewer rows per key the next call
- * leases. The limit is (2 * `batchSize` - waiting rows) / 4, but at least 1. With a `batchSize` of 100 and 120 waiting
- * rows, that is 20. The rows that a call leases for a busy key become waiting rows themselves. Without the division by
- * 4, one such key could use up all the room for waiting rows in a single call. Every key would then be limited to one
- * row per call.
+ * How many rows per ordering key: a row is "behind" if it waits for an earlier row of its key. Such rows never delay a
+ * lease call, since one slow key would then stall all others. Instead, they reduce how many rows per key the next call
+ * leases. There is room for 2 * `batchSize` rows that are behind, and each key may lease a quarter of the free room,
+ * but at least 1 row. With a `batchSize` of 100 and 120 rows behind, that is (200 - 120) / 4 = 20. Without the
+ * division by 4, one busy key could fill the room in a single call, and every key would then get only one row per
+ * call.
  */
 export function createDemand({
   concurrency,
@@ -130,10 +130,11 @@ export interface Prefetch {
   /** Records a leased batch. */
   leased(envelopes: readonly LeasedEnvelope[]): void
   /**
-   * Releases the queued rows that are on their last attempt and whose handler has perhaps never started, because
-   * crashes may have used up their earlier attempts. The lease has already counted the last attempt, so a crash now
-   * would turn them into dead letters. Also starts the timer that releases the other rows if they wait too long. Call
-   * it after the free slots were filled.
+   * Each lease counts an attempt, so crashes can bring a prefetched row to its last attempt before its handler has
+   * ever run. One more crash would dead-letter it. This method releases the queued rows that may be in that state.
+   *
+   * It also starts the timer that releases the other rows if they wait too long. Call it after the free slots were
+   * filled.
    */
   watchQueue(): void
   /** Cancels its timer. */
@@ -165,9 +166,9 @@ const resumeTurns = 8
  * Releases rows that do not start soon, so that other instances can run them. After such a release, the polling
  * loop leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
  *
- * While all slots are in use, the rows that wait behind an earlier row of their key are released too. If those rows
- * stayed queued, they would take each freed slot, and no lease call would be made. But the store can give
- * precedence to other keys or to higher priorities only during a lease call.
+ * The store can prefer other keys or higher priorities only during a lease call. Rows that are queued behind an
+ * earlier row of their key would take every freed slot, and so prevent such calls. They are therefore released too
+ * while all slots are in use.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options

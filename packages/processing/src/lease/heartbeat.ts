@@ -41,7 +41,11 @@ interface HeartbeatOptions {
   readonly abortWaitMs: number
 }
 
-/** Per store, each local processor's callback for renewing its expired leases. */
+/**
+ * Maps each store to one callback per processor of this process. Before a lease call, `renewExpired` runs them all, so
+ * that the call does not lease a message that is still running here. A callback renews its processor's leases if one
+ * has expired by the local clock. That works as long as the store has not ended the lease.
+ */
 const renewals = processWide('leaseRenewals', () => new WeakMap<object, Set<() => Promise<void>>>())
 
 /**

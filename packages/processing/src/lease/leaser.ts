@@ -337,9 +337,9 @@ export function createLeaser<TTransaction>(
    * Creates the object that the store needs for claims. Through it, the store asks for this processor's free slots,
    * and tells the processor to lease new rows without a poll.
    *
-   * The object reports zero free slots once an operator has changed the limits or the paused contracts. It also
-   * reports zero while prefetching is not allowed: a claimed row may have to wait for a slot, which amounts to
-   * prefetching.
+   * The object reports zero free slots if it is out of date, that is, if the limits or the paused contracts have
+   * changed since it was created. It also reports zero while prefetching is not allowed: a claimed row may have to
+   * wait for a slot, which amounts to prefetching.
    */
   function offerSlots(): SlotOffer {
     const offered = { limits: operator.limits, paused: operator.pausedContracts }

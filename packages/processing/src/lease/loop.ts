@@ -59,9 +59,9 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       continue
     }
     try {
-      // `drain` identifies the `Processor.drain` request that this poll may complete, or is 0 for none. The poll
-      // may complete a request only if the processor is idle now. While messages are leased, a poll cannot see the
-      // later messages of their ordering keys, so an empty batch would not prove that no work is left.
+      // `Processor.drain` resolves when a poll finds no work. An empty poll proves nothing while messages are leased,
+      // because they hide the later messages of their ordering keys. So remember the latest drain request only if the
+      // processor is idle, and otherwise use 0 (none).
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
       const { batch } = await (unhandled?.interleave(
@@ -126,9 +126,9 @@ interface Poll {
 const maxImmediatePolls = 20
 const emptyPollDelayMs = 10
 /**
- * If a poll is empty while the processor still holds messages, the loop sleeps for this multiple of the poll's
- * duration. A finished message can wake the loop, so without that cooldown, an ordering key with many messages
- * would cause one poll for each of them.
+ * While the processor works through the messages of one ordering key, each finished message can wake the loop for a
+ * poll that finds nothing. So after an empty poll, if messages are still held, the loop sleeps for this multiple of
+ * the poll's duration. Wake-ups do not interrupt that sleep.
  */
 const emptyPollCooldown = 3
 

@@ -25,20 +25,21 @@ export interface UnhandledPass {
   next(lease: LeaseExcept): Promise<LeasedPass>
   /**
    * Records that this instance cannot process a message, and should not try it again for `delayMs`. Returns the delay
-   * with which to release the message. Normally returns 0, so that another instance can lease it at once.
+   * with which to release the message.
    *
-   * Returns `delayMs` if the message's contract version is one that this processor normally handles
-   * (`dispatcher.handles`). Without a delay, this processor would lease such a message right back.
+   * Normally returns 0, so that another instance can lease the message at once. This processor's ordinary polls will
+   * not take it back, because they lease only the contract versions in `dispatcher.handles`. If the dispatcher has
+   * declined the message although its version is in that list, they would take it back, so the result is `delayMs`.
    */
   waits(message: StoredMessage, delayMs: number): number
 }
 
-/** A search for messages that have no handler starts once in this many poll intervals. */
+/** A search for unhandled messages (those without a handler) starts once in this many poll intervals. */
 const pollsPerPass = 5
 /**
- * A search for messages that have no handler first leases only this many, because they may all just have to be
- * released again. Once one of them has been forwarded, ignored or dead-lettered instead, the search leases a full
- * batch.
+ * The size of the first batch in a search for unhandled messages. It is small because the messages may have to wait
+ * for a handler, and are then only released again. Once a message is forwarded, ignored or dead-lettered, full batches
+ * follow.
  */
 const sampleSize = 20
 const shortestRestMs = 10

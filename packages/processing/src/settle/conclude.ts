@@ -10,8 +10,8 @@
  * - The row never started.
  * - The row's handler has postponed it, or a dependency was unavailable.
  * - The handler was aborted because the processor is stopping.
- * - The last attempt has failed, but `timeoutBudget` is used up. That option limits how many messages may become
- *   dead letters during an outage of a dependency.
+ * - The last attempt has failed during an outage of a dependency, and as many messages as `timeoutBudget` allows have
+ *   already become dead letters.
  * - The row was queued behind a row of its key that did not succeed.
  */
 import type { Clock, ErrorContext, StoredMessage } from '@litebus/core'
@@ -67,8 +67,9 @@ interface ConcluderOptions {
   readonly errorLog: ErrorLog
   readonly progress: Progress
   /**
-   * The periodic search for messages that no instance has a handler for, if this processor runs one. Calling
-   * `waits` tells the search that such a message has to wait, and returns the delay for its release.
+   * The periodic search for messages that no instance has a handler for. Undefined if this processor does not run that
+   * search. Call `waits` before releasing such a message. It informs the search, and returns how long the message
+   * should wait after its release.
    */
   readonly unhandled: { waits(message: StoredMessage, delayMs: number): number } | undefined
   readonly clock: Clock

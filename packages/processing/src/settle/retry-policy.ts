@@ -56,9 +56,10 @@ export interface DispatchPolicies {
    * True if messages must not be prefetched, because crashes could use up all attempts of a message before it has
    * ever run.
    *
-   * Each lease counts an attempt, even if the process crashes before the message starts. After N such lost leases, the
-   * message becomes a suspect, and is no longer prefetched. So the flag is true if any handler has a `maxAttempts` of
-   * N or less. N is 2, or 1 if `mostAttempts` is at most 2.
+   * Each lease counts an attempt, even if the process crashes before the message starts. A message becomes a suspect,
+   * and is no longer prefetched, after two such lost leases (one if `mostAttempts` is at most 2). That protection
+   * comes too late for a handler that allows only that many attempts or fewer. The flag is true if there is such a
+   * handler.
    */
   readonly forbidsPrefetch: boolean
   /** The lowest `executionBudgetMs`. */
@@ -66,7 +67,8 @@ export interface DispatchPolicies {
 }
 
 /**
- * Combines each override of the dispatcher with the processor's options once, so that a lookup per message is cheap.
+ * A handler can override the processor's `maxAttempts`, backoff and timeout. This function merges each handler's
+ * settings with the processor's in advance, so that the lookup per message is cheap.
  */
 export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Dispatcher): DispatchPolicies {
   const resolved = new Map<DispatchOverride | undefined, DispatchPolicy>()

@@ -33,8 +33,8 @@ export interface Settler {
   /** Settles one row and calls `onAnswer` with the result. */
   settle(work: HeldWork, outcome: SettleOutcome, onAnswer: SettleCallback): void
   /**
-   * The number of successes that are being collected, in order to be stored together when the store asks for
-   * them through the signal `settleBy`.
+   * The number of successes whose write is deferred. If a leased batch comes with the `AbortSignal` `settleBy`, its
+   * successes are collected, and written together when the store aborts that signal.
    */
   readonly deferred: number
   /** Stores the deferred successes now. */
@@ -202,8 +202,8 @@ function inKeyOrder(entries: readonly Settling[], add: (entry: Settling) => void
 }
 
 /**
- * Resolves an ambiguous `leaseLost` on a retried settle by reading the stored message: either the first settle was
- * applied and its response was lost, or another worker has taken over the message.
+ * Finds out whether an outcome was stored, by reading its message. This is needed if a retry of `store.settle` returns
+ * `leaseLost`: either the first try succeeded and its response was lost, or another worker has taken the message.
  */
 async function lookUp(
   store: SettlerOptions['store'],

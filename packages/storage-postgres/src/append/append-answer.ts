@@ -18,8 +18,8 @@ type AppendAnswer =
    * Nothing was written, and the call has to be repeated with `append_waiting`, which waits for concurrent inserts.
    *
    * Normally, each writer takes an advisory lock per id, so that others detect a conflict without waiting. A very
-   * large batch takes no such locks. So this answer is given, for example, while another transaction writes such a
-   * batch.
+   * large batch takes only one lock, which shows that the batch is being written, but not which ids it has. While
+   * another transaction holds that lock, a call cannot rule out a conflict without waiting, so it gives this answer.
    */
   | { readonly kind: 'mustWait' }
   /** One statement is not enough, for example because a message conflicts with another. */

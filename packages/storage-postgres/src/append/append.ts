@@ -307,9 +307,9 @@ interface CheckedServer {
  * sequence can return lower numbers than its table already has, and without this check a new message would
  * overtake older messages of its ordering key.
  *
- * The check is part of the statement that writes the message. A restart of the server triggers the check too, so it
- * can happen during any normal write. As a separate statement, the check would delay the write by a round trip. A
- * caller that does not await the write could then commit before the message is written.
+ * The check is part of the statement that writes the message. A separate statement would delay the write by a round
+ * trip, and a caller that does not await the write could commit first. That risk is not limited to switch-overs, since
+ * every restart of the server triggers the check too.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,

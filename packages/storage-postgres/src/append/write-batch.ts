@@ -145,9 +145,9 @@ function independentParts(messages: readonly NewMessage[]): readonly (readonly n
 }
 
 /**
- * An append fails after this many rounds in a row without progress. In a round, it inserts its messages. If an id or
- * idempotency key already exists, it looks up the existing row. If retention has just deleted that row, another round
- * is needed, but that does not happen again and again.
+ * An append inserts its messages, and looks up the existing row for each id or idempotency key that is taken. If
+ * retention has just deleted that row, the append tries again. That rarely repeats, so the append fails after this
+ * many consecutive tries without progress.
  */
 const maxRoundsWithoutProgress = 10
 
@@ -243,9 +243,9 @@ async function insertUnlocked(
   const locked = new Set(
     lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
-  // The insert has failed because other transactions held the locks of some messages (`locked`). Before retrying,
-  // look for stored duplicates among all messages that need a lock (`locking`), and drop them from the batch. Any
-  // duplicate that stayed could make the retry fail on a lock too.
+  // The insert has failed because other transactions held the locks of some messages (`locked`). Such a message may be
+  // a duplicate that is already stored, and then needs no insert. Before retrying, drop the stored duplicates among
+  // all messages that need a lock (`locking`), since another sender may lock any of them meanwhile.
   const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = indexes.filter((index) => results[index] === undefined)

@@ -231,10 +231,10 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // A chained commit also begins the next transaction on this connection. Do not chain if a statement was
-          // refused because the handler had already ended (`hasLateStatement`), as with a send that was not awaited.
-          // The store retries such a send once a query on this connection has confirmed the commit. That query must
-          // not run inside the next handler's transaction.
+          // A chained commit also begins the next transaction on this connection. If the handler did not await a send,
+          // the send's statement may have come too late and been refused (`hasLateStatement`). The store then queries
+          // this connection to confirm the commit, and afterwards retries the send. That query must not run in the
+          // next handler's transaction, so do not chain in that case.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans

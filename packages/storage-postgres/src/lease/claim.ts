@@ -108,8 +108,8 @@ interface ClaimParts {
 export class GroupClaims {
   readonly #parts: ClaimParts
   /**
-   * The claims that the processor has yet to collect. Each token maps to the function that reads the claimed
-   * rows.
+   * The claims that the processor has yet to collect. The key is the object that the processor passes back to collect
+   * a claim (`LeaseRequest.claim`). The value is a function that reads the claimed rows.
    */
   readonly #open = new WeakMap<object, () => Promise<LeaseBatch>>()
   /**

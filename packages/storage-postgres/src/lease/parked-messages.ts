@@ -3,7 +3,10 @@ import type { Database } from '../database/database.ts'
 import { settle } from '../settle/settle.ts'
 import type { AxisNames } from '../sql/names.ts'
 
-/** Minimum interval between lookups of dead letters: no index covers their time, so each lookup is a full scan. */
+/**
+ * The minimum interval between lookups of dead letters. A lookup searches by the time at which they were parked. That
+ * column has no index, so each lookup is a full scan.
+ */
 const lookPauseMs = 1000
 /** The most dead letters whose ids one lookup returns. */
 const mostNamed = 10

@@ -185,10 +185,9 @@ async function scan(
     maxPerKey: maxPerKeyOf(request),
     maxBytes: request.maxBytes ?? null,
     lineStart: tickets.line,
-    // With tenant limits, every scan requests a transaction id, so that the starting point of scans keeps
-    // advancing. It can advance only after a scan that had an id (`positions.ts`), and PostgreSQL assigns none to a
-    // scan that leases nothing. While a tenant is at its limit, many scans in a row may lease nothing. Without an
-    // id, each of them would read that tenant's backlog again.
+    // Scans resume from a saved position, which can advance only after a scan that had a transaction id
+    // (`positions.ts`). While a tenant is at its limit, many scans may lease nothing, and PostgreSQL assigns them no
+    // id. So with tenant limits, always request an id. Otherwise each scan would reread that tenant's backlog.
     needsXid: tickets.needsXid || limits !== null,
     suspects: suspects ?? null,
     lastTenant: request.fairTenants === true ? state.lastTenant : null,

@@ -11,16 +11,16 @@
  *   which it became ready. For a wake-up (a note that a waiting workflow may be able to continue), it is the id
  *   of the transaction that wrote it.
  * - Each scan reports the place that it has reached: it saw no waiting row below that place.
- * - The position is the place at which scans start. It is kept in this process, and only increases.
+ * - The position is the place at which scans normally start. It is kept in this process, and only increases.
  * - The candidate is a place that a scan has reached. It becomes the position once it is known which transactions may
  *   still commit rows below it.
  * - A writer is a transaction that was still open when the position moved, and so may have rows below the position.
- *   It is saved together with the previous position. When the writer ends, the next scan goes back to that saved
- *   position.
+ *   For each writer, the position from before that move is saved. When the writer ends, scans temporarily start at the
+ *   saved position, while the current position stays unchanged.
  * - The lookback is the maximum distance that an ordinary scan goes back, measured in rows (20,000 by default). If a
  *   writer's saved position lies further back, its rows are left to the sweep (`sweep.ts`). Besides ending expired
- *   leases, that periodic statement recovers rows that scans have missed. It has a position of its own, and no such
- *   limit.
+ *   leases, that periodic statement recovers rows that scans have missed. The sweep has its own position, and the
+ *   lookback does not apply to it.
  *
  * Advancing the position takes three scans:
  * 1. A scan reaches a place, which becomes the candidate.
@@ -92,9 +92,10 @@ export interface ScanTicket {
   readonly writers: ReadonlyMap<number, number>
   /**
    * The highest index key that any scan had reached when this ticket was issued. It is a candidate for a future
-   * `start`. It cannot be used yet, because open transactions may still commit rows below it. Identifying them takes
-   * two scans. The first reports its own transaction id, which is higher than all of theirs. The snapshot of the
-   * second shows which transactions with lower ids are still open.
+   * `start`. It cannot be used yet, because open transactions may still commit rows below it. Finding those
+   * transactions takes two scans, because a snapshot does not list the newest open transactions. The first scan
+   * reports its own transaction id, which is higher than the id of any such transaction. The snapshot of the second
+   * shows which transactions with lower ids are still open.
    */
   readonly candidate: number | undefined
 }
@@ -157,8 +158,8 @@ interface Point {
 }
 
 /**
- * An index key at which scans can start, with a bound: no transaction with the id `xid` or a higher one
- * writes rows below this key.
+ * An index key at which scans can start. Any row that may still appear below this key comes from a transaction with an
+ * id lower than `xid`.
  */
 interface Position extends Point {
   readonly xid: number
@@ -179,9 +180,9 @@ export interface Lookback {
 
 /**
  * How far back each kind of scan may start. A long transaction can commit rows that scans have already passed, so the
- * next scan goes back and rereads that part of the index. Normally it passes only dead index entries there. With
- * tenant limits, it also has to fetch the waiting rows of tenants that are at their limits. That costs more, so
- * `tenantLimits` is much shorter.
+ * next scan goes back and rereads that part of the index. Normally that part holds only dead index entries, which are
+ * cheap to skip. With tenant limits, the scan also has to fetch the waiting rows of tenants that are at their limits.
+ * That costs more, so the lookback with tenant limits is much shorter.
  */
 export const lookbacks: Readonly<Record<'ordinary' | 'tenantLimits' | 'unlimited', Lookback>> = {
   ordinary: { rows: 20_000, scans: Infinity },
@@ -216,8 +217,8 @@ export class ScanPositions {
 
   /**
    * Returns a ticket that says where a new scan starts. A transaction that was open during earlier scans (a writer)
-   * may commit rows below that point. So the ticket lists each writer with an earlier point. If the writer has ended,
-   * the scan starts there instead.
+   * may commit rows below that point. So for each writer, the ticket records an earlier start point. If that writer
+   * has ended, the scan starts at the earlier point.
    *
    * Writers whose points lie more than `rows` rows back are left out. Their rows are found by a scan that looks
    * further back, or by the sweep.

@@ -5,22 +5,21 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * Scans of the queue's index, which is sorted by time, start at a saved position in order to skip finished rows. When
- * that position is this many microseconds behind the point that scans have reached, a scan explicitly requests a
- * transaction id.
+ * Scans of the queue's index, which is sorted by time, start at a saved position in order to skip finished rows. That
+ * position can advance only after a scan that had a transaction id, because the id tells which open transactions may
+ * still commit earlier rows (`positions.ts`).
  *
- * The position can advance only after a scan that had an id, because the id tells which open transactions may still
- * commit earlier rows (`positions.ts`). PostgreSQL assigns no id to a scan that leases nothing, so without the
- * request, the position of an idle process would never advance.
+ * PostgreSQL assigns no id to a scan that leases nothing, so the position of an idle process falls behind. When it
+ * lags by this many microseconds, the next scan requests an id explicitly.
  */
 const idleLeadMicros = 2_000_000
 
 /** Where each of the index scans of one lease call starts, and what was known when the call began. */
 interface ScanTickets {
   /**
-   * The object in which the lease call records how far its scans have come. It is the value that `ScanState.passed`
-   * had when the call began. After a failover, `ScanState` switches to a new object, so a late result from the old
-   * server cannot affect scans on the new one.
+   * The object in which the lease call records how far its scans have advanced. It is the value that
+   * `ScanState.passed` had when the call began. After a failover, `ScanState` switches to a new object, so a late
+   * result from the old server cannot affect scans on the new one.
    */
   readonly passed: PassedRows
   readonly line: ScanTicket
@@ -43,8 +42,9 @@ interface DatabaseProgress {
 }
 
 /**
- * How far the scans for one filter have come on one server. Each `ScanPositions` holds a position: the point
- * in an index at which the next scan starts. `positions.ts` explains how it moves.
+ * How far the lease scans have advanced on one database server, for one filter (the contracts and tenants that a lease
+ * call asks for). Each `ScanPositions` holds a position: the point in an index at which the next scan starts.
+ * `positions.ts` explains how it moves.
  */
 export class PassedRows {
   readonly line: ScanPositions
@@ -82,7 +82,8 @@ export class PassedRows {
 
 /**
  * What this process remembers between the lease calls for one line (the rows of one group and priority) and
- * one filter. Each filter has its own state, because each skips different rows.
+ * one filter (the contracts and tenants that a call asks for). Each filter has its own state, because each skips
+ * different rows.
  */
 export class ScanState {
   /** Where the next scans start on the current server. */

@@ -49,9 +49,8 @@ export function inContractTurns(context: LeaseContext, lease: LeaseOrdinary): Le
   let served = new Set<string>()
   let searchAt = -Infinity
   /**
-   * Whether suspects are waiting, according to the last lease call that included all contracts. A call that leaves
-   * out contracts reports only the suspects of the remaining contracts. Suspects are leased only from what a call
-   * with all contracts has found, so only such calls update this value.
+   * Whether suspects are waiting. Only lease calls that include all contracts update this value. Other calls can miss
+   * suspects, and their findings are not used to lease any.
    */
   let suspectsWaiting = false
   return async (request) => {
@@ -173,9 +172,9 @@ async function sortOutRepeats(
  * row is a repeat. This function delays the repeats at the front of the queue by a minute, so that they do not fill
  * every batch. It delays only repeats whose original is not leased yet.
  *
- * Leasing the original shortens that delay (`sortOutRepeats`), but would miss an uncommitted delay. So this statement
- * locks the original until the delay is committed. The full minute passes only if the original is cancelled, or is
- * leased by an earlier version of this package.
+ * When the original is leased, `sortOutRepeats` shortens the delay of its repeats. If that happened before this
+ * statement commits, `sortOutRepeats` would not see the delay. So this statement locks the original. The full minute
+ * passes only if the original is cancelled, or is leased by an earlier version of this package.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

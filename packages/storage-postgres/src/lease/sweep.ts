@@ -4,7 +4,8 @@ import { callArguments, readSnapshot, snapshotColumn } from './positions.ts'
 import type { ScanState } from './scan-state.ts'
 
 /**
- * The largest fraction of the time that a process may spend on the sweeps for one group, priority and filter.
+ * A process spends at most this fraction of its time on sweeps. The limit applies separately to each combination of
+ * group, priority and filter (the contracts and tenants that a lease call asks for).
  */
 const maxShare = 0.05
 

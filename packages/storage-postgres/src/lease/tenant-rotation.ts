@@ -14,14 +14,13 @@ export interface Turn {
   readonly tokenAtMs?: number | undefined
 }
 
-/** How many tenants a lease call visits if the previous call found nothing. */
+/** How many tenants a lease call searches for rows if the previous call found nothing. */
 const searchBreadth = 250
 
 /**
- * When a lease call chooses how many tenants to visit (search for rows), it counts on at most this many rows from
- * each. At first, a call visits one tenant for each row of its batch. But searching one more tenant costs more than
- * leasing one more row, so while batches are full, calls take more rows from fewer tenants. A batch of 100 rows may
- * then visit only 20 tenants.
+ * The upper limit for the number of rows that a lease call expects from each tenant. The call divides its batch size
+ * by the expected number to decide how many tenants to search: 100 / 5 gives 20 tenants. The expected number starts at
+ * 1, and grows while batches are full, because searching one more tenant costs more than leasing one more row.
  */
 const longestTurn = 5
 /** Taking several rows per tenant never reduces the number of tenants that a call visits below this. */
@@ -78,9 +77,10 @@ export class TenantRotation {
   }
 
   /**
-   * The tenants whose rows may be searched. Each priority has its own rotation (queue of tenants), and `ahead` has
-   * the rotations of the priorities that were searched earlier for this batch. A tenant with rows waiting there is
-   * skipped here, so that those rows get its next free slot or rate-limit token.
+   * Yields the tenants whose rows may be searched at this priority. A batch is filled one priority at a time, and each
+   * priority has its own rotation (queue of tenants). `ahead` has the rotations of the earlier priorities. A tenant
+   * that still has rows waiting at an earlier priority is skipped, so that those rows get its next free slot or
+   * rate-limit token.
    */
   *#eligible(ahead: readonly TenantRotation[]): Generator<Turn> {
     for (const turn of this.#turns.values())
@@ -89,9 +89,10 @@ export class TenantRotation {
 
   /**
    * Chooses the tenants whose rows the next lease call searches. It takes tenants in the order of their turns,
-   * until it has enough tenants with ready rows to fill a batch of `limit` rows. Tenants that wait for one of
-   * their leases to end are included too, but do not count towards filling the batch. There are few such
-   * tenants: each holds at least one lease, and processors hold only a limited number of leases.
+   * until it has enough tenants with ready rows to fill a batch of `limit` rows. Some tenants can continue only when
+   * one of their leases ends, for example because of a concurrency limit. They are included too, since a lease may
+   * have ended by now, but they do not count towards filling the batch. There are few such tenants: each holds at
+   * least one lease, and processors hold only a limited number of leases.
    */
   next(limit: number, nowMs: number, ahead: readonly TenantRotation[] = []): readonly Turn[] {
     const turns: Turn[] = []

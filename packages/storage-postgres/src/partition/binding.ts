@@ -11,8 +11,9 @@ type Write = [textOf: GuardedText, values: readonly unknown[]]
 export type Tenanted = readonly { readonly tenantId?: string | undefined }[]
 
 /**
- * Thrown if one partition is used as if it were the only store. The messages are not at fault, so this is a
- * `StoreUnavailableError`. On that error, an ingress holds its deliveries and tries again later.
+ * Thrown if a process that is not configured for partitions uses a database that is one of several partitions of a
+ * service. The messages are not at fault, so this is a `StoreUnavailableError`. On that error, an ingress holds its
+ * deliveries and tries again later.
  */
 export class UnboundPartitionError extends StoreUnavailableError {}
 

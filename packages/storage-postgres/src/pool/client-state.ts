@@ -67,7 +67,10 @@ interface ServerErrors {
   lockConflict: Error | undefined
   /** Whether the server has ended the session because of `idle_in_transaction_session_timeout`. */
   wasIdleTooLong: boolean
-  /** Records an error. Needed only for clients that do not expose their protocol connection, such as that of `pg-native`. */
+  /**
+   * Records an error. Needed only for clients, such as the `pg-native` client, that do not expose their protocol
+   * connection.
+   */
   readonly record: (error: unknown) => void
 }
 

@@ -105,8 +105,8 @@ export class ConnectionBudget {
   readonly #shares = new Map<string, Share>()
   #held = 0
   /**
-   * Set when a request (a `bus.transaction` outside handlers) has waited for 90% of its time limit because
-   * handlers held all permits. Cleared as soon as a permit is spare.
+   * Set when a `bus.transaction` outside handlers has waited for 90% of its time limit because handlers held all
+   * permits. A permit is the right to use one connection of the pool. Cleared as soon as a permit is free.
    */
   #starvesRequests = false
 
@@ -246,8 +246,9 @@ export class ConnectionBudget {
       if (other.kind === 'group') idleGroups += 1
       else if (other.depth > depth) idleDepths += 1
     }
-    // One permit is normally reserved for each nesting level of inner transactions. That reserve is capped, so that a
-    // small pool still has a permit for the outer transactions.
+    // A transaction that is opened inside another (an inner transaction) needs its own connection, and so its own
+    // permit. One permit is reserved for each nesting level, but never so many that none is left for the outer
+    // transactions.
     const forInner = Math.min(idleDepths, Math.max(0, this.#permits - 1 - depth))
     // While no request (a `bus.transaction` outside handlers) holds a permit, one permit is reserved for
     // requests. It is reserved only if at least two permits then remain for the handler groups.
@@ -257,7 +258,8 @@ export class ConnectionBudget {
     // reserved one:
     // - Any permit reserved for idle groups, so that it does not wait for the long handlers of other groups.
     // - One of the permits reserved for inner transactions. That is safe, because an inner transaction that finds no
-    //   permit can borrow the store's connection. The share of kind `locks` may not take this permit.
+    //   permit can borrow the connection that the store keeps for its own statements. Calls that wait for database
+    //   locks (the share `locks`) never get a permit from this reserve.
     if (held === 0) return kind === 'locks' ? forInner + forRequests : Math.max(0, forInner - 1) + forRequests
     const kept = Math.min(idleGroups, Math.max(1 + forRequests, Math.ceil(this.#permits * part))) + forInner
     // Calls of `bus.transaction` leave one permit free. Without this rule, a burst of them could take every permit,
@@ -282,13 +284,13 @@ export class ConnectionBudget {
   }
 
   /**
-   * A transaction needs a permit to take a connection of the pool. One connection has no permit, and is kept for the
-   * store's own statements. This tells whether a `bus.transaction` outside handlers may borrow that connection. It
-   * may if all permits are taken and one of two conditions holds:
+   * True if a `bus.transaction` outside handlers may borrow the spare connection. Each transaction needs a permit, and
+   * there is one permit fewer than connections, which leaves a spare for the store's own statements. Borrowing is
+   * allowed if all permits are taken and one of two conditions holds:
    *
    * - A `bus.transaction` has almost timed out while waiting.
-   * - An inner transaction (one opened inside another, on a second connection) holds a permit. It may have taken the
-   *   permit that is normally reserved for `bus.transaction`.
+   * - An inner transaction (one opened inside another, on a second connection) holds a permit. One permit is normally
+   *   reserved for `bus.transaction`, and the inner transaction may have taken it.
    */
   get #lendsToRequests(): boolean {
     return (

@@ -64,9 +64,9 @@ export interface OwnConnection {
   /** Cancels whatever runs on the connection, and closes it; the server rolls back what was open. */
   breakOff(reason: Error): void
   /**
-   * Declares that the next statement of `run` commits a transaction of the application. If the connection has
-   * to be closed during that statement, `withConnection` does not wait for the statement to be cancelled,
-   * because a commit can wait for a synchronous standby for any length of time.
+   * Declares that the next statement of `run` commits a transaction of the application. When `withConnection` has to
+   * close a connection, it normally cancels the running statement and waits for that cancellation. For this commit it
+   * skips the wait, because a commit can be stuck on a synchronous standby indefinitely.
    */
   expectCommit(): void
   /** Whether the connection was lost or closed. */

@@ -258,8 +258,8 @@ export class PoolGate {
   readonly #probe = (): void => {
     if (performance.now() < this.#probesFrom) return
     // When the server refused a connection, `limit` was set to the number of connections that the gate knew of. That
-    // missed any that the application had checked out directly. Those show up as idle once they are returned, so
-    // raise `limit` to the current count.
+    // number did not include the connections that the application had checked out directly. Once returned, such
+    // connections show up as idle, so raise `limit` to include them.
     if ((this.#pool.idleCount ?? 0) > 0) this.#raise(this.#granted)
     if (performance.now() - (this.refusal?.at ?? 0) > limitMs) this.#raise(Infinity)
     else if (this.#probes === 0 && (this.#waiters.size > 0 || this.demand?.isWaiting() === true))

@@ -89,7 +89,10 @@ async function lockInOrder(run: Run, axis: AxisNames, leases: readonly Lease[]):
   ])
 }
 
-/** The leases, if all outcomes are successes of one owner (the usual case, one statement); otherwise undefined. */
+/**
+ * Returns the leases if all outcomes are successes of the same owner. That is the usual case, and one SQL statement
+ * can then settle them all. Otherwise returns undefined.
+ */
 function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease[] | undefined {
   const owner = outcomes[0]?.lease.owner
   return outcomes.every(({ kind, lease }) => kind === 'succeeded' && lease.owner === owner)

@@ -91,9 +91,9 @@ export const announcementPrefix: string = `${echoPrefix}lead:`
 const heartbeatMs = 15_000
 const answerMs = 5_000
 /**
- * The most test notifications that one check sends. A pooler in transaction mode passes notifications on
- * while the connection is running a statement, and loses them at other times. So a test notification that
- * arrives through a pooler during a statement proves nothing, and the test is repeated.
+ * The most test notifications that one check sends. The check tests whether notifications arrive while the connection
+ * is idle, because a pooler in transaction mode delivers them only during a statement. So if a pooler was detected,
+ * and the notification arrives during a statement, the test is repeated.
  */
 const maxEchoes = 5
 const firstRetryMs = 250
@@ -121,9 +121,9 @@ export class Listener {
    * pooler in transaction mode.
    *
    * The value is kept when the connection is lost, so that the next connection can count as direct without waiting
-   * for a test notification. But it is reset if `client.isPooled` detects a pooler on the new connection. That
-   * check does not reveal the pooling mode, so only a test notification can then show that the connection is
-   * direct.
+   * for a test notification. But it is reset if `client.isPooled` detects a pooler on the new connection. `isPooled`
+   * cannot tell transaction mode from session mode, which counts as direct. So the flag then stays false until a test
+   * notification proves that the connection is direct.
    */
   #isDirect = false
 
@@ -234,8 +234,9 @@ export class Listener {
   }
 
   /**
-   * Rejects when the connection does not answer, or a notification does not arrive. A failure to send the test
-   * notification is ignored, since it does not involve the listener.
+   * Tests the listening connection by sending it a notification through another connection. Rejects if the listening
+   * connection does not answer a query, or if the notification does not arrive. A failure to send the notification is
+   * ignored, since the listener is not at fault.
    */
   async #check(connection: Connection, echoes = 1): Promise<void> {
     const payload = echoPrefix + randomUUID()

@@ -18,7 +18,7 @@ interface OwnerSessionOptions {
   readonly logger: Logger
   /**
    * How long, in milliseconds, other processes must have seen this process's advisory lock missing before
-   * they take this process for dead and end its leases.
+   * they consider this process dead and end its leases.
    */
   readonly timeoutMs: number
 }
@@ -62,9 +62,9 @@ const trustedTicks = 8
  */
 const silentTicks = 3
 /**
- * The most statements that {@link OwnerSession.guard} sends and awaits to show that this process is alive,
- * before messages are leased. One statement may not be enough, for example if its response comes so late that
- * it no longer proves anything.
+ * Before messages are leased, {@link OwnerSession.guard} may have to send a statement to prove that this process is
+ * alive. It tries again if, for example, the response comes too late to prove that. This is the maximum number of
+ * tries.
  */
 const maxConfirmations = 3
 /** Limit on tracked owners; the oldest are evicted first. */
@@ -85,15 +85,14 @@ const statesForPool = new Set<string | undefined>(['42501', '40001'])
  * owner's session missing for `timeoutMs`.
  *
  * This process regularly sends a statement as a sign of life: either a query on the connection that holds the lock,
- * or the write of a new row to the owner table. A successful query proves that the lock is still held. A new row
- * makes other processes start counting `timeoutMs` again. Either way, if a statement that was sent
- * at time T succeeds, no other process can take this one for dead before T + `timeoutMs`. So this process trusts its
- * leases until shortly before that time.
+ * or the write of a new row to the owner table. A successful query proves that the lock is still held. Other processes
+ * restart their `timeoutMs` countdown when they see a new row. Either way, if a statement that was sent at time T
+ * succeeds, no other process can consider this one dead before T + `timeoutMs`. So this process trusts its leases
+ * until shortly before that time.
  *
- * When that trust expires, no more work starts. The trust can expire while the connection that holds the lock
- * is still open, for example because the event loop was blocked. Running work then continues, because the
- * connection's next response proves that the lock was never missing. If that connection is lost, running work
- * is aborted.
+ * When that trust expires, no more work starts. The connection that holds the lock may still look open, for example if
+ * the event loop was merely blocked. Running work then continues until more is known: a response proves that the lock
+ * was held all along, whereas the loss of the connection aborts the work.
  */
 export class OwnerSession {
   readonly #options: OwnerSessionOptions
@@ -106,14 +105,15 @@ export class OwnerSession {
    * row of the owner table records a key. A write to that table deletes this process's rows with earlier keys, but
    * always keeps the rows with this key.
    *
-   * The field is set before the lock is taken, because a write that is sent meanwhile may reach the server after the
-   * lock is held. That write would otherwise delete the new rows.
+   * The field is set before the lock is taken. Once the lock is held, the connection writes rows with the new key. A
+   * write that was sent earlier through the pool can reach the server after that. If it carried the old value of this
+   * field, it could delete those rows.
    */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
   /**
-   * The monotonic time until which no other process can take this process for dead and end its leases. It is
-   * infinite until the first write to the owner table is sent, because the leases of an owner that is not in
+   * Before this monotonic time, other processes cannot consider this process dead, and so cannot end its leases. The
+   * time is infinite until the first write to the owner table is sent, because the leases of an owner that is not in
    * that table are never ended before they expire.
    */
   #trustedUntil = Infinity
@@ -130,7 +130,7 @@ export class OwnerSession {
 
   /**
    * Call this before leasing messages. Returns the `LeaseGuard` for the new leases, which tells the processor
-   * when other processes may have taken this process for dead, and ended its leases.
+   * when other processes may have considered this process dead, and ended its leases.
    *
    * This process regularly sends a statement as a sign of life. If the last successful sign of life is older
    * than 80% of `timeoutMs`, this method first sends a new one, and waits for the response.
@@ -203,7 +203,7 @@ export class OwnerSession {
       await this.#options.database.run('deregister lease owners', ...this.#table.deregister())
       this.#extendTrust(Infinity)
     } catch {
-      // The rows remain. Other processes take this process for dead, and delete its rows a day later.
+      // The rows remain. Other processes consider this process dead, and delete its rows a day later.
     }
   }
 
@@ -247,8 +247,8 @@ export class OwnerSession {
       connection.isOutdated = false
       // On the first registration (`#trustedUntil` is still infinite), set `isRegistered` before the response
       // arrives. Otherwise a slow response could outlast the deadline that `#register` sets, and `#revokeIfExpired`
-      // would abort the running handlers. This is safe: other processes take a process for dead only if its row in
-      // the owner table names a lock that nobody holds, and this process has no row yet.
+      // would abort the running handlers. This is safe: other processes consider a process dead only if its row in the
+      // owner table names a lock that nobody holds, and this process has no row yet.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -268,7 +268,7 @@ export class OwnerSession {
 
   /**
    * Shows that this process is alive while it has no listening connection to hold its advisory lock. Other processes
-   * take a process for dead once its lock has been missing for `timeoutMs`. So each call registers the lease owners
+   * consider a process dead once its lock has been missing for `timeoutMs`. So each call registers the lease owners
    * under a new lock key, through the pool. Nobody holds that lock either, but a new key restarts the period.
    */
   #beatThroughPool(): Promise<void> {
@@ -286,20 +286,19 @@ export class OwnerSession {
 
   async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
-    // Before the first registration, `#trustedUntil` is infinite, because other processes cannot take an
-    // unregistered owner for dead. Once the row is written, they can. So the deadline is set before the statement
-    // is sent, since the row may be written even if the response is lost.
+    // Before the first registration, `#trustedUntil` is infinite, because other processes cannot consider an
+    // unregistered owner dead. Once the row is written, they can. So the deadline is set before the statement is sent,
+    // since the row may be written even if the response is lost.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
-    // Other processes end this process's leases if its advisory lock stays missing. Until `#trustedUntil`, they
-    // cannot have done so. After that time, the row just written does not prove that the leases are intact. There are
-    // two cases:
-    // - The connection is still open, and its advisory lock was already recorded in the owner table (`isRegistered`).
-    //   Its next successful query proves that the lock was never missing, and so extends `#trustedUntil`.
-    // - Otherwise the existing leases are revoked. Future leases are trusted only if this write has waited for all
-    //   transactions that may have seen this process as dead (`awaitsTakeovers`).
+    // If `#trustedUntil` has passed, another process may have considered this one dead and ended its leases (a
+    // takeover). The row just written does not rule that out. What happens to the leases depends on the connection:
+    // - If it is still open, and its advisory lock was already in the owner table (`isRegistered`), they are kept. Its
+    //   next successful query will prove that the lock was never missing, and extend `#trustedUntil`.
+    // - Otherwise the existing leases are revoked. A takeover in progress could end new leases too, so `#trustedUntil`
+    //   is extended only if this write has waited for all such takeovers (`awaitsTakeovers`).
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()
@@ -328,8 +327,8 @@ export class OwnerSession {
   }
 
   /**
-   * Starts a term: a period in which no other process can have taken this process for dead. All leases of a
-   * term share one guard, which is revoked when the term ends.
+   * Starts a term: a period in which no other process can have considered this process dead. All leases of a term
+   * share one guard, which is revoked when the term ends.
    */
   #newTerm(): { readonly guard: LeaseGuard; readonly revocation: AbortController } {
     const revocation = new AbortController()

@@ -10,10 +10,9 @@ interface Registration {
   readonly owners: readonly string[]
   readonly session: string
   /**
-   * The key of the advisory lock that this process holds or is taking, if any. Each row of the owner table names a
-   * lock key, and a process uses new keys over time, for example when it reconnects. The write records `owners` under
-   * the key `session`, which may be newer than `locked`. It deletes the rows of former keys, except those of
-   * `locked`.
+   * The key of the advisory lock that this process holds or is taking, if any. It can be older than `session`, because
+   * a process may register under a new key without locking that key. The write deletes this process's rows with older
+   * keys, but keeps the rows with the key in this field.
    */
   readonly locked: string | undefined
   /** Whether the statement runs on the connection that holds the lock of `session`. */
@@ -27,9 +26,9 @@ interface Registration {
 }
 
 /**
- * The owner table has one row for each lease owner of a process. When a process registers its current owners, and has
- * more rows than this under the same lock key (`session`), the rows of its former owners are deleted. Otherwise they
- * would pile up, because each call of `runOnce` adds new owners.
+ * The most rows that a process keeps in the owner table under one advisory lock key (`session`). Each lease owner has
+ * one row. Above this number, registering the current owners deletes the rows of former owners. Those rows would
+ * otherwise pile up, because each call of `runOnce` adds new owners.
  */
 const maxRowsPerSession = '300'
 
@@ -45,7 +44,8 @@ const maxRowsPerSession = '300'
  * The exception is a registration on the connection that holds the lock (`holdsLock`). Such a registration is known
  * to be current, so it also deletes the higher-numbered sessions that this process had started before sending it. For
  * example, while the connection is taking the lock of session 5, the process may register through the pool under
- * session 6.
+ * session 6, whose lock nobody holds. Once the connection has its lock, it registers under 5 and deletes the rows of
+ * 6.
  */
 export class OwnerTable {
   readonly #names: Names
@@ -55,7 +55,7 @@ export class OwnerTable {
 
   /**
    * `timeoutMs` is how long other processes must have seen this process's advisory lock missing before they
-   * take this process for dead.
+   * consider this process dead.
    */
   constructor(names: Names, timeoutMs: number) {
     this.#names = names

@@ -47,10 +47,11 @@ const ofPools = /^(?:max\w*|min|poolSize|\w+TimeoutMillis|allowExitOnIdle|keepAl
 
 /**
  * Returns a client that shares its connection with other clients where possible. Two clients share a connection
- * if they have the same connection settings and different table prefixes, as a storage and its transport do.
+ * if they have the same connection settings and different table prefixes.
  *
- * Different services or partitions should not share a connection, because a failure of one client ends the connection
- * for all. Their storages normally have the same prefix, so clients with the same prefix never share.
+ * A storage and its transport should share a connection. Different services or partitions should not, because a
+ * failure of one client ends the connection for all. The prefix tells these cases apart: a storage and its transport
+ * have different prefixes, while services and partitions normally have the same one.
  */
 export function sharedClient(
   connection: PostgresConnection,

@@ -26,8 +26,8 @@ interface SleeperParts {
 export class Sleeper {
   readonly #parts: SleeperParts
   /**
-   * The contracts and tenants that any processor of the group in this process leases. A set that contains
-   * null stands for all contracts, or all tenants.
+   * The contracts and tenants whose messages this process leases for the group, combined over all its processors. A
+   * set that contains null stands for all contracts, or all tenants.
    */
   readonly #contracts = new Set<string | null>()
   readonly #tenants = new Set<string | null>()

@@ -1,5 +1,5 @@
 /*
- * Waking: when the processors of one group poll for new rows.
+ * This file decides when the processors of one group poll for new rows.
  *
  * Problem. A new row should start within milliseconds, without costing much. Frequent polls waste statements
  * while a group is idle. Notifications are expensive under load, because each notifying commit takes a
@@ -17,8 +17,9 @@
  *   process subscribed, and so commit without a notification.
  * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not leased,
  *   for example from a notification, or from a poll that left rows behind. The epoch lets the process skip a poll.
- *   After a message succeeds, the process normally polls for the next row of that ordering key. Such a row would have
- *   raised the epoch, so the poll is skipped if the epoch is unchanged since the message was leased.
+ *   After a message succeeds, the process normally polls for the next row of that ordering key. If the key had a next
+ *   row, the epoch would have increased, either when the message was leased or later. So an unchanged epoch means that
+ *   there is no next row, and the poll is skipped.
  *
  * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
  * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a
@@ -105,9 +106,9 @@ export type WakeEvent =
   // may leave polling to another process, the leader. But the leader may not know of this work, so this process polls
   // anyway.
   | { readonly type: 'localWork' }
-  // A row may exist for which a poll would not help yet. For example, a claim has missed a notified row because
-  // another call had locked it. The row may be waiting for a running message of its ordering key, so the process has
-  // to poll when that message succeeds.
+  // A row may have been left in the queue, for example because it was locked when a claim tried to take it. If it
+  // waits behind a running message of its ordering key, polling now is useless. So the process polls when a running
+  // message succeeds.
   | { readonly type: 'rowLeftBehind' }
   | { readonly type: 'succeeded'; readonly leasedInEpoch: number }
   // A claim has leased a row that a notification had named.
@@ -174,8 +175,8 @@ export function transition(state: WakeState, event: WakeEvent, now: number): Tra
     case 'pollStarted':
       if (state.activity !== 'signalled') return [state]
       // This poll clears `signalled`. If the group has several processors in this process (`isAlone` is false), that
-      // signal may have been meant for another processor, which now misses it. A waiting processor polls anyway after
-      // `recheckMs`, so that delay is reset to its minimum.
+      // signal may have been meant for another processor, which now misses it. To make up for that, reset `recheckMs`
+      // to its minimum, so the other processor soon polls without a signal.
       return [{ ...state, activity: 'unknown', recheckMs: event.isAlone ? state.recheckMs : recheck.firstMs }]
     case 'polled':
       return onPolled(state, event, now)

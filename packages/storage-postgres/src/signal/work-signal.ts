@@ -12,8 +12,8 @@ import type { Announcement, WakeAction, WakeEvent, WakeState } from './wake-stat
 /** Dependencies of a {@link GroupSignal}. */
 interface GroupSignalParts {
   /**
-   * Identifies this process in its announcements, which tell other processes that it has started or stopped
-   * leasing the group's new rows on behalf of all.
+   * Identifies this process in its announcements. One process can lease all new rows of a group, so that the other
+   * processes need not poll. It announces when it starts and stops doing so.
    */
   readonly id: string
   /** Times the waits of processors. */
@@ -53,9 +53,9 @@ export class GroupSignal {
   readonly #leaseEpochs = new WeakMap<Lease, number>()
   #state: WakeState
   /**
-   * A hash of the filter with which this process leases. A process can stop polling and let another process lease the
-   * new rows. Both must lease the same rows, so they compare this hash. It is undefined if the listening connection
-   * is down, or if the group has several processors in this process.
+   * A hash of this process's filter (the contracts and tenants that it asks for when leasing). A process may leave the
+   * polling to another process only if both use the same filter, so they compare this hash. It is undefined if the
+   * listening connection is down, or if the group has several processors in this process.
    */
   #filter: string | undefined
   #owner: string | undefined
@@ -95,8 +95,8 @@ export class GroupSignal {
   }
 
   /**
-   * Reports new messages. If another process has announced that it keeps up with the group (`state.leader`),
-   * this process leaves the messages to that process, and does not poll.
+   * Called when a notification reports new messages. If another process has announced that it takes all new messages
+   * of this group (`state.leader`), this process does not poll.
    */
   notified(sequence?: string): void {
     if (this.#parts.budget.isSpent) this.dispatch({ type: 'overBudget' })
@@ -130,9 +130,9 @@ export class GroupSignal {
     return (envelopes) => {
       if (envelopes.length === 0 || !this.isWatched()) return
       for (const { lease } of envelopes) this.#leaseEpochs.set(lease, epoch)
-      // Renews the request for notifications. Normally a processor renews it each time it starts to wait for
-      // work. But a processor that gets its rows from claims stays in the same wait, so the request could
-      // expire.
+      // Senders notify only while a process has asked them to, and that request expires. `sleeper.sleep()` renews it.
+      // A processor normally renews it whenever it starts to wait for work, but a processor that gets its rows from
+      // claims never starts a new wait.
       if (this.#state.leader === undefined) void this.#parts.sleeper.sleep()
     }
   }
@@ -270,9 +270,10 @@ export class GroupSignal {
       case 'announce': {
         if (this.#filter === undefined) return
         const fields = [action.announcement, id, this.#filter]
-        // Announcements (that this process starts or stops taking the group's new rows for all) are sent one after
-        // another, to keep their order. Errors are ignored: if an announcement is lost, the other processes rely on
-        // this process for at most `leadMs`, and then poll for themselves again.
+        // One process can lease all new rows of the group, and announces to the other processes when it starts or
+        // stops doing so. Announcements are sent one after another, to keep their order. Errors are ignored: if an
+        // announcement is lost, the other processes rely on this process for at most `leadMs`, and then poll for
+        // themselves again.
         this.#announcing = this.#announcing.then(() => broadcast(fields)).catch(() => undefined)
       }
     }

@@ -143,9 +143,10 @@ export interface Names {
   /** The audit and progress of replays. */
   readonly replay: string
   /**
-   * An empty table whose only purpose is to make Citus use two-phase commit. On Citus, triggers run a `delete` on it
-   * whenever LiteBus writes. Because Citus manages the table, that `delete` makes Citus count the coordinator node as
-   * a participant of the transaction.
+   * An empty table whose only purpose is to make Citus use two-phase commit. Citus does not count writes to plain
+   * tables, such as those of LiteBus, so it may commit a worker node first and the coordinator node afterwards. This
+   * table is on the coordinator too, but Citus manages it, so a write to it does count. On Citus, triggers therefore
+   * run a `delete` on it whenever LiteBus writes.
    */
   readonly citusMarker: string
   /** The keys by which consumers without an inbox recognize duplicate deliveries. */

@@ -17,8 +17,8 @@ type Fronts = Readonly<Record<'timers' | 'triggers', readonly { readonly at: num
  * contract and priority, and all other timers form one set. The result has the earliest due time of each set, which
  * is called its front. Given an earlier result, the function searches from those fronts.
  *
- * The function also finds all rows that were written since that result, however old the result is. So it does
- * not matter in which order concurrent calls store their results here.
+ * The function also finds every row that was written since that result, even a row that is due before its front. So an
+ * old result is still safe to use, and it is harmless if a slow call overwrites a newer result here.
  */
 export class KnownFronts {
   readonly #monotonic: () => number

@@ -217,8 +217,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     },
     async advance({ name, expression, nextAt, lastAt, checkedAt, outcome }, expectedAt, messages) {
       const isAdvanced = await database.transaction('advance a schedule', async (run) => {
-        // Serialises all advances of this schedule, by its name. During a deployment, the schedule can have two
-        // rows with different cron expressions, and both may write the same tick.
+        // Lock the schedule's name, so that only one transaction at a time moves the schedule to its next tick. During
+        // a deployment, the schedule can have two rows with different cron expressions, and both may write the same
+        // tick.
         await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [schedule + name])
         const rows = await run(
           `with replaced as (

@@ -1,5 +1,6 @@
 /*
- * Writes in a transaction that the application has begun, and decides what happens to a write that comes too late.
+ * This file runs writes in a transaction that the application has begun, and decides what happens to a write that
+ * comes too late.
  *
  * The problem. An application does not always wait for its call. It may forget `await`, or another branch of a `Promise.all`
  * may fail first. In both cases, its transaction can end while the call is still under way. A statement that
@@ -14,12 +15,12 @@
  *
  * 1. The application passes its transaction as a handle: a `pg` client, or the transaction object of a database
  *    library. If the library or the handle's scope (`scope.ts`) already reports that the transaction has ended,
- *    the call sends nothing.
+ *    the call sends no statement.
  * 2. Otherwise the call marks the transaction, before it awaits anything: it reads the transaction id, and
  *    adds a unique value to a session setting (`marks.ts`). Its write carries a condition that is true only
  *    in the marked transaction, so the write does nothing anywhere else.
- * 3. If that condition is false, the server is asked whether the marked transaction committed. The marking statement
- *    may itself have come too late and marked another transaction; the answer then proves nothing. Nor does it if the
+ * 3. If that condition is false, the server is asked whether the marked transaction committed. The server's answer
+ *    proves nothing in two cases: the marking statement itself came too late and marked another transaction, or the
  *    call was in a savepoint that may have been rolled back.
  *
  * Example. Kysely accepts statements until the server has answered its ROLLBACK:
@@ -66,9 +67,9 @@ export interface HeldTransaction {
    *
    * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
    * @throws HeldTransactionUnknown when the transaction may have ended and its id was never read, so the write cannot
-   * verify that it is still in the same transaction. Nothing was written. This is assumed if, just before one of this
-   * object's statements, the client was outside a transaction or busy with another statement (possibly COMMIT or
-   * ROLLBACK).
+   * verify that it is still in the same transaction. Nothing was written. The transaction counts as possibly ended if,
+   * just before one of this object's statements, the client was outside a transaction or busy with another statement
+   * (possibly COMMIT or ROLLBACK).
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
@@ -104,9 +105,8 @@ export interface WriteHow {
 }
 
 /**
- * A write can reach the server after the caller's transaction has already ended. This identifies that transaction,
- * whose outcome decides: after a commit, the store repeats the write in a new transaction; otherwise it rejects the
- * write.
+ * Identifies a caller's transaction that ended before a write reached the server. If it committed, the store repeats
+ * the write in a new transaction. Otherwise the store rejects the write.
  */
 export interface DecidingTransaction {
   readonly transactionId: string
@@ -166,9 +166,10 @@ interface Marked extends Guard {
  * The writes check the transaction id, so the handle has to learn that id. With `atOnce`, the user of the handle
  * promises to write before any `await`. If the client is also idle inside a transaction, that first write reaches the
  * server ahead of whatever the application does next, and can return the id. In every other case, this function
- * immediately sends a statement that reads the id and sets a mark in the session, which costs one more round trip.
+ * immediately sends a statement that reads the id, which costs one more round trip. That statement also stores a
+ * unique value (a mark) in a session setting, by which later statements verify that they run in the same transaction.
  *
- * @throws InvalidOperationError when the handle is no client of `pg`.
+ * @throws InvalidOperationError if `client` cannot be used as a `pg` client.
  */
 export function holdTransaction(
   client: PostgresTransaction,
@@ -196,10 +197,10 @@ export function holdTransaction(
    * Builds the error for a write that came after the end of its transaction. The first argument describes the
    * transaction that was open when the handle read the transaction id.
    *
-   * If that transaction committed, the store repeats the write in a new transaction. The error's field `deciding`
-   * tells the store which transaction to check. It is set only if all of these hold:
+   * The store catches this error, checks whether the transaction in its field `deciding` has committed, and if so
+   * repeats the write in a new transaction. `deciding` is set only if all of these hold:
    * - The transaction was the caller's (`isOwn`).
-   * - The write was not in a savepoint that could have been rolled back unnoticed (`isWhole`).
+   * - No rollback of a savepoint around the write can have gone unnoticed (`isWhole`).
    * - No rollback of the transaction, or of a savepoint around the write, is known.
    *
    * `refusal` is the error with which the database library has refused a statement, if it has.
@@ -252,10 +253,10 @@ export function holdTransaction(
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // The handler has already finished, so its client refused the write. The store may repeat the write, unless
-          // it was requested inside a savepoint that was later rolled back. This query asks the same session about
-          // that. If the session is unreachable or a pooler has replaced it, the result is 'ended', and the outcome
-          // of the transaction alone decides whether the write is repeated.
+          // The handler has already finished, so its client refused the write. If the handler's transaction commits,
+          // the store repeats the write in a new transaction, unless the write belonged to a savepoint that was rolled
+          // back. This query asks the same session whether such a rollback happened. If the session is unreachable or
+          // a pooler has replaced it, assume that none did ('ended').
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -273,7 +274,7 @@ export function holdTransaction(
   }
 }
 
-/** Stands for a transaction that had ended before the call began. It sends nothing. */
+/** Stands for a transaction that had ended before the call began. It sends no statement. */
 function endedTransaction(ended: HeldTransactionEnded): HeldTransaction {
   const refuse = (): Promise<never> => Promise.reject(ended)
   return { run: refuse, write: refuse, id: refuse, release: () => undefined }
@@ -291,9 +292,9 @@ function withoutTransaction(options?: { readonly cause: unknown }): HeldTransact
  * Called when a statement has run outside the caller's transaction. Usually that transaction had ended. But it is
  * also possible that the caller's database library (such as an ORM) does not run our statements in it.
  *
- * A test statement tells which, because the library refuses statements after the end of a transaction. If the library
- * accepts the test, this function throws: the transaction is still open and may yet roll back, so the write must not
- * be stored.
+ * To tell the two cases apart, this function sends a test statement. If the transaction has ended, the library knows
+ * that by now, and refuses the test. If the library accepts the test, this function throws: the transaction is still
+ * open and may yet roll back, so the write must not be stored.
  */
 async function refuseEscaped(client: PostgresTransaction): Promise<void> {
   if (!(client instanceof LibraryClient) || client.escapeCause === undefined) return
@@ -318,13 +319,13 @@ async function markTransaction(
   { doing, isWhole }: { readonly doing: string; readonly isWhole: boolean },
 ): Promise<Marked> {
   // The statement that marks the transaction also has to find out whether it runs inside the caller's transaction.
-  // How it does so depends on the client:
+  // The answer decides whether a LiteBus write that arrives after the caller's commit (a late write) may still be
+  // stored. How the statement finds out depends on the client:
   // - On a plain client, it first sets a savepoint, which the server refuses outside a transaction.
   // - A database library sends statements one by one, so setting and releasing a savepoint would take two more
   //   round trips. Instead, the `select` gets the column `isInTransactionColumn`, which computes the answer.
-  // - With some libraries, a commit does not prove that the caller's writes were kept, because a savepoint may have
-  //   been rolled back unnoticed (`isWhole` is false). A write that arrives after the transaction has ended is then
-  //   always rejected, so the answer is not needed and the column is a constant.
+  // - With some libraries (`isWhole` is false), late writes are always rejected, because a savepoint may have been
+  //   rolled back unnoticed. The answer is then not needed, so the column is a constant.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`
