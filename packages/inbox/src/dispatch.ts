@@ -79,9 +79,9 @@ export interface DispatcherOptions<TTransaction> {
 }
 
 /**
- * Creates the dispatcher of an inbox. A dispatch passes through the inner functions that are marked as parts 1 to 5.
- * They are deliberately not `async`, so a dispatch runs synchronously until something, such as a schema or handler,
- * returns a promise.
+ * Creates the dispatcher of an inbox. A dispatch passes through the inner functions `dispatch`, `decode`, `start` and
+ * `run`, and then `runInTransaction`, `afterReturn` or `afterThrow`. They are deliberately not `async` (except
+ * `afterThrow`), so a dispatch runs synchronously until something, such as a schema or handler, returns a promise.
  */
 export function createDispatcher<TTransaction>(options: DispatcherOptions<TTransaction>): Dispatcher {
   const {
@@ -103,8 +103,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
 
   /**
-   * Part 1 of `createDispatcher`. If the message's version is in `ignoreVersions`, completes the message without a
-   * handler. Any other message gets a tracing span, which is the parent span of its handler's sends.
+   * If the message's version is in `ignoreVersions`, completes the message without a handler. Any other message gets a
+   * tracing span, which is the parent span of its handler's sends.
    */
   function dispatch(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
@@ -112,7 +112,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     return inSpan(telemetry, envelope, () => decode(envelope, context))
   }
 
-  /** Part 2 of `createDispatcher`. Decrypts, parses and validates the payload. */
+  /** Decrypts, parses and validates the payload. */
   function decode(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
     let decoded: DecodedRow | Promise<DecodedRow>
     try {
@@ -133,8 +133,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Part 3 of `createDispatcher`. For a job or the message of a timer, asks the store whether it has been cancelled
-   * since it was leased. A cancelled message is completed without its handler.
+   * For a job or the message of a timer, asks the store whether it has been cancelled since it was leased. A cancelled
+   * message is completed without its handler.
    */
   function start(envelope: LeasedEnvelope, row: DecodedRow, context: DispatchContext): Outcome {
     if (!isJob(row.contract) && envelope.message.timerId === undefined) return run(envelope, row, context)
@@ -144,8 +144,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Part 4 of `createDispatcher`. Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of
-   * `@litebus/bus`.
+   * Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of `@litebus/bus`.
    */
   function run(envelope: LeasedEnvelope, row: DecodedRow, dispatch: DispatchContext): Outcome {
     const handler = registry.find(row.contract.name, row.contract.version)
@@ -163,8 +162,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Part 5a of `createDispatcher`. A transactional handler commits its writes, its sends and the completion of its
-   * message together, or none of them.
+   * Runs a transactional handler. Its writes, its sends and the completion of its message commit together, or not at
+   * all.
    */
   function runInTransaction(call: HandlerCall<TTransaction>): Outcome {
     const {
@@ -186,9 +185,9 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   /**
-   * Part 5b of `createDispatcher`. A handler that is not transactional has returned. Normally this function returns
-   * the handler's outcome, for the processor to store. But the handler may have called `completeIn` to complete the
-   * message in a transaction of its own. In that case, the outcome depends on whether that transaction has committed.
+   * Decides the outcome after a non-transactional handler has returned. Normally that is the handler's own outcome,
+   * which the processor then stores. But the handler may have called `completeIn` to complete the message in a
+   * transaction of its own. In that case, the outcome depends on whether that transaction has committed.
    */
   function afterReturn(context: MessageContext<TTransaction>, answered: DispatchOutcome): Outcome {
     const { completion, messageId, handler } = context
@@ -208,7 +207,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
 
   /**
    * Decides the outcome when a handler has thrown and the store had not opened a transaction for it. (The handler may
-   * have used its own transaction, such as one of an ORM.) This is part 5c of `createDispatcher`.
+   * have used its own transaction, such as one of an ORM.)
    *
    * The attempt normally counts as failed. There are two exceptions:
    *

@@ -77,9 +77,9 @@ export function describeInstance<TTransaction>(
  * Wraps the component (part) of a bus that starts last, so that the line "bus started" is logged once that component
  * has started.
  *
- * The line has the level `info`, which the default logger does not print. A service is normally started with
- * `bus.run`, while scripts and tests call `bus.start`. So after `bus.run` with the default logger, the level is
- * `warn` instead. A service then prints the line, and scripts and tests stay silent.
+ * Services should print this line, while scripts and tests should not. The default logger hides `info`, so with that
+ * logger the level is `warn` after `bus.run` (services) and `info` after `bus.start` (scripts and tests). With any
+ * other logger, the level is always `info`.
  */
 export function withStartLine<TTransaction>(
   part: HostedPart,

@@ -56,8 +56,8 @@ interface Survey {
 }
 
 /**
- * While the store cannot be read, the gauges show one problem, with the check `schema` and the severity `error`. This
- * matches `litebus doctor`, which uses that check and severity for a partition that it cannot read.
+ * The gauges count problems by two labels, `check` and `severity`. While the store cannot be read, they report one
+ * problem, labelled `schema` and `error`, as `litebus doctor` does for an unreadable partition.
  */
 const unavailable: Tally = { 'schema error': 1 }
 

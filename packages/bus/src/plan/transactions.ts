@@ -17,8 +17,9 @@ export interface TransactionOptions {
    */
   readonly independent?: boolean
   /**
-   * With a partitioned storage, opens the transaction in the partition of this tenant; `undefined` means the
-   * home partition. Messages that are sent in the transaction still need their own `tenantId`.
+   * With a partitioned storage, opens the transaction in the partition of this tenant. Passing `undefined` explicitly
+   * selects the home partition, which is not the same as omitting the option. Messages that are sent in the
+   * transaction still need their own `tenantId`.
    *
    * @defaultValue the partition of the surrounding transaction or handler, or else home
    */

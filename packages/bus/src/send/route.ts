@@ -83,8 +83,8 @@ function inboxWrites<TTransaction>(
 ): Record<'send' | 'publish', Write<TTransaction>> {
   const { groupsOf, lineageOf } = subscriptions
   // With `sharesSubscriptions`, the bus rereads the subscriptions regularly, because other instances can change them.
-  // Without it, the bus has a single handler group, and reads them once. That read tells it whether a handler used to
-  // be in another group, whose name still determines the ids of the handler's inbox rows.
+  // Without it, the bus has a single handler group, but still reads them once. In an earlier release, a handler may
+  // have been in a different group, and the ids of its inbox rows are still derived from that group's name.
   const refresh: Subscriptions['refresh'] = (transaction) =>
     sharesSubscriptions || !subscriptions.isLoaded ? subscriptions.refresh(transaction) : undefined
   const contracts = [...local, ...options.publishes]

@@ -81,10 +81,10 @@ export function createSend<TTransaction>(
   }
 
   /**
-   * 2. Passes a message that still has no transaction to `transactions.guard`, which decides whether it joins the
-   *    surrounding transaction or commits on its own. `send` above adds only the transaction of an open
-   *    `bus.transaction`. So a message has none yet if it comes from a transactional handler, or from code that has
-   *    outlived its transaction.
+   * 2. Handles a message that still has no transaction. `send` above adds only the transaction of an open
+   *    `bus.transaction`. That leaves messages from transactional handlers, and from code that has outlived its
+   *    transaction. For these, `transactions.guard` decides whether they join the surrounding transaction or commit on
+   *    their own.
    *
    * `added` is the transaction that `send` has added, if any. If that transaction has ended during the middleware,
    * the message counts as having none.

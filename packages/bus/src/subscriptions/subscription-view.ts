@@ -109,16 +109,17 @@ function viewOf(
     if (rest.some((other) => other.lineage === row.lineage || isMove(row, other))) others = rest
   }
   /**
-   * Whether the handler of `row` may have moved to another group, while this instance still runs the release from
-   * before the move. While this is true, this instance stores no messages for `row`.
+   * Whether the handler of `row`, one of this instance's own subscriptions, may have moved to another group in a later
+   * release. While this is true, this instance stores no messages for `row`.
    *
    * A handler keeps its lineage (the name of its first group) when it moves. So the result is true if all of these
    * hold:
    * - The storage currently has no subscription for the group of `row`.
    * - Another group is subscribed with the lineage that was last recorded for `row`. This suggests that the handler
    *   is now in that other group.
-   * - `row` shares no lineage with a subscription in `foreign` (those without a handler in this instance). A shared
-   *   lineage would mean that this instance is taking the handler over, as after a deployment is rolled back.
+   * - No subscription in `foreign` (those without a handler in this instance) has `row.lineage`. This is the lineage
+   *   that this instance has assigned to `row`, which can differ from the recorded one. A match would mean that this
+   *   instance is taking the handler over, as after a deployment is rolled back.
    */
   const isOutdated = (row: Subscription): boolean =>
     !recorded.some(({ group }) => group === row.group) &&
@@ -168,23 +169,22 @@ function assignLineages(
   const partnerOf = (row: Subscription) => foreign.find((other) => isPartner(row, other))
   const priorityOf = (row: Subscription): number => recordOf(row)?.ageMs ?? (partnerOf(row) ? -1 : -2)
   /**
-   * Whether `other` belongs to an earlier group of the same handler. A handler can move twice, from group A to B and
-   * then to C, while A is still subscribed. Given C's subscription as `row`, returns true if `other` is older than
-   * B's subscription, as A's is.
+   * Whether `other` belongs to an earlier group of the handler of `row`. That is assumed if `other` is older than the
+   * subscription from which the handler has moved. For example, after moves from group A to B to C, C's `movedFrom`
+   * names only B. A is recognized because its subscription is older than B's.
    */
   const isEarlierHome = (row: Subscription, other: Subscription): boolean =>
     other.ageMs > (partnerOf(row)?.ageMs ?? Infinity)
   /**
-   * Returns true if this instance's subscription `row` must give up its lineage to the recorded subscription `other`.
-   * A lineage is the name from which the ids of a handler's inbox rows are derived, so two different handlers must
-   * not share one. Called only if `row` and `other` would have the same lineage.
+   * Returns true if this instance's subscription `row` must take a new lineage, because the recorded subscription
+   * `other` keeps the one that both want. A lineage is the name from which the ids of a handler's inbox rows are
+   * derived, so two different handlers must not share one.
    *
-   * If the subscription `row` is not in the storage yet, it gives up the lineage, except when `other` is the same
-   * handler in another group.
+   * If `row` is not recorded yet, it takes a new lineage, except when `other` is the same handler in another group.
    *
-   * If `row` is already recorded, it gives up the lineage only to resolve a race. For example, the groups `mail` and
-   * `sms` both have `movedFrom: 'default'`, and two processes have recorded their subscriptions at the same moment,
-   * both with the lineage `default`. `mail` keeps the lineage because its name sorts first, and `sms` gives it up.
+   * A recorded `row` changes its lineage only if two processes recorded the same lineage at once, without seeing each
+   * other. For example, the groups `mail` and `sms` both have `movedFrom: 'default'`, and were both recorded with the
+   * lineage `default`. `mail` keeps it because its name sorts first, and `sms` takes a new one.
    */
   const yieldsTo = (row: Subscription, other: Subscription): boolean =>
     recordOf(row) === undefined

@@ -84,9 +84,9 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
   const matchesIgnore = ignoredNames(ignore, handled)
-  // The option `ignore` ends the subscription to a contract only if the option is a list that names the contract. A
-  // function ends no subscription. The function could also match a contract that a later release has added, and this
-  // instance would then end a subscription that the later release needs.
+  // The option `ignore` is a list of contracts or a predicate. Only a list ends subscriptions, because a predicate
+  // might also match a contract that a later release has added. This instance would then end a subscription that the
+  // later release needs.
   const isListed = (contract: string): boolean => typeof ignore !== 'function' && matchesIgnore(contract)
   const isRemoved: IsRemoved = ({ contract, group }) =>
     groups.find(({ name }) => name === group)?.unsubscribes(contract) ?? isListed(contract)

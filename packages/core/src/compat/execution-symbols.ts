@@ -1,6 +1,7 @@
 /*
- * Compatibility with LiteBus packages of version 1.2 or earlier, which may run in the same process. They have no
- * `Execution` object for the internal state of an attempt, and keep each of its members under a symbol of its own.
+ * Compatibility with LiteBus packages of version 1.2 or earlier, which may run in the same process. Newer versions
+ * keep the internal state of an attempt in one `Execution` object. The old versions store each field of that state
+ * under a separate symbol.
  */
 import type { HandlerIdentity } from '../api/handlers/handler-context.ts'
 import type { StoredMessage } from '../api/messages/new-message.ts'

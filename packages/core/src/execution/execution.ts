@@ -36,9 +36,10 @@ export interface Execution {
    * Lists the failed steps of a resumable handler, so that the store can forget their calls of `schedule` and
    * `cancel`.
    *
-   * The store remembers such calls in order to ignore repeats. After `postpone`, it forgets the handler's calls.
-   * After `cancel`, it forgets the calls of `schedule` for that timer. The forgotten calls take effect again if the
-   * handler runs again. Failed steps would then run again too, so their calls must be forgotten as well.
+   * The store remembers these timer calls, separately for the handler and for each step, and ignores repeats. It
+   * forgets the handler's calls when they must take effect again: all of them after `postpone`, and a timer's
+   * `schedule` calls once the handler cancels that timer. Failed steps run again with the handler, so their calls must
+   * be forgotten too.
    */
   failedSteps?: (() => HandlerIdentity[]) | undefined
   /** Stores the progress of a job, given as JSON text. It skips a text that is too large, with a warning. */

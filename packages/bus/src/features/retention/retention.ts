@@ -19,8 +19,8 @@ import {
  * might call it later, so every bus is treated as a script for this long after its creation.
  *
  * Scripts are more cautious about deleting old messages. Suppose that another bus has recorded that retention is off.
- * A script without retention options then deletes nothing. A long-running bus still applies the default retention
- * times, because a bus that turns retention off only leaves the deletion to other instances.
+ * That means "this instance does not delete", not "keep everything", so a long-running bus still applies the default
+ * retention times. A script without retention options plays safe, and deletes nothing.
  */
 const scriptMs = 60_000
 

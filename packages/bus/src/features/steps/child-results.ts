@@ -60,9 +60,9 @@ export async function resultOf(contract: MessageContract<unknown>, end: Result):
 }
 
 /**
- * Removes the `accepted` fields from the stored value of a step with children, to measure its size. Such a
- * field records what the schema has returned for a result, and can be as large as the result itself. If these
- * fields counted towards the size limit, a schema would halve the room for results.
+ * Removes the `accepted` fields from the stored value of a step with children, to measure its size. If the child's
+ * contract has a `result` schema, `accepted` records the validated copy of the child's result, which can be as large
+ * as the result itself. Counting both towards the size limit would halve the room for results.
  */
 export function withoutAccepted(value: string): string {
   if (!value.includes('"accepted":')) return value

@@ -297,10 +297,10 @@ async function readEnds<TTransaction>(
     }
   }
   log.reserve(name, withoutAccepted(JSON.stringify(ends)).length)
-  // `happenedAt` is the time at which the last child ended. It comes from the query `measureChildren` above, and is 0
-  // if no child had ended by then. The children may still have ended before the next query read their results.
-  // `Number.MAX_VALUE` then stands in for the unknown time. Waiting calls are resumed in the order of their
-  // `happenedAt`, so this step continues after every call with a known time.
+  // `happenedAt` is the time at which the last child ended, according to the query `measureChildren`. The children can
+  // also end between that query and `jobs.read`. If `happenedAt` is 0 for that reason, `Number.MAX_VALUE` stands in
+  // for the unknown time. Waiting calls are resumed in the order of their `happenedAt`, so this step then continues
+  // after every call with a known time.
   return { unfinished, happenedAt: happenedAt || Number.MAX_VALUE }
 }
 

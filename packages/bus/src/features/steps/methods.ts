@@ -37,9 +37,8 @@ export function namedCalls<TTransaction>(
   rules: StepRules<TTransaction>,
 ): Named {
   return (given, kind, work, options, beforeAbort) => {
-    // Steps cannot be nested. If the inner call had to wait, the run would have to end, but a run cannot end while
-    // the outer step is still running. So the inner call throws. The error makes the outer step's callback fail, and
-    // the run then ends.
+    // Steps cannot be nested, so any call inside a step throws, which fails the outer step's callback. Nesting is
+    // forbidden because a call may have to wait. Waiting ends the run, but a run cannot end while a step is running.
     if (isInStep(context))
       throw invalidStep(
         `expected the step "${given}" in the handler, found it inside another step; move it out`,

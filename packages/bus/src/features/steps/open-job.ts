@@ -55,10 +55,10 @@ export async function openJob<TTransaction>({
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
-   * Loads the job. To store the validated payload in the same statement, pass `former`.
+   * Loads the job. If `former` is given, the same statement also stores the validated payload.
    *
-   * `former` is what an earlier run has stored about the validated payload, or `{}` in the first run. Defaults that
-   * validation generated earlier, such as a random id, are copied from `former`, so that they do not change.
+   * `former` is the validation result that an earlier run stored, or `{}` in the first run. Generated defaults, such
+   * as a random id, are copied from it, so that they stay the same.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)

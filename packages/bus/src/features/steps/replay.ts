@@ -109,8 +109,9 @@ export class Replay {
 }
 
 /**
- * Finds the steps that began after a failure that a redrive is now retrying. After the failure, the workflow may have
- * received other outcomes, and started more steps in response. Returns those steps, each paired with the failed step.
+ * Finds the steps that began after another step had failed, if a redrive is now retrying the failed step. Between the
+ * failure and the redrive, the workflow may have received further outcomes, and started steps in response. Returns
+ * those steps, each paired with the failed step.
  *
  * Two fields of a stored step show this. `position` numbers the outcomes in the order in which the workflow received
  * them. `follows` names the call whose outcome the workflow received last before it started this step.

@@ -37,9 +37,9 @@ export function limitSends<TTransaction>(
   const { rerunId = '', sends } = log.repeated.get(name) ?? {}
   const { rerun: ofCopy } = executionOf(context)
   if (sends === undefined) executionOf(step).rerun = inheritedScope(parts)
-  // A rerun scope says which sends are allowed, and counts those that are withheld. If the same rerun has also
-  // created the workflow's message, reuse that message's scope (`ofCopy`). Its counts are stored when the handler
-  // ends, whereas those of a new scope would only be logged.
+  // The rerun `rerunId` repeats this step, so the step needs a scope, which says which sends are allowed and counts
+  // the withheld ones. If the workflow's message is a copy made by that rerun, reuse the copy's scope (`ofCopy`). Its
+  // counts are stored when the handler ends, whereas those of a new scope would only be logged.
   else if (ofCopy?.rerunId === rerunId) executionOf(step).rerun = ofCopy
   else executionOf(step).rerun = { id, originalId: id, rerunId, sends, withheld: new Map(), isRunning: true }
 }

@@ -32,8 +32,8 @@ export interface Steps<TTransaction> {
    * outcomes. `context` may be a copy that a wrapper of the handler has made.
    *
    * `earlierRules` creates the {@link StepRules} of a resumable handler, the deprecated predecessor of a workflow.
-   * Suppose that such a handler was converted to a workflow, and that release was rolled back. Jobs that have already
-   * run as a workflow then ignore `earlierRules`, and keep the rules of workflows.
+   * If given, these rules apply, except to jobs that have already run as a workflow. Such jobs exist after the
+   * rollback of a release that converted the handler to a workflow.
    */
   readonly runWorkflow: (
     context: HandlerContext,
@@ -207,8 +207,8 @@ export interface StepRules<TTransaction> {
   /** Whether a parent tries to decode a child's result of a contract version that is newer than its own. */
   readonly readsNewerResults: boolean
   /**
-   * True if the step `name` has failed for good, and a redrive would retry no step of the job. A redrive skips failed
-   * steps that may have been compensated. The method `beforeStep` above marks those steps.
+   * True if the step `name` has failed for good and a redrive would have nothing to retry. That happens if every
+   * failed step of the job may already have been compensated: `beforeStep` marks such steps, and a redrive skips them.
    *
    * @defaultValue false
    */

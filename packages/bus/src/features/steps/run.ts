@@ -30,12 +30,11 @@
  *   deadline at 30 s. After an outage, both are overdue. If both ended at once, the deadline would win, although the
  *   step should have had 20 s. So the first sleep keeps its head start: it ends now, and the second is put off by
  *   those 20 s. This delay is at most a minute, and applies only while a step is running.
- * - Grace period. The engine cannot see what the function awaits outside a step, such as a `fetch` beside a pending
- *   sleep, so it may end the run too early. Suppose that this happens after the function's second call, and that the
- *   `fetch` returns 300 ms later. The function then makes a third call although its run is over. This shows the
- *   engine its mistake, so it makes the message due again. The next run in this process gets a grace period: after
- *   the second call, it stays alive for a second plus twice the observed delay, here 1600 ms. That gives the `fetch`
- *   time to return, and the function time to make its third call.
+ * - Grace period. The engine cannot see what the function awaits outside a step, so it may end the run too early.
+ *   Suppose that the function starts a sleep, awaits a `fetch` for 300 ms, and then calls `step('save')`. The engine
+ *   sees only the sleep, and ends the run. The late call of `step` reveals the mistake, so the engine makes the
+ *   message due again. The next run in this process gets a grace period: at the same point, it stays alive for 1000 ms
+ *   plus twice the observed delay, here 1600 ms. That gives the `fetch` time to return.
  *
  * Invariant. An outcome is stored before it is delivered, and every run delivers the outcomes in the order of
  * their positions. An unchanged function therefore takes the same path in each run, and each race has the
@@ -338,9 +337,9 @@ export class WorkflowRun {
    * Records that the workflow's function has made a call or has ended.
    *
    * In the phase `suspended`, the run is already over and its message postponed. If the function continues in that
-   * phase, it was awaiting something outside a step, and the run has ended too early. `onLate` then makes the next
-   * run wait longer for the function's next call before it ends: one second, plus twice the time since the previous
-   * call.
+   * phase, it was awaiting something outside a step, and the run has ended too early. `onLate` then tells the next run
+   * to stay alive longer at this point, so that it does not miss the call. The extra time is 1000 ms plus twice the
+   * gap since the previous call.
    */
   #noteCall(event: RunEvent): void {
     const { calls, calledAt } = this.#activity
@@ -392,16 +391,17 @@ export class WorkflowRun {
     this.#afterReplay = undefined
     if (isOver(this.#phase)) return
     if (this.#endReplay()) this.#scheduleTurn()
-    // A `sleep`, `receive`, `run` or `runAll` first accesses the store, where it may find a signal or a finished
-    // child. It counts as running until then. Do not resume any waiting call in that time, because a deadline could
-    // then beat a signal that arrived in time. Running steps do not delay the waiting calls.
+    // Before a `sleep`, `receive`, `run` or `runAll` starts to wait, it accesses the store, where it may find a signal
+    // or a finished child. It counts as running until the store has answered. Meanwhile, resume none of the calls that
+    // already wait, because a deadline could beat a signal that arrived in time. Running steps do not delay the
+    // waiting calls.
     else if (running.every(({ kind }) => kind === 'step') && !this.#serveAbort()) this.#serveWaits()
   }
 
   /**
-   * Implements `onChange: 'wait'`. In each run, the workflow's function is expected to call again the steps that
-   * earlier runs have stored. Returns true if one of those calls is overdue. The engine then pauses: it neither
-   * delivers an outcome nor resumes a waiting call.
+   * Implements `onChange: 'wait'`. In each run, the workflow's function should repeat the calls that earlier runs have
+   * stored. Returns true if it should have repeated one by now, but has not. The run then pauses: no step returns its
+   * result to the function, and no waiting call is resumed.
    *
    * The missing call may mean that the workflow's code has changed, or only that the function is awaiting
    * something outside a step. So the function gets some time to make the call. After that time, the job is postponed

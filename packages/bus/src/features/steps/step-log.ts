@@ -233,7 +233,8 @@ export class StepLog<TTransaction> {
     } catch (error) {
       committed.resolve(false)
       // Rethrow a `RunEnd` (the exception that ends a run), and any error that `work` threw while its connection was
-      // intact. An ORM may replace that error with its own, so the flag `reached.hasFailed` identifies this case.
+      // intact. The flag `reached.hasFailed` records that `work` threw such an error. Checking `error` itself would
+      // not do, because an ORM may have replaced it with its own.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
       if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()

@@ -4,9 +4,9 @@ import { isAborted, type Call, type Wait } from './call.ts'
 import { Aborted } from './run-end.ts'
 
 /**
- * How often a run checks the store for signals and finished children while it stays alive, for example during a
- * parallel step. The interval is 250 ms, plus 25 ms per waiting call. The run has to poll, because the store
- * wakes a message only while the message is not leased.
+ * How often a run polls for signals and finished children, for example when one branch waits while another still runs
+ * a step. The interval is 250 ms, plus 25 ms per waiting call. The run has to poll because it holds the message's
+ * lease, and the store cannot wake a leased message.
  */
 const pollMs = { min: 250, perWait: 25 }
 
@@ -28,9 +28,9 @@ export interface Waiting extends Wait {
    * A later due time for an overdue wait, which gives a running step time to finish first. It replaces `dueAt` only
    * while a step is running.
    *
-   * Suppose that a workflow sleeps for 10 s and then runs a step, and races both against a deadline of 30 s. That
-   * leaves the step 20 s. After an outage, the sleep and the deadline are both overdue. The deadline's `laterDueAt`
-   * is then 20 s after the sleep really ends.
+   * Suppose that a workflow races two branches: a 30 s sleep (the deadline), and a 10 s sleep followed by a step. The
+   * step normally has 20 s. After an outage, both sleeps are overdue, so the deadline's `laterDueAt` is set to 20 s
+   * after the short sleep really ends.
    */
   laterDueAt?: number
   readonly resolve: (isDue: boolean) => void
@@ -38,12 +38,11 @@ export interface Waiting extends Wait {
 }
 
 /**
- * Returns the waits that can end normally, sorted by which ends first. Leaves out waits without a due time, and waits
- * that the cancellation of the job is going to reject.
+ * Returns the waits that have a due time, sorted by which ends first. Leaves out waits that the cancellation of the
+ * job is going to reject.
  *
- * `isLingering` is true after the workflow's function has ended. Of the remaining waits, only two kinds are then
- * returned:
- * - Waits that continue after the function (see `outlastsFunction`).
+ * If the workflow's function has already ended (`isLingering`), only two kinds of waits are kept:
+ * - Waits that outlive the function (see `outlastsFunction`).
  * - Waits of an aborted call that still has to finish something, such as waiting for its cancelled children to stop.
  */
 export function pendingWaits(all: Iterable<Waiting>, cancelledAt: number, isLingering: boolean): Waiting[] {
@@ -95,7 +94,7 @@ export function nextPollAt(polling: readonly Waiting[]): number {
  * Called when an overdue wait (the first argument) is about to end. Puts off the other overdue waits, so that the
  * original gaps between the due times are preserved, up to a minute.
  *
- * For example, a workflow sleeps for 10 s and then runs a step. It races both against a deadline at 30 s. If the
+ * For example, a workflow races two branches: a 30 s sleep (the deadline), and a 10 s sleep followed by a step. If the
  * workflow resumes only at 100 s, the deadline is put off until 120 s, so that the step still gets its 20 s.
  */
 export function keepHeadStart(

@@ -18,9 +18,9 @@ export interface CallOptions {
    * Decides what happens to this call if the workflow's function ends without waiting for it, for example because
    * another promise in `Promise.all` has rejected.
    * - `true`: the call continues. It also continues after the job is cancelled.
-   * - `false`: the call makes no further attempt.
-   * - Not set: a step still retries. Any other call is dropped, which means that it never continues. If a step or a
-   *   child is left unfinished, a warning names the job.
+   * - `false`: the call stops, and makes no further attempt.
+   * - Not set: a step continues with its retries, and any other call stops. A warning names the job if that leaves
+   *   work undone, such as a child that has not ended.
    *
    * @defaultValue not set
    */

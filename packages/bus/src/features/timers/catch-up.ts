@@ -32,9 +32,9 @@ export interface CatchUp {
    * Returns true if timers are due, but must not fire yet. The scheduler calls this each time it checks for due
    * timers, with the current time of the store and the due time of the earliest timer.
    *
-   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. There is
-   * one exception: this store is a partition, and its messages are stuck elsewhere because some partition is down.
-   * The timers then keep waiting even beyond `maxLateMs`; see {@link Receiving.withholds}.
+   * Once that timer is overdue by `maxLateMs`, the backlog on the broker no longer holds the timers back. There is one
+   * exception, for a partitioned storage. While any partition is down, messages for this partition can be held up in
+   * the home partition or on the broker. The timers then wait beyond `maxLateMs`; see {@link Receiving.withholds}.
    */
   holds(storeTime: number, dueAt: number, maxLateMs: number): Promise<boolean>
 }
@@ -122,8 +122,8 @@ export function createCatchUp({
   let failedAt = Number.NEGATIVE_INFINITY
   let heldSince: number | undefined
   /**
-   * The smallest backlog seen on the broker after an outage has prevented messages from reaching this partition
-   * (`isWithheld`). Undefined if there was no such outage.
+   * The smallest backlog seen on the broker since the end of an outage. It is tracked only if the outage kept messages
+   * from reaching this partition (`isWithheld`), and is undefined otherwise.
    *
    * Timers wait for the backlog for at most `catchUpLimitMs`, counted from `heldSince`. Each new low resets
    * `heldSince`, so the timers keep waiting while the backlog shrinks.

@@ -39,8 +39,9 @@ export interface HeldTimeouts extends Pick<CatchUp, 'storeFailed'> {
    */
   recordSender(id: string, isOpen: boolean): void
   /**
-   * Lists the workflows whose timeout is postponed, because what they await may still be in the backlog of an outage,
-   * or in an open transaction that is sending a signal. The instance reports them to operators.
+   * Lists, for operators, the workflows whose timeout is postponed because the awaited signal or child result may be
+   * on its way. Either the messages that piled up during an outage are not all handled yet, or the sender of a signal
+   * has not committed yet.
    */
   report(): NonNullable<ServiceInstance['heldWaits']>
 }

@@ -37,9 +37,10 @@ export interface Scheduler {
    * Returns the scheduler's part of the description of this instance:
    * - `schedules`: a digest of each schedule.
    * - `holdsTimers`: whether due timers are being held back after an outage.
-   * - `heldWaits`: the workflows that are waiting for a backlog to clear, or for the sender of a signal to commit.
-   * - `findings`: up to ten errors of schedules. An error is listed here only if it could not be written to the
-   *   store.
+   * - `heldWaits`: the workflows whose timeout is postponed, because the awaited signal or child result may still be
+   *   in the backlog of an outage, or in an uncommitted transaction.
+   * - `findings`: up to ten errors that occurred in running the schedules. An error is listed here only if it could
+   *   not be written to the store.
    */
   readonly describe: () => Pick<ServiceInstance, 'schedules' | 'holdsTimers' | 'heldWaits' | 'findings'>
   /**
@@ -53,9 +54,9 @@ export interface Scheduler {
   /**
    * Runs passes until nothing is due, or until the monotonic time `deadline`.
    *
-   * After an outage, due timers are held back until the delayed messages have arrived. `isRepeated` is true if the
-   * caller will drain again, as a serverless function does with each call of `runOnce`. This drain may then leave
-   * those timers unfired.
+   * After an outage, due timers are held back until the broker's backlog has reached the inbox. If `isRepeated` is
+   * true, this drain may return without firing them, because the caller will drain again. A serverless function does
+   * so with each call of `runOnce`.
    */
   drain(deadline: number, isRepeated: boolean): Promise<void>
   readonly timeouts: Pick<HeldTimeouts, 'holds' | 'recordSender'> | undefined

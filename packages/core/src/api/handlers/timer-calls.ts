@@ -23,9 +23,9 @@ interface TimerCallMarks {
   /**
    * True if the call is made in the transaction that completes the handled message.
    *
-   * The store records each call's id, and ignores a later call with that id. If the handler postpones its message, its
-   * calls must take effect again in the next run. So the store then deletes the ids that {@link timerCallsOf} lists. A
-   * call with this flag is not listed, because postponing rolls back its transaction, and its record with it.
+   * The store records each call's id, and ignores a later call with that id. A handler that postpones its message
+   * starts afresh in the next run, so the store then deletes the ids that {@link timerCallsOf} lists. A call with this
+   * flag need not be listed: postponing rolls back the transaction in which its id was recorded.
    */
   readonly commitsOnce?: boolean
 }
@@ -34,15 +34,15 @@ interface TimerCallMarks {
  * Returns the id of a handler's call of `schedule` or `cancel`. The store records these ids, so that a call has no
  * effect when a retry repeats it. A call without an id takes effect in every attempt.
  *
- * The id is derived from the timer, the `sendKey`, and the number of the attempt's earlier calls of the same method
- * for that timer. It does not depend on the payload or the due time.
+ * The id is derived from the timer, the `sendKey`, and how often this attempt has already called the same method for
+ * that timer. It does not depend on the payload or the due time.
  *
  * There are four special cases:
  * - `schedule` can also request a unique or debounced job. Such a call gets an id only if it has a `sendKey`.
  *   Otherwise a new request could be mistaken for a repeated one, and be lost.
  * - A handler may cancel a timer that it has set, for example to clean up after a failure. A retry must then be able
- *   to set the timer again. So for a `cancel`, the returned `undoes` lists the ids of the handler's calls of
- *   `schedule`, and the store deletes its records of those ids.
+ *   to set the timer again. So for a `cancel`, the field `undoes` of the result lists the ids of the handler's calls
+ *   of `schedule`, and the store deletes its records of those ids.
  * - Once an attempt has set and then cancelled a timer, its later calls for that timer get no id. Suppose that a
  *   handler sets a timer, cancels it, and sets it again. The cancel deletes the record of the first call, so a retry
  *   sets and cancels the timer anew. If the third call were then ignored as a repeat, the timer would be lost.

@@ -16,11 +16,11 @@ export interface ScopedTransaction<TValue> {
   /** Whether this is a savepoint inside the surrounding transaction. */
   readonly isNested?: boolean
   /**
-   * The object that callers pass as the option `transaction` of a write. With `handle` set, a handler that repeats a
-   * rolled-back write gets the same message id again.
+   * The transaction object that callers pass as the option `transaction` of a write. It lets the scope tell which
+   * writes a rollback has undone.
    *
-   * This works because a handler's writes are numbered, and each message id is derived from the number of its write. A
-   * rollback frees the numbers of the undone writes, and the repeated writes reuse them.
+   * A handler's writes are numbered, and each message id is derived from the number of its write. The numbers of
+   * undone writes are freed, so a repeated write gets the same number and message id again.
    */
   readonly handle?: unknown
 }
@@ -100,8 +100,9 @@ export function createTransactionScope<TValue>(clock: Clock, logger: Logger): Tr
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const time = createRunningTime(clock)
   /**
-   * After a rollback, makes `join` refuse the writes of code that was started in the transaction, for `refusalMs`.
-   * Such code may still be running, and its writes would otherwise commit on their own.
+   * Starts a period of `refusalMs` after a rollback, in which writes from code that was started in the transaction are
+   * refused. Such code may still be running, and its writes would otherwise commit on their own. Writes pass through
+   * `join` below, which enforces the refusal.
    *
    * This is called both when the `work` function ends and when the transaction ends, so `refusalMs` counts from the
    * later of the two.

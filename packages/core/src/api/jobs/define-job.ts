@@ -51,14 +51,13 @@ type LiteralHint<TReturned> =
  * The type of a property or array element within {@link LiteralHint}.
  *
  * If a handler returns `{ row: await load() }`, the compiler infers the result of a generic `load` from the type that
- * it expects for `row`. If that type were `LiteralHint`, the result of `load` would wrongly get it too. So the
- * compiler sees `LiteralHint` here only while it infers `TReturned`. When it infers the result of `load`, it sees
- * `any`.
+ * it expects for `row`. If that type were `LiteralHint`, `load` would be inferred to return `LiteralHint`. To prevent
+ * that, `MemberHint` acts as `LiteralHint` only while `TReturned` is being inferred, and as `any` otherwise.
  */
 // The second branch is never selected, but it keeps nested literals such as `{ state: 'paid' }` from being widened.
-// Until `TReturned` is inferred, the compiler expects the union of the branches, leaving out any branch of type
-// `any`. That leaves `LiteralHint`, whose literal types keep `'paid'` from widening to `string`. `unknown` cannot
-// replace `any` here, because `unknown | LiteralHint` is just `unknown`.
+// While `TReturned` is being inferred, the compiler uses the union of both branches as the literal's contextual type,
+// but drops a branch whose type is `any`. Only `LiteralHint` remains, and its literal types keep `'paid'` from
+// widening to `string`. `unknown` cannot replace `any` here, because `unknown | LiteralHint` is just `unknown`.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- explained above
 type MemberHint<TReturned> = [TReturned] extends [unknown] ? any : LiteralHint<TReturned>
 

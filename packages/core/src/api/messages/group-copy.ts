@@ -76,22 +76,20 @@ export function forwardedCopy(
   delete message.hasSagaKey
   delete message.sourceKey
   delete message.idempotencyKey
-  // The message moves to another group by getting a new row there. A row's id and idempotency key are derived from its
-  // lineage, the name of its handler's original group. If the handler itself has moved to the other group, the
-  // lineage stays the same, so the new row would collide with the old `row`. The old row must keep its id and key to
-  // detect repeated sends, so the new row gets another id and no key.
+  // The new row's id and idempotency key are normally derived from its lineage, which is the name of its handler's
+  // original group. If the handler has moved to `group` along with the message, both rows have the same lineage, and
+  // would get the same id and idempotency key. The old row needs these to detect repeated sends, so the new row gets
+  // another id and no idempotency key.
   if (lineage === from)
     return { ...message, id: idOfGroupCopy(id, `>${group}`), group, lineage, originalId, sourceId }
   // The target group may already have its own copy of the message, and the store should then recognize the new row as
   // a duplicate. So derive the new row as a send does, from the id and idempotency key with which the message was
   // sent.
   //
-  // `messageId` is the id that the sender used:
-  // - If the old row's lineage (`from`) is the default group, it is `originalId`, the id of the handler's first row
-  //   for this message.
-  // - With any other lineage, `originalId` was derived from the sender's id, which `sourceId` normally holds. To
-  //   verify this, repeat the derivation with `sourceId`. If the result is not `originalId`, the sender's id is
-  //   unknown, so derive a substitute from `id`.
+  // First recover the id that the sender used (`messageId`). That depends on the old row's lineage (`from`):
+  // - In the default lineage, a message's first row keeps the sender's id, so use that row's id, `originalId`.
+  // - In other lineages, use `sourceId`, provided that deriving a row id from it gives `originalId`. Otherwise the
+  //   sender's id is unknown, so derive a substitute from `id`.
   let messageId = from === defaultGroup ? originalId : sourceId
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)

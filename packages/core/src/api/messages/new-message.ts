@@ -98,8 +98,9 @@ export interface MessageMetadata {
      * - the id of the message that the step handled
      * - the time of the step, in milliseconds since the epoch
      *
-     * If this message's handler sends a follow-up through a broker, this text and the follow-up's id are added to the
-     * follow-up's `sagaRequests`. The saga can then tell which of its requests has led to a later message.
+     * If this message's handler sends a follow-up through a broker, the follow-up counts as a request of the saga. It
+     * records this text and its own id in `sagaRequests`, which later messages of the chain inherit. The saga can then
+     * match an answer to its request.
      */
     readonly step?: string
     /**

@@ -77,9 +77,8 @@ const outcomeKey = new RegExp(outcomeKeyPattern, 'u')
  * The first characters of the body of an `unplacedMessages` row. Such a row is a JSON wrapper, in which the home
  * partition keeps a delivery until the tenant's own partition can take it.
  *
- * If the wrapped payload is encrypted, the wrapper's first field is `key`, which holds the id of the encryption key
- * in the same form as the start of an encrypted body. So `keyIdOf` can read that id from the text after these
- * characters, without parsing the JSON.
+ * An encrypted payload starts with a prefix that contains the id of the encryption key. The wrapper of such a payload
+ * repeats that prefix in its first field, `key`, so `keyIdOf` can read the id without parsing the JSON.
  */
 export const wrapperStart = '{"key":"'
 

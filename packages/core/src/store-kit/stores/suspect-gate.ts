@@ -248,10 +248,9 @@ export class SuspectGate {
     }
     const sinceMs = this.#claims.get(claimant) ?? nowMs
     this.#claims.set(claimant, sinceMs)
-    // Measure the wait from the earlier of two times: when the gate closed, and when this processor began to wait.
-    // The first is earlier if another processor has closed the gate. The second is earlier if this processor polls
-    // rarely, and the gate has reopened and closed again in between. The processor's wait must not restart in that
-    // case.
+    // Measure how long this processor has waited to lease a suspect. Count from when the gate closed, which another
+    // processor may have done earlier. But if the gate has reopened and closed again between two polls of this
+    // processor, count from when this processor began to wait (`sinceMs`), so that its wait does not restart.
     const waitedMs = nowMs - Math.min(sinceMs, this.#closedSinceMs)
     return this.#isAlone || waitedMs >= this.#patienceMs / 2 ? 'suspect' : 'closed'
   }
