@@ -65,9 +65,9 @@ export interface Processor extends AsyncDisposable {
    * when to process messages. Resolves when every row of the batch is done. Messages without a handler are leased
    * in a separate batch.
    *
-   * If the lease call finds a suspect, which has to run alone, a later call of this method runs it instead of a batch.
-   * Only the first call on a processor runs the suspect straight after its batch, since a short-lived process may
-   * never call again.
+   * A suspect has to run alone. If the very first call of this method on a processor finds one, it runs the batch and
+   * then the suspect, since a short-lived process may never call again. Any other call leaves the suspect to a later
+   * call, which runs it instead of a batch.
    *
    * @throws InvalidOperationError while the polling loop runs, and after a stop.
    */

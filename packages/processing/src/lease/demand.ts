@@ -61,12 +61,12 @@ const batches = 3
  * limit shrinks to one second's worth of rows: 100 rows in four seconds give a limit of 25. A failed call halves
  * the limit, down to one row, because the call may have timed out on too many large messages.
  *
- * How many rows per ordering key: a row is "behind" if it waits for an earlier row of its key. Such rows never delay a
- * lease call, since one slow key would then stall all others. Instead, they reduce how many rows per key the next call
- * leases. There is room for 2 * `batchSize` rows that are behind, and each key may lease a quarter of the free room,
- * but at least 1 row. With a `batchSize` of 100 and 120 rows behind, that is (200 - 120) / 4 = 20. Without the
- * division by 4, one busy key could fill the room in a single call, and every key would then get only one row per
- * call.
+ * How many rows per ordering key: a row is "behind" if it waits for an earlier row of its key. Such rows do not count
+ * towards the threshold above. If they did, one slow key could postpone the next lease call and stall all other keys.
+ * But they do reduce how many rows per key the next call leases. There is room for 2 * `batchSize` rows that are
+ * behind, and each key may lease a quarter of the free room, but at least 1 row. With a `batchSize` of 100 and 120
+ * rows behind, that is (200 - 120) / 4 = 20. Without the division by 4, one busy key could fill the room in a single
+ * call, and every key would then get only one row per call.
  */
 export function createDemand({
   concurrency,
@@ -166,9 +166,9 @@ const resumeTurns = 8
  * Releases rows that do not start soon, so that other instances can run them. After such a release, the polling
  * loop leases only for free slots until its handlers are fast again; otherwise it would take the same rows back.
  *
- * The store can prefer other keys or higher priorities only during a lease call. Rows that are queued behind an
- * earlier row of their key would take every freed slot, and so prevent such calls. They are therefore released too
- * while all slots are in use.
+ * One ordering key with many prefetched rows could refill every freed slot. The processor would then make no lease
+ * call, so the store could not give it other keys or higher priorities. To prevent that, rows that wait for an earlier
+ * row of their key are released too while all slots are in use.
  */
 export function createPrefetch(options: PrefetchOptions): Prefetch {
   const { clock, limits, policies, queue, runner } = options

@@ -59,9 +59,9 @@ export async function runLoop(options: ProcessorLoopOptions): Promise<void> {
       continue
     }
     try {
-      // `Processor.drain` resolves when a poll finds no work. An empty poll proves nothing while messages are leased,
-      // because they hide the later messages of their ordering keys. So remember the latest drain request only if the
-      // processor is idle, and otherwise use 0 (none).
+      // If this poll finds no work, it resolves the pending calls of `Processor.drain`. `drain` is the number of the
+      // latest such call. While the processor holds messages, it is 0 (resolve none): leased messages hide the later
+      // messages of their ordering keys, so an empty poll proves nothing.
       const drain = isIdle() ? drains.latest : 0
       const startedAt = clock.monotonic()
       const { batch } = await (unhandled?.interleave(

@@ -37,31 +37,31 @@ export interface UnhandledPass {
 /** A search for unhandled messages (those without a handler) starts once in this many poll intervals. */
 const pollsPerPass = 5
 /**
- * The size of the first batch in a search for unhandled messages. It is small because the messages may have to wait
- * for a handler, and are then only released again. Once a message is forwarded, ignored or dead-lettered, full batches
- * follow.
+ * The size of the first batch in a search for messages that have no handler. It is small because leasing them may be
+ * wasted work: if they must stay queued until a handler is deployed, they are just released. Once a message is
+ * forwarded, ignored or dead-lettered, full batches follow.
  */
 const sampleSize = 20
 const shortestRestMs = 10
 /**
- * After a search for unhandled messages, the next one is delayed by at least this multiple of the time that the last
- * lease call took, up to `longestRestMs`. A call of 2 seconds thus gives a pause of 20 seconds.
+ * After a search for messages without a handler, the next one is delayed by at least this multiple of the time that
+ * the last lease call took, up to `longestRestMs`. A call of 2 seconds thus gives a pause of 20 seconds.
  */
 const restPerSearch = 10
 const longestRestMs = 60_000
 /**
- * The maximum number of contract versions that are remembered as waiting for a handler. Once that many are remembered,
- * the search for unhandled messages stops leasing. A limit is needed because publishers can send any number of
- * contract names.
+ * The maximum size of the skip list `waiting`. The search for messages without a handler skips the contract versions
+ * that are known to be waiting for a handler to be deployed. When the list is full, the search stops leasing, since it
+ * could not skip what it finds. A limit is needed because publishers can send any number of contract names.
  */
 const maxWaiting = 1000
 
 /**
  * Creates the search for messages that no instance has a handler for.
  *
- * The search first leases a small sample. For a message that has to wait for a handler, the dispatcher says how long
- * to wait. If all sampled messages of a contract version have to wait, the search leaves that version out for that
- * period. So however large a waiting backlog is, only one sample of it is leased per period.
+ * The search first leases a small sample. If a message must stay queued until a handler is deployed, the dispatcher
+ * says how long to wait. If all sampled messages of a contract version have to wait, the search leaves that version
+ * out for that period. So however large a waiting backlog is, only one sample of it is leased per period.
  */
 export function createUnhandledPass({
   dispatcher,
@@ -76,9 +76,9 @@ export function createUnhandledPass({
   const periodMs = pollsPerPass * pollMs
   const waiting = new Map<string, ContractSelector>()
   /**
-   * `waiting` lists the contract versions that the search for unhandled messages leaves out for now. All of them
-   * return to the search at this one time. A separate time for each version would produce many different lease
-   * filters. That would be costly, because a store remembers for each filter where its last scan ended.
+   * The time at which all contract versions in `waiting` are included again in the search for messages without a
+   * handler. They share one time, because separate times would produce many different lease filters. That would be
+   * costly, because a store remembers for each filter where its last scan ended.
    */
   let waitingUntil = Infinity
   /** The ids of the current batch's messages that were released to wait for a handler. Undefined between batches. */
@@ -92,11 +92,11 @@ export function createUnhandledPass({
   let isGroupIdle = false
 
   /**
-   * True if a search for unhandled messages is under way or should start now.
+   * True if a search for messages that have no handler is under way or should start now.
    *
    * A search reads every row that waits in the queue, and the polling loop leases nothing else meanwhile. So a
-   * backlog of ordinary messages postpones the search by up to `longestRestMs`. The search is not postponed if it
-   * has forwarded, ignored or dead-lettered a message within the last `periodMs`.
+   * backlog of messages that do have a handler postpones the search by up to `longestRestMs`. There is no postponement
+   * if a previous search has forwarded, ignored or dead-lettered a message within the last `periodMs`.
    */
   const isDue = (): boolean => {
     const now = clock.monotonic()
@@ -170,10 +170,10 @@ export function createUnhandledPass({
       if (isGroupIdle && isDue()) rest(0)
       const now = clock.monotonic()
       if (isDue()) return { pass, batch: { ...batch, more: true } }
-      // Decide whether the loop must wake early for the next search for unhandled messages. Forwarding, ignoring or
-      // dead-lettering such a message frees the next message of its ordering key, which may lack a handler too. So if
-      // a message was resolved in one of these ways within the last `pollMs` (`resolvedAt`), wake the loop through
-      // `nextDueInMs`. Otherwise the search can wait for the next poll.
+      // Decide whether the loop must wake early for the next search for messages without a handler. Forwarding,
+      // ignoring or dead-lettering such a message frees the next message of its ordering key, which may lack a handler
+      // too. So if a message was resolved in one of these ways within the last `pollMs` (`resolvedAt`), wake the loop
+      // through `nextDueInMs`. Otherwise the search can wait for the next poll.
       if (now - resolvedAt > pollMs) return { pass, batch }
       return { pass, batch: { ...batch, nextDueInMs: Math.min(batch.nextDueInMs ?? Infinity, dueAt - now) } }
     },

@@ -68,8 +68,8 @@ interface ConcluderOptions {
   readonly progress: Progress
   /**
    * The periodic search for messages that no instance has a handler for. Undefined if this processor does not run that
-   * search. Call `waits` before releasing such a message. It informs the search, and returns how long the message
-   * should wait after its release.
+   * search. Before releasing a message for which this processor has no handler, call the method `waits()`. It tells
+   * the search about the message, and returns the delay for the release.
    */
   readonly unhandled: { waits(message: StoredMessage, delayMs: number): number } | undefined
   readonly clock: Clock
@@ -237,8 +237,9 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     countAndRelease(work, 'extra', (runs) => adjust(backoffOf(work, work.envelope.attempt + runs - 1)))
   }
   /**
-   * Gives a row an extra run after its last attempt has failed, by releasing it with a backoff. This happens when
-   * `timeoutBudget`, the limit on dead letters during an outage, is used up.
+   * Releases a row with a backoff although its last attempt has failed, so that it gets an extra run. During an
+   * outage, only a limited number of messages may become dead letters (the option `timeoutBudget`). This function
+   * handles the messages beyond that limit.
    *
    * The delay that the handler asked for (`askedMs`) can lengthen the backoff, but not shorten it. A message can
    * get any number of extra runs, so a short delay would repeat the handler rapidly throughout the outage.

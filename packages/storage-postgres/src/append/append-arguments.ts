@@ -26,9 +26,9 @@ export interface AppendCall {
 }
 
 /**
- * Builds placeholders with casts, such as `$1::uuid, $2::integer`. The values are already formatted as text, but a
- * library such as postgres.js would format them a second time by type. To prevent that, `library-client.ts` rewrites
- * `$1::uuid` to `$1::text::uuid`, so every placeholder needs a cast.
+ * Builds placeholders with casts, such as `$1::uuid, $2::integer`. A library such as postgres.js formats each value by
+ * its placeholder's type, but our values are text already. So `library-client.ts` declares them as text, by rewriting
+ * `$1::uuid` to `$1::text::uuid`. It finds only placeholders that have a cast, so all of them need one.
  */
 const parametersOf = (types: readonly string[]): string =>
   types.map((type, index) => `$${String(index + 1)}::${type}`).join(', ')

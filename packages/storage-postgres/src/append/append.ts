@@ -80,10 +80,10 @@ export async function append(
 /**
  * Writes in the caller's transaction if there is one, and otherwise in a transaction of the store.
  *
- * The message sequence can be behind its table, that is, return numbers that are already in use. If a write fails
- * for that reason, `distrust` makes the next call check the schema again. Until the sequence is repaired, that
- * check rejects each append before anything is written. This protects the caller's transaction, which a failed
- * write would abort.
+ * The PostgreSQL sequence that numbers messages can return numbers that are already in use. If a write fails for that
+ * reason, this function calls `distrust()`. The next append then repeats the schema check, which also tests the
+ * sequence. Until the sequence is repaired, that check rejects each append before anything is written. This protects
+ * the caller's transaction, which a failed write would abort.
  */
 async function writeMessages(
   target: AppendTarget,
@@ -178,11 +178,12 @@ function wakeProcessors(
     }
     // The message is delayed. This process has to poll in order to learn when it is due, because the SQL function
     // sends no notification for a delayed message.
-    // - If the message is committed, `raise` causes that poll now, even if another process normally polls for this
+    // - If the message is committed, call `raise()` to poll now, even if another process normally polls for this
     //   group.
     // - If it is not committed, a poll cannot see it yet. The sender may be a handler of this group, whose
-    //   transaction commits when it succeeds. So `usesDelays` and `rowLeftBehind` request a poll after the success of
-    //   a running message of the group. For other senders, a later poll finds the message.
+    //   transaction commits when it succeeds. So set `usesDelays` and dispatch `rowLeftBehind`. Together they make
+    //   this process poll when one of the group's running messages succeeds. For other senders, a later poll finds the
+    //   message.
     else if (isCommitted) signals.raise(group)
     else {
       groups.of(group).usesDelays = true
@@ -303,13 +304,12 @@ interface CheckedServer {
 }
 
 /**
- * Wraps a write so that it checks the message sequence if the server has changed. After a switch-over, the
- * sequence can return lower numbers than its table already has, and without this check a new message would
- * overtake older messages of its ordering key.
+ * Wraps a write so that it checks the PostgreSQL sequence that numbers messages, if the server has changed or
+ * restarted. After a switch-over, the sequence can return lower numbers than its table already has, and without this
+ * check a new message would overtake older messages of its ordering key.
  *
- * The check is part of the statement that writes the message. A separate statement would delay the write by a round
- * trip, and a caller that does not await the write could commit first. That risk is not limited to switch-overs, since
- * every restart of the server triggers the check too.
+ * The check also runs after every ordinary restart, so it has to be part of the statement that writes the message.
+ * With a separate statement, a caller that does not await the write could commit before the write is sent.
  */
 function guardOrder(
   { axis, checkedServers }: CheckedServer,

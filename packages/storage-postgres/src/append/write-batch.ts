@@ -244,8 +244,9 @@ async function insertUnlocked(
     lockedOffsets.length === 0 ? locking : lockedOffsets.map((offset) => indexes[offset]),
   )
   // The insert has failed because other transactions held the locks of some messages (`locked`). Such a message may be
-  // a duplicate that is already stored, and then needs no insert. Before retrying, drop the stored duplicates among
-  // all messages that need a lock (`locking`), since another sender may lock any of them meanwhile.
+  // a duplicate that is already stored, and then needs no insert. So leave already stored messages out of the retry.
+  // Check every message that needs a lock, not only `locked`, because another sender may lock any of them before the
+  // retry.
   const unstored = (await resolveTaken(progress, locking)).filter((index) => locked.has(index))
   if (unstored.length > 0 || locking.length === 0) throw inFlight(messages, unstored)
   const rest = indexes.filter((index) => results[index] === undefined)
@@ -343,8 +344,8 @@ let started = 0
 
 /**
  * Tracks the rows that an unfinished append has inserted. The append deletes them again if the rest of its batch is
- * refused. A concurrent append in the same transaction can see these rows, but must not report its messages as their
- * duplicates while the rows may still disappear.
+ * refused. A concurrent append in the same transaction can see these rows. While they may still be deleted, it must
+ * not report a message with the same id as a duplicate.
  */
 class UndoableWrites {
   /** The ids that were inserted. */

@@ -231,10 +231,10 @@ export function createDatabase(source: ConnectionSource): Database {
         const beginSql = (): string => `${begin}; ${keepAliveSql(connection.client)}${marks}`
         const commitSql: CommitSql = (how) => {
           isCommitSent = true
-          // A chained commit also begins the next transaction on this connection. If the handler did not await a send,
-          // the send's statement may have come too late and been refused (`hasLateStatement`). The store then queries
-          // this connection to confirm the commit, and afterwards retries the send. That query must not run in the
-          // next handler's transaction, so do not chain in that case.
+          // Do not chain (commit and begin the next transaction at once) if a send that the handler did not await came
+          // too late and was refused (`hasLateStatement`). That send is retried only if this transaction has
+          // committed, which the store checks with a query on this connection. That query must not run in the next
+          // handler's transaction.
           return how === 'chained' && !hasLateStatement && link.extend() ? `commit; ${beginSql()}` : 'commit'
         }
         return orphans

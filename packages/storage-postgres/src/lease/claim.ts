@@ -13,9 +13,9 @@
  *   listening for notifications, so that it learns of every new row. Rows are claimed only while the group is
  *   caught up, so that a new row does not overtake a backlog.
  * - A claim is one call of the SQL function `claim`, which leases the given rows and counts their first
- *   attempt. If this process writes the rows in a transaction of the store, the claim is sent with the commit,
- *   and the sender's notification is left out. For any other row, this process sends the claim when it receives
- *   a notification with the row's sequence number.
+ *   attempt. If this process inserts the rows in a transaction that the store has opened (as for `bus.transaction`),
+ *   it calls `claim` in the same round trip as COMMIT, and skips the NOTIFY. For any other row, it calls `claim` when
+ *   a notification names the row's sequence number.
  * - To decline a row is to leave it unleased, for example because no slot is free or its ordering key has other
  *   rows.
  * - The store keeps claimed rows in memory, and gives the processor a token through the offer. The processor collects

@@ -51,11 +51,10 @@ export interface LineRequest extends LeaseRequest {
    */
   readonly passesSuspects?: boolean
   /**
-   * Used to skip tenants that still have rows waiting at another priority, so that those rows get the tenant's next
-   * free slot or rate-limit token.
+   * The tenant rotations of the priorities from which this batch has already been filled. A batch is filled from one
+   * priority after another, and each rotation knows which tenants have rows waiting at its priority.
    *
-   * A batch is filled from one priority after another. This list has an entry for each priority that came before
-   * the present one. Each entry knows which tenants have rows waiting at its priority.
+   * Such tenants are skipped now, so that those waiting rows get the tenant's next free slot or rate-limit token.
    */
   readonly ahead?: readonly TenantRotation[]
 }

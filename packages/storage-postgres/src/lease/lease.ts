@@ -213,9 +213,9 @@ export class GroupLeasings {
   }
 
   /**
-   * Returns the group of a lease, or the default group if its owner was forgotten. A wrong answer is
-   * harmless: it only affects which processor is woken, and against which group a transaction's connection is
-   * counted when the pool is divided.
+   * Returns the group of a lease. If the lease's owner is no longer in `#groups`, returns the default group. A wrong
+   * group is harmless: it only decides which processor is woken, and which group's share of the connection pool a
+   * transaction uses.
    */
   groupOf(lease: Lease | undefined): string {
     return this.#groups.get(lease?.owner ?? '') ?? defaultGroup

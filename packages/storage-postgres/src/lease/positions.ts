@@ -3,8 +3,8 @@
  *
  * Problem. PostgreSQL keeps the index entries of deleted rows until a vacuum removes them. A scan that always
  * began at the first entry would read all of those again, so a scan should begin where earlier scans have
- * ended. But that alone would miss rows, because a transaction can insert a row, and commit only after scans
- * have passed it.
+ * ended. But that alone would miss rows, because a transaction can insert a row, and commit only after scans have
+ * passed it. So this process remembers such open transactions, and scans go back when one of them ends.
  *
  * Terms.
  * - The place of a row is its key in the scanned index. For a message, that is the time in microseconds at
@@ -12,8 +12,8 @@
  *   of the transaction that wrote it.
  * - Each scan reports the place that it has reached: it saw no waiting row below that place.
  * - The position is the place at which scans normally start. It is kept in this process, and only increases.
- * - The candidate is a place that a scan has reached. It becomes the position once it is known which transactions may
- *   still commit rows below it.
+ * - The candidate is the proposed next position: a place that a scan has reached. It is adopted once we know every
+ *   open transaction that could still commit a row below the candidate.
  * - A writer is a transaction that was still open when the position moved, and so may have rows below the position.
  *   For each writer, the position from before that move is saved. When the writer ends, scans temporarily start at the
  *   saved position, while the current position stays unchanged.
@@ -93,9 +93,9 @@ export interface ScanTicket {
   /**
    * The highest index key that any scan had reached when this ticket was issued. It is a candidate for a future
    * `start`. It cannot be used yet, because open transactions may still commit rows below it. Finding those
-   * transactions takes two scans, because a snapshot does not list the newest open transactions. The first scan
-   * reports its own transaction id, which is higher than the id of any such transaction. The snapshot of the second
-   * shows which transactions with lower ids are still open.
+   * transactions takes two scans, because a snapshot lists only the open transactions that are older than the newest
+   * ended one. So the first scan takes a transaction id, which is higher than theirs, and commits. The second scan's
+   * snapshot then lists all of them that are still open.
    */
   readonly candidate: number | undefined
 }

@@ -5,12 +5,12 @@ import { lookbacks, ScanPositions, type Lookback, type ScanTicket } from './posi
 import { TenantRotation } from './tenant-rotation.ts'
 
 /**
- * Scans of the queue's index, which is sorted by time, start at a saved position in order to skip finished rows. That
- * position can advance only after a scan that had a transaction id, because the id tells which open transactions may
- * still commit earlier rows (`positions.ts`).
+ * How far, in microseconds, the scan position may lag before a scan explicitly requests a transaction id.
  *
- * PostgreSQL assigns no id to a scan that leases nothing, so the position of an idle process falls behind. When it
- * lags by this many microseconds, the next scan requests an id explicitly.
+ * The position is the time at which scans of the queue's index start, in order to skip finished rows. It can advance
+ * only after a scan that had a transaction id. That id is an upper bound for the ids of the transactions that may
+ * still commit earlier rows (`positions.ts`). A scan that leases nothing gets no id by itself, so the position of an
+ * idle process falls behind.
  */
 const idleLeadMicros = 2_000_000
 

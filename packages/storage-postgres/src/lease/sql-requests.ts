@@ -33,9 +33,9 @@ type Leaser = Pick<MessageStore, 'lease' | 'release'>
 const restPerSearch = 10
 const repeatDelayMs = 500
 /**
- * Planner settings that force index scans when looking up the rows that the SQL function `enqueue` has stored with
- * one idempotency key. The planner expects a single row per key. Without these settings, it would read and sort all
- * earlier rows for each row that repeats a key.
+ * Planner settings that force index scans. Several calls of the SQL function `enqueue` can store rows with the same
+ * idempotency key, and we look up the first of those rows. The planner expects a single row per key, so without these
+ * settings it would read and sort all earlier rows of the key in each lookup.
  */
 const byIndex = { enable_seqscan: 'off', enable_bitmapscan: 'off', enable_sort: 'off' }
 const soon = `now() + interval '${String(repeatDelayMs)} milliseconds'`
@@ -121,9 +121,9 @@ function idOfKey(digit: '0' | 'f'): string {
 }
 
 /**
- * SQL that finds, as `f`, the first row that has the same idempotency key as the row `m` and was stored before it.
- * Each row stands for a call of the SQL function `enqueue`, and a worker turns it into a message. Dead letters are
- * left out, because no message was made from them.
+ * Builds SQL that finds (alias `f`) the first earlier request with the same idempotency key as the request `m`. A
+ * request is a row that the SQL function `enqueue` stores, and that a worker later turns into a message. Dead-lettered
+ * requests are left out, because they never became messages.
  */
 function firstCall({ message, dead }: AxisNames): string {
   return `lateral (
@@ -172,9 +172,10 @@ async function sortOutRepeats(
  * row is a repeat. This function delays the repeats at the front of the queue by a minute, so that they do not fill
  * every batch. It delays only repeats whose original is not leased yet.
  *
- * When the original is leased, `sortOutRepeats` shortens the delay of its repeats. If that happened before this
- * statement commits, `sortOutRepeats` would not see the delay. So this statement locks the original. The full minute
- * passes only if the original is cancelled, or is leased by an earlier version of this package.
+ * Repeats rarely wait the full minute, because `sortOutRepeats` shortens their delay when the original is leased.
+ * (That does not happen if the original is cancelled, or is leased by an earlier version of this package.)
+ * `sortOutRepeats` can see only a committed delay, so this statement locks the original to keep it from being leased
+ * before the commit.
  */
 async function setRepeatsAside({ database, axis }: LeaseContext): Promise<void> {
   const { message, queue } = axis

@@ -38,9 +38,9 @@ const sampled = 4
  * searches the rows of only some tenants, which is called visiting them. The rotation chooses those tenants. It
  * does not enforce their limits; the database does.
  *
- * A tenant stays in the rotation while it has due rows, even if all of them are leased. A tenant joins the rotation
- * only when a new row for it appears at the end of the queue. A released row returns to its old position, so it would
- * not bring a removed tenant back.
+ * A tenant stays in the rotation even while all its due rows are leased. If it were removed, releasing one of those
+ * rows would not bring it back: a released row returns to its old position, and tenants join only through new rows at
+ * the end of the queue.
  */
 export class TenantRotation {
   /**

@@ -163,9 +163,9 @@ export class PoolGate {
   #makeRoom(): Error | undefined {
     const refusal = starved.get(this.#server)
     if (refusal === undefined || this.#granted < handOver.kept) return undefined
-    // After giving up a connection, this pool gives up no other until it has had time to reopen the first. The
-    // other pool may be unable to use a freed connection, because the limit may be on its own role or database.
-    // Without this pause, this pool would then close one connection after another in vain.
+    // Pause after giving up a connection. Freeing one may not help the starved pool, whose own role or database may be
+    // at its limit. Without a pause, this pool would then close one connection after another in vain. The pause lasts
+    // until this pool has had time to reopen the connection.
     if (performance.now() < this.#probesFrom + handOver.withinMs) return undefined
     starved.delete(this.#server)
     if (performance.now() - refusal.at > handOver.withinMs) return undefined

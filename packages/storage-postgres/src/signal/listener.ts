@@ -121,9 +121,8 @@ export class Listener {
    * pooler in transaction mode.
    *
    * The value is kept when the connection is lost, so that the next connection can count as direct without waiting
-   * for a test notification. But it is reset if `client.isPooled` detects a pooler on the new connection. `isPooled`
-   * cannot tell transaction mode from session mode, which counts as direct. So the flag then stays false until a test
-   * notification proves that the connection is direct.
+   * for a test notification. But it is reset if `client.isPooled` detects a pooler on the new connection, because that
+   * pooler may be in transaction mode. If the pooler is in session mode, a test notification sets the flag again.
    */
   #isDirect = false
 

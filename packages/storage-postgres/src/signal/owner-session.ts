@@ -105,9 +105,9 @@ export class OwnerSession {
    * row of the owner table records a key. A write to that table deletes this process's rows with earlier keys, but
    * always keeps the rows with this key.
    *
-   * The field is set before the lock is taken. Once the lock is held, the connection writes rows with the new key. A
-   * write that was sent earlier through the pool can reach the server after that. If it carried the old value of this
-   * field, it could delete those rows.
+   * The field is set before the lock is taken, so that a write sent through the pool during the wait for the lock
+   * already spares the new key. Such a write can reach the server after the connection has written its rows with that
+   * key.
    */
   #locked: string | undefined
   #throughPool: Promise<void> | undefined
@@ -245,10 +245,10 @@ export class OwnerSession {
   async #confirm(connection: LockedConnection): Promise<void> {
     if (!connection.isRegistered || connection.isOutdated) {
       connection.isOutdated = false
-      // On the first registration (`#trustedUntil` is still infinite), set `isRegistered` before the response
-      // arrives. Otherwise a slow response could outlast the deadline that `#register` sets, and `#revokeIfExpired`
-      // would abort the running handlers. This is safe: other processes consider a process dead only if its row in the
-      // owner table names a lock that nobody holds, and this process has no row yet.
+      // `#revokeIfExpired` aborts the running handlers if `#trustedUntil` passes while `isRegistered` is false, which
+      // a slow response could cause. So on the first registration (`#trustedUntil` is still infinite), set the flag
+      // before the response arrives. Setting it early is safe: this process has no row in the owner table yet, and
+      // cannot be considered dead without one.
       connection.isRegistered ||= this.#trustedUntil === Infinity
       await this.#register(connection.session, (statement) =>
         connection.query(...statement(true)).catch((error: unknown) => {
@@ -286,19 +286,19 @@ export class OwnerSession {
 
   async #register(session: string, write: (statement: RegisterStatement) => Promise<unknown>): Promise<void> {
     const sentAt = this.#options.clock.monotonic()
-    // Before the first registration, `#trustedUntil` is infinite, because other processes cannot consider an
-    // unregistered owner dead. Once the row is written, they can. So the deadline is set before the statement is sent,
-    // since the row may be written even if the response is lost.
+    // `#trustedUntil` is the time before which no other process can consider this one dead. It is infinite until the
+    // first write to the owner table. That write can succeed even if its response is lost, so lower `#trustedUntil`
+    // before sending it.
     this.#trustedUntil = Math.min(this.#trustedUntil, sentAt + trustedTicks * this.#tickMs)
     const awaitsTakeovers = !this.#isTrusted()
     const registration = { owners: [...this.#owners], session, locked: this.#locked, awaitsTakeovers }
     await write((holdsLock) => this.#table.register({ ...registration, holdsLock }))
     // If `#trustedUntil` has passed, another process may have considered this one dead and ended its leases (a
     // takeover). The row just written does not rule that out. What happens to the leases depends on the connection:
-    // - If it is still open, and its advisory lock was already in the owner table (`isRegistered`), they are kept. Its
-    //   next successful query will prove that the lock was never missing, and extend `#trustedUntil`.
-    // - Otherwise the existing leases are revoked. A takeover in progress could end new leases too, so `#trustedUntil`
-    //   is extended only if this write has waited for all such takeovers (`awaitsTakeovers`).
+    // - If the connection is still open and was already registered, the leases are kept. The next successful query on
+    //   the connection will prove that its advisory lock was never missing, and extend `#trustedUntil`.
+    // - Otherwise the existing leases are revoked. Extending `#trustedUntil` allows new leases, which a takeover in
+    //   progress could end too. So it is extended only if this write has waited for all takeovers (`awaitsTakeovers`).
     if (!this.#isTrusted()) {
       if (this.#connection?.isRegistered === true) return
       this.#revokeIfExpired()

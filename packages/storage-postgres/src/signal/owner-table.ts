@@ -10,9 +10,9 @@ interface Registration {
   readonly owners: readonly string[]
   readonly session: string
   /**
-   * The key of the advisory lock that this process holds or is taking, if any. It can be older than `session`, because
-   * a process may register under a new key without locking that key. The write deletes this process's rows with older
-   * keys, but keeps the rows with the key in this field.
+   * The advisory lock key that this process has locked or is locking, if any. `session` is the key under which the
+   * process now registers, and may be a later key that it has not locked. The write deletes this process's rows under
+   * all keys before `session`, except those under `locked`.
    */
   readonly locked: string | undefined
   /** Whether the statement runs on the connection that holds the lock of `session`. */
@@ -41,11 +41,12 @@ const maxRowsPerSession = '300'
  * that records the owners under one session. It deletes only the rows of sessions with lower numbers, so a statement
  * that arrives late cannot undo a newer registration.
  *
- * The exception is a registration on the connection that holds the lock (`holdsLock`). Such a registration is known
- * to be current, so it also deletes the higher-numbered sessions that this process had started before sending it. For
- * example, while the connection is taking the lock of session 5, the process may register through the pool under
- * session 6, whose lock nobody holds. Once the connection has its lock, it registers under 5 and deletes the rows of
- * 6.
+ * The exception is a registration on the connection that holds the lock (`holdsLock`). It is known to be current, so
+ * it also deletes the higher-numbered sessions that this process has started so far.
+ *
+ * For example, the connection is slow to take the lock of session 5. Meanwhile the process registers through the pool
+ * under session 6. Nobody holds that lock, but a new key makes other processes restart their countdown to considering
+ * this one dead. Once the connection has its lock, it registers under 5 and deletes the rows of 6.
  */
 export class OwnerTable {
   readonly #names: Names

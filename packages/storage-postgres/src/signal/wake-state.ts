@@ -17,9 +17,9 @@
  *   process subscribed, and so commit without a notification.
  * - The epoch is a counter. It increases whenever this process learns that rows may exist which it has not leased,
  *   for example from a notification, or from a poll that left rows behind. The epoch lets the process skip a poll.
- *   After a message succeeds, the process normally polls for the next row of that ordering key. If the key had a next
- *   row, the epoch would have increased, either when the message was leased or later. So an unchanged epoch means that
- *   there is no next row, and the poll is skipped.
+ *   After a message succeeds, the process normally polls for the next row of that ordering key. Such a row was either
+ *   left behind by the poll that leased the message, or came later with a notification. Both raise the epoch. So if
+ *   the epoch is the same as before that poll, there is no next row to poll for.
  *
  * Invariant. This state machine only adds polls to the processor's periodic poll (`pollMs`), which runs in
  * every state. So a wrong decision or a lost notification costs statements or latency, but never loses a
@@ -106,9 +106,9 @@ export type WakeEvent =
   // may leave polling to another process, the leader. But the leader may not know of this work, so this process polls
   // anyway.
   | { readonly type: 'localWork' }
-  // A row may have been left in the queue, for example because it was locked when a claim tried to take it. If it
-  // waits behind a running message of its ordering key, polling now is useless. So the process polls when a running
-  // message succeeds.
+  // A row may have been left in the queue, for example by a claim. It may be waiting behind a running message of its
+  // ordering key, so the process does not poll now, but when a running message succeeds. If no message is running, a
+  // later poll finds the row, at the latest the periodic one.
   | { readonly type: 'rowLeftBehind' }
   | { readonly type: 'succeeded'; readonly leasedInEpoch: number }
   // A claim has leased a row that a notification had named.
@@ -138,9 +138,11 @@ const renewLeadMs = 200
 /** How long a process that has fallen behind leaves the lead to others. */
 const resignMs = 1000
 /**
- * New rows may all be for handlers that no listening process has. Each notification then makes every process poll and
- * find nothing. So after this many notifications, a process announces that it leads (takes the group's new rows)
- * although it has found no work, and the other processes stop reacting to notifications.
+ * The number of notifications after which a process becomes leader even though it has found no work.
+ *
+ * Normally a process becomes leader when it finds work, and the other processes then ignore notifications. But if no
+ * listening process can handle the new rows, none finds work. Without this limit, they would all keep polling in vain
+ * at each notification.
  */
 const notificationsToLead = 3
 const pollingMs = 20

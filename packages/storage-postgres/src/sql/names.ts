@@ -143,10 +143,10 @@ export interface Names {
   /** The audit and progress of replays. */
   readonly replay: string
   /**
-   * An empty table whose only purpose is to make Citus use two-phase commit. Citus does not count writes to plain
-   * tables, such as those of LiteBus, so it may commit a worker node first and the coordinator node afterwards. This
-   * table is on the coordinator too, but Citus manages it, so a write to it does count. On Citus, triggers therefore
-   * run a `delete` on it whenever LiteBus writes.
+   * An empty table whose only purpose is to make Citus use two-phase commit. LiteBus's other tables are plain tables
+   * on the coordinator node. Citus ignores writes to those when it decides whether to use two-phase commit, so a crash
+   * could commit a worker node's data and lose the message. Citus manages this table, so a write to it is not ignored.
+   * On Citus, triggers therefore run a `delete` on it whenever LiteBus writes.
    */
   readonly citusMarker: string
   /** The keys by which consumers without an inbox recognize duplicate deliveries. */

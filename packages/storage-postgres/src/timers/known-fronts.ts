@@ -1,9 +1,9 @@
 import type { TimerState } from '@litebus/core/adapter'
 
 /**
- * How long the results of `timer_fronts` are reused before that function has to search the timer indexes from
- * their beginning again. Only such a full search finds rows that were written while PostgreSQL triggers were
- * disabled.
+ * The time between full searches by the SQL function `timer_fronts`, which finds the earliest due timers. Normally it
+ * resumes from its last result, and relies on a PostgreSQL trigger to mark the rows written since then. A full search
+ * reads the indexes from their beginning, so it also finds rows written while triggers were disabled.
  */
 const trustedMs = 60_000
 
@@ -15,10 +15,10 @@ type Fronts = Readonly<Record<'timers' | 'triggers', readonly { readonly at: num
  *
  * Pending timers are divided into sets that fire in separate batches: the timers of unique jobs form one set per
  * contract and priority, and all other timers form one set. The result has the earliest due time of each set, which
- * is called its front. Given an earlier result, the function searches from those fronts.
+ * is called its front. When it is passed its previous result, the function starts at those fronts.
  *
- * The function also finds every row that was written since that result, even a row that is due before its front. So an
- * old result is still safe to use, and it is harmless if a slow call overwrites a newer result here.
+ * The function separately looks up the rows written since that result, so it also finds one that is due before its
+ * front. So an old result is still safe to use, and it is harmless if a slow call overwrites a newer result here.
  */
 export class KnownFronts {
   readonly #monotonic: () => number
@@ -36,9 +36,8 @@ export class KnownFronts {
   }
 
   /**
-   * Stores `text`, a result of `timer_fronts`, and returns the earliest due time in that result. `given` is the
-   * argument of that call. If it was null, the call has made a full search, so the next one is due in
-   * `trustedMs`.
+   * Stores `text`, which `timer_fronts` has returned for the argument `given`, and returns the earliest due time in
+   * it. A null argument means a full search, so the next full search is then due in `trustedMs`.
    */
   learn(given: string | null, text: string): Pick<TimerState, 'nextTimerAt' | 'hasTriggers'> {
     if (given === null) this.#trustedUntil = this.#monotonic() + trustedMs

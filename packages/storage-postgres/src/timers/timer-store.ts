@@ -85,9 +85,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     if (transaction === undefined) return alone()
     const held = lateCalls.hold(transaction, { doing, atOnce: false })
     try {
-      // Waits until the earlier timer calls of this transaction have been prepared, but not until their writes have
-      // finished. If this call is inside a savepoint, the store may hold back the earlier calls' writes until that
-      // savepoint ends. The savepoint waits for this call, so waiting for those writes would deadlock.
+      // Waits until the earlier timer calls of this transaction have built their values, but not until they have
+      // written. If this call is in a savepoint and they are outside it, the store may delay their writes until the
+      // savepoint ends, so that its rollback cannot undo them. The savepoint waits for this call, so waiting for those
+      // writes would deadlock.
       const { values, rows } = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
       return await held.write(...binding.guard([textOf, values], rows, 'callers'))
@@ -217,9 +218,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     },
     async advance({ name, expression, nextAt, lastAt, checkedAt, outcome }, expectedAt, messages) {
       const isAdvanced = await database.transaction('advance a schedule', async (run) => {
-        // Lock the schedule's name, so that only one transaction at a time moves the schedule to its next tick. During
-        // a deployment, the schedule can have two rows with different cron expressions, and both may write the same
-        // tick.
+        // Lock the schedule's name rather than its row. During a deployment, the old and the new release can each have
+        // a row for this schedule, with different cron expressions. With row locks, both releases could write the same
+        // tick at the same time.
         await run('select pg_advisory_xact_lock(hashtextextended($1, 0))::text', [schedule + name])
         const rows = await run(
           `with replaced as (

@@ -17,9 +17,9 @@ import type { AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 
 /**
- * TCP keepalive settings. An idle timeout cannot be used instead, because a healthy handler may leave its
- * transaction idle for any length of time. With the usual nine probes, the server notices a vanished host
- * within a minute.
+ * TCP keepalive settings, so that the server ends the transactions of a host that has vanished. An idle timeout cannot
+ * do this job, because a healthy handler may leave its transaction idle for any length of time. With the usual nine
+ * probes, the server notices a vanished host within a minute.
  */
 const keepAliveSettings = Object.entries({ tcp_keepalives_idle: '20', tcp_keepalives_interval: '4' })
 const forTransaction = keepAliveSettings.map(([name, value]) => `set local ${name} = ${value}; `).join('')

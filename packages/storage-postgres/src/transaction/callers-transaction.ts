@@ -7,9 +7,9 @@
  * we send afterwards commits on its own, or runs in the transaction of the connection's next user. We call
  * such a write late.
  *
- * The rule. A late write needs proof that the application's transaction committed. The proof comes from the server,
- * or from the application's database library. With proof, the store repeats the write in a new transaction. Every
- * other late write is rejected and logged, and writes nothing (`late-calls.ts`).
+ * The rule. A late write is made to do nothing. If there is proof that the application's transaction committed, the
+ * store then performs the write in a new transaction. The proof comes from the server, or from the application's
+ * database library. Without proof, the write is rejected and logged (`late-calls.ts`).
  *
  * A call follows the rule in three steps:
  *
@@ -23,7 +23,7 @@
  *    proves nothing in two cases: the marking statement itself came too late and marked another transaction, or the
  *    call was in a savepoint that may have been rolled back.
  *
- * Example. Kysely accepts statements until the server has answered its ROLLBACK:
+ * Example. After sending ROLLBACK, Kysely still accepts statements until the server answers:
  *
  *     application                            result
  *     BEGIN, INSERT a customer               transaction 700 begins
@@ -63,13 +63,13 @@ export interface HeldTransaction {
    */
   readonly run: Run
   /**
-   * Runs a statement that writes, and returns its value.
+   * Runs a statement that writes, and returns its value. If the transaction id has been read, the statement uses it to
+   * check that it still runs in the caller's transaction.
    *
    * @throws HeldTransactionEnded when the transaction has ended; in that case, nothing was written.
-   * @throws HeldTransactionUnknown when the transaction may have ended and its id was never read, so the write cannot
-   * verify that it is still in the same transaction. Nothing was written. The transaction counts as possibly ended if,
-   * just before one of this object's statements, the client was outside a transaction or busy with another statement
-   * (possibly COMMIT or ROLLBACK).
+   * @throws HeldTransactionUnknown when the id was never read and the transaction may have ended. That is, this
+   * `write` or an earlier `run` or `write` found the client outside a transaction, or busy (perhaps with COMMIT or
+   * ROLLBACK). Nothing was written.
    */
   write(textOf: GuardedText, values: readonly unknown[], how?: WriteHow): Promise<string>
   /** The transaction id, if an earlier statement of this store call has read it. Otherwise undefined. */
@@ -163,11 +163,13 @@ interface Marked extends Guard {
  * Returns a handle whose writes take effect only in the transaction that is open on `client` now, and never
  * in a later transaction on the same client.
  *
- * The writes check the transaction id, so the handle has to learn that id. With `atOnce`, the user of the handle
- * promises to write before any `await`. If the client is also idle inside a transaction, that first write reaches the
- * server ahead of whatever the application does next, and can return the id. In every other case, this function
- * immediately sends a statement that reads the id, which costs one more round trip. That statement also stores a
- * unique value (a mark) in a session setting, by which later statements verify that they run in the same transaction.
+ * The writes check the transaction id, which the handle learns in one of two ways:
+ * - If `atOnce` is set (the caller writes before any `await`) and the client is idle in a transaction, the first write
+ *   can return the id. That write reaches the server ahead of whatever the application does next.
+ * - Otherwise this function immediately sends a statement that reads the id, which costs one more round trip.
+ *
+ * The id does not reveal a rollback to a savepoint. So the statement that reads it also stores a unique value (a mark)
+ * in a session setting. A rollback removes the mark, and later writes check that it is still there.
  *
  * @throws InvalidOperationError if `client` cannot be used as a `pg` client.
  */
@@ -197,11 +199,11 @@ export function holdTransaction(
    * Builds the error for a write that came after the end of its transaction. The first argument describes the
    * transaction that was open when the handle read the transaction id.
    *
-   * The store catches this error, checks whether the transaction in its field `deciding` has committed, and if so
-   * repeats the write in a new transaction. `deciding` is set only if all of these hold:
-   * - The transaction was the caller's (`isOwn`).
-   * - No rollback of a savepoint around the write can have gone unnoticed (`isWhole`).
-   * - No rollback of the transaction, or of a savepoint around the write, is known.
+   * The error's field `deciding` names the ended transaction. If that transaction has committed, the store repeats the
+   * write in a new one. The field is set only if all of these hold:
+   * - The id was read before the caller's transaction ended, or the library reports that it committed (`isOwn`).
+   * - We can observe every rollback of a savepoint around the write (`isWhole`).
+   * - We have observed no rollback, either of such a savepoint or of the transaction.
    *
    * `refusal` is the error with which the database library has refused a statement, if it has.
    */
@@ -245,18 +247,18 @@ export function holdTransaction(
         return (await first)[0]?.[0] ?? ''
       }
       const known = await marked
-      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The write below
-      // checks for a rollback too: a marker was put in a session setting, which a rollback undoes, and `condition`
-      // tests that the marker is still there. But that test misses a savepoint that was rolled back before the marker
-      // was set.
+      // Rejects the write if the caller's transaction or savepoint is known to have been rolled back. The `condition`
+      // below detects rollbacks too: the statement that read the transaction id has put a mark in a session setting,
+      // and a rollback removes that mark. But `condition` misses a savepoint that was rolled back before the mark was
+      // set, so this check is needed as well.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
       const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
-          // The handler has already finished, so its client refused the write. If the handler's transaction commits,
-          // the store repeats the write in a new transaction, unless the write belonged to a savepoint that was rolled
-          // back. This query asks the same session whether such a rollback happened. If the session is unreachable or
-          // a pooler has replaced it, assume that none did ('ended').
+          // The write came after the handler had finished, and was refused. The store will repeat it if the handler's
+          // transaction commits, unless the write's savepoint was rolled back. So ask the same session about that
+          // savepoint. If the session is unreachable or a pooler has replaced it, the answer is 'ended', which means
+          // that the transaction ended with no known rollback.
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
@@ -324,8 +326,8 @@ async function markTransaction(
   // - On a plain client, it first sets a savepoint, which the server refuses outside a transaction.
   // - A database library sends statements one by one, so setting and releasing a savepoint would take two more
   //   round trips. Instead, the `select` gets the column `isInTransactionColumn`, which computes the answer.
-  // - With some libraries (`isWhole` is false), late writes are always rejected, because a savepoint may have been
-  //   rolled back unnoticed. The answer is then not needed, so the column is a constant.
+  // - Some libraries (`isWhole` is false) do not tell us when the application rolls back to one of its own savepoints,
+  //   so late writes are always rejected. The answer is then not needed, so the column is a constant.
   const isLibrary = client instanceof LibraryClient
   const test = isLibrary ? [] : ['savepoint litebus', 'release savepoint litebus']
   const inside = isLibrary && isWhole ? isInTransactionColumn : `'${String(!isLibrary)}' as inside`

@@ -51,9 +51,10 @@ export function leasedRowsOfLane(names: AxisNames, lane: string, from: string, t
  * recorded, and can still settle or renew the row until it is leased again.
  *
  * Several rows of one ordering key can be leased together. A row whose lease ends will run again. To keep the order,
- * all later rows of its key must then run again too. So the function ends their leases from the last row backwards,
- * and stops when it meets a row that the owner has renewed or is settling. For example, if rows 1 to 3 are leased and
- * the owner is settling row 2, only the lease of row 3 ends.
+ * all later rows of its key must then run again too. So a row's lease may end only if the leases of those later rows
+ * end too. The function therefore works backwards from the last row, and stops at a row that the owner has renewed or
+ * is settling. For example, if rows 1 to 3 are leased and the owner is settling row 2, the lease of row 3 ends. Row 1
+ * stays leased, because row 2 cannot be taken back.
  */
 export function endLeasesFunction(shared: Names, names: AxisNames): string {
   const { queue } = names
