@@ -66,8 +66,8 @@ export interface RerunScope extends Omit<RerunTerms, 'withheld'> {
   readonly rerunId: string
   /**
    * For each handler or step, how many messages its latest attempt has withheld, per contract (`counts`). The field
-   * `sent` holds that attempt's `context.sent` object. Each attempt has its own, so a different object means a new
-   * attempt, and the counts restart.
+   * `sent` only identifies that attempt, so that the counts can restart with the next attempt. It holds the object
+   * `context.sent`, which is created anew for each attempt.
    */
   readonly withheld: Map<string, { readonly sent: object; readonly counts: Map<string, number> }>
   /** False once the handler or step has returned. */

@@ -49,8 +49,8 @@ export interface RunQueue {
   /** The rows that wait only for a slot. */
   listStartable(): HeldWork[]
   /**
-   * Removes and returns the matching rows among those that wait only for a slot. Each is followed by the later
-   * rows of its ordering key.
+   * Removes and returns the matching rows among those that wait only for a slot. The later rows of their ordering keys
+   * are removed too. In the result, they come right after the matching row of their key.
    */
   takeStartable(matches: (work: HeldWork) => boolean): HeldWork[]
   /** The rows that wait for an earlier row of their key. */

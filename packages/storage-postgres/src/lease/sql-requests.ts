@@ -113,8 +113,9 @@ export function withoutEarlyRepeats(context: LeaseContext, leaser: Leaser): Leas
 }
 
 /**
- * SQL for the lowest (`0`) or highest (`f`) id that a row with the same idempotency key as the row `m` can have.
- * The SQL function `enqueue` gives such rows UUIDs of version 8, whose first half is a hash of the key.
+ * SQL for the lowest or highest id that a row can have if it has the same idempotency key as the row `m`. The SQL
+ * function `enqueue` gives such rows UUIDs of version 8, whose first half is a hash of the key. This fills the second
+ * half with one hexadecimal digit: `'0'` for the lowest id, or `'f'` for the highest.
  */
 function idOfKey(digit: '0' | 'f'): string {
   return `(left(m.id::text, 19) || repeat('${digit}', 16))::uuid`

@@ -274,9 +274,9 @@ export class ConnectionBudget {
   }
 
   /**
-   * Whether every permit is held by transactions that are nested less deeply than `depth`, so that an inner
-   * transaction of this depth would get none. That can happen if many groups are busy, or for the first inner
-   * transaction, for which no permit is reserved yet.
+   * Whether an inner transaction at the nesting level `depth` finds all permits taken by outer transactions, that is, by
+   * transactions at lower levels. That can happen if many groups are busy. It can also happen the first time that the
+   * application nests transactions to this level, because a permit is reserved for a level only after it has been used.
    */
   #isTakenByOuter(depth: number): boolean {
     if (this.takesAll || this.#held !== this.#permits) return false

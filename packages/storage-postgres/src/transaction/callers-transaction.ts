@@ -143,9 +143,11 @@ export interface HoldOptions {
   /** Description of the operation, for error messages. */
   readonly doing: string
   /**
-   * Whether the store call begins with a write, and sends it before awaiting anything. Such a write reaches the
-   * server ahead of any COMMIT or ROLLBACK that the caller sends next. The store may then skip the extra statement
-   * that identifies the transaction.
+   * Whether the store call begins with a write, and sends it before awaiting anything.
+   *
+   * Normally the store first reads the transaction id, so that its write can check that the transaction has not ended
+   * meanwhile. A write that is sent at once may need no such check, because it reaches the server ahead of the caller's
+   * COMMIT or ROLLBACK.
    */
   readonly atOnce: boolean
 }
