@@ -29,6 +29,8 @@ interface Fault {
   readonly begin: (site: Site) => Promise<() => unknown> | (() => unknown)
   /** Whether statements time out, so that each connection may have a cancel request beside it. */
   readonly cancels?: boolean
+  /** Whether the server refuses logins. It closes their sockets itself, which can take until the next login has begun. */
+  readonly isRefusedByServer?: boolean
   /** Whether a send that has thrown may be stored all the same, because the server may get it before the cancel request. */
   readonly isUncertain?: boolean
   /** Whether logins fail, which the log has to explain too. */
@@ -101,6 +103,7 @@ const faults: readonly Fault[] = [
   {
     title: 'the server is full',
     cause: /the server allows no more connections/u,
+    isRefusedByServer: true,
     async begin({ admin, role, proxy }) {
       await admin.query(`alter role ${role} connection limit 0`)
       proxy.cut()
@@ -248,7 +251,9 @@ await describeWithServices(
         await bus.drain()
         await countSessions()
         expect(sessions).toBeLessThanOrEqual(mostSessions)
-        expect(sockets.most).toBeLessThanOrEqual(fault.cancels === true ? 2 * mostSessions : mostSessions)
+        const hasBriefSockets = fault.cancels === true || fault.isRefusedByServer === true
+        expect(sockets.most).toBeLessThanOrEqual(hasBriefSockets ? 2 * mostSessions : mostSessions)
+        await until(() => sockets.open <= mostSessions)
         expect([...errors.values()]).toContainEqual(expect.stringMatching(fault.cause))
         expect([...errors.keys()].filter((n) => handled.has(n) && fault.isUncertain !== true)).toEqual([])
         expect([...log, ...errors.values()].join()).not.toContain(secret)
