@@ -265,7 +265,19 @@ export {
   maxPerKeyRange,
   assertLeaseRequest,
   claimantOf,
+  allowedCount,
+  burstOf,
+  hasGroupLimit,
+  limitedBatch,
+  matchesFilter,
+  maxPerKeyOf,
+  type Allowance,
 } from './store-kit/stores/lease-request.ts'
+export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
+export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-transactions.ts'
+export { cancelledByOperator } from './store-kit/stores/work-rules.ts'
+export { defaultGroup } from './api/messages/group-copy.ts'
+export type { DatabaseCondition, DatabaseError } from './ports/database-error.ts'
 export { decideSlot, type KnownMessage, type SlotDecision } from './store-kit/stores/slot-decision.ts'
 export { assertDedupClaim, resolveDedupRetention } from './store-kit/stores/dedup-arguments.ts'
 export {

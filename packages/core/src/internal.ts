@@ -93,6 +93,7 @@ export {
   type Allowance,
 } from './store-kit/stores/lease-request.ts'
 export { hasSqlState, isDeadlock } from './engine-kit/policies/classify-failure.ts'
+export { hasCondition, withStoreErrors } from './engine-kit/policies/database-errors.ts'
 export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
 export { priorities } from './api/messages/priority.ts'
 export { createKeyedQueue } from './store-kit/stores/keyed-queue.ts'

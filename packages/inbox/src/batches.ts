@@ -47,7 +47,7 @@ interface BatchParts<TTransaction> {
 export function createBatches<TTransaction>(parts: BatchParts<TTransaction>): BatchDispatcher {
   const { registry, telemetry, decode, admit, fence, contextOf, onNoTransaction } = parts
   const store = parts.store as Required<CompleteStore<TTransaction>>
-  const pauses = createSharedCommitPauses(parts.clock, parts.logger)
+  const pauses = createSharedCommitPauses(parts.clock, parts.logger, parts.store)
   const dispatch = async (
     envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
     context: DispatchContext,

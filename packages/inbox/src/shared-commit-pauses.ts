@@ -1,6 +1,6 @@
-import type { Clock, Logger } from '@litebus/core'
+import type { Clock, Logger, MessageStore } from '@litebus/core'
 import type { RegisteredHandler } from '@litebus/core/adapter'
-import { isDeadlock } from '@litebus/core/internal'
+import { hasCondition } from '@litebus/core/internal'
 
 type Handler = Pick<RegisteredHandler<never>, 'contract'> & { readonly batch?: unknown }
 
@@ -21,6 +21,7 @@ const longestPauseMs = 600_000
 export function createSharedCommitPauses(
   clock: Pick<Clock, 'monotonic'>,
   logger: Logger,
+  store: Pick<MessageStore, 'explainError'>,
 ): SharedCommitPauses {
   const pauses = new Map<Handler, { readonly pauseMs: number; readonly endsAt: number }>()
   const isPaused = (handler: Handler): boolean => {
@@ -30,7 +31,8 @@ export function createSharedCommitPauses(
   return {
     isPaused,
     failed(handler, error) {
-      if (handler.batch !== undefined || isPaused(handler) || !isLockConflict(error)) return
+      if (handler.batch !== undefined || isPaused(handler)) return
+      if (!hasCondition(store, error, 'deadlock', 'lockTimeout')) return
       const now = clock.monotonic()
       const last = pauses.get(handler)
       const recurs = last !== undefined && now < last.endsAt + last.pauseMs
@@ -42,8 +44,4 @@ export function createSharedCommitPauses(
       )
     },
   }
-}
-
-function isLockConflict(error: unknown): boolean {
-  return isDeadlock(error) || (error as { readonly code?: unknown } | null | undefined)?.code === '55P03'
 }

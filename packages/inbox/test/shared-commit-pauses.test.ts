@@ -7,7 +7,7 @@ const deadlock = { severity: 'ERROR', code: '40P01' }
 
 it('doubles the pause of shared commits while deadlocks recur, and starts again after a quiet time', () => {
   let seconds = 0
-  const pauses = createSharedCommitPauses({ monotonic: () => seconds * 1000 }, silentLogger)
+  const pauses = createSharedCommitPauses({ monotonic: () => seconds * 1000 }, silentLogger, {})
   const pauseAfter = (quietSeconds: number) => {
     const start = (seconds += quietSeconds)
     // Concurrent transactions fail together.
@@ -20,13 +20,13 @@ it('doubles the pause of shared commits while deadlocks recur, and starts again 
 })
 
 it('recognizes a deadlock inside the error of an ORM', () => {
-  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger)
+  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger, {})
   pauses.failed(handler, Object.assign(new Error('query failed'), { original: deadlock }))
   expect(pauses.isPaused(handler)).toBe(true)
 })
 
 it('does not pause for other errors, other handlers or batch handlers', () => {
-  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger)
+  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger, {})
   const batchHandler = { ...handler, batch: {} }
   for (const error of [null, 'text', { ...deadlock, code: '23505' }]) pauses.failed(handler, error)
   for (const other of [{ ...handler }, batchHandler]) pauses.failed(other, deadlock)

@@ -42,6 +42,7 @@ import {
   leaseFeaturesOf,
   warnOfUndefinedProcessorFilters,
   wiringOf,
+  withStoreErrors,
   type CompleteStore,
   type ProcessorWiring,
 } from '@litebus/core/internal'
@@ -363,7 +364,8 @@ export function resolveProcessorOptions<TTransaction>(
         maxDelayMs,
       })
   }
-  const classifier = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
+  const guarded = guardClassifier(resolved.classifier, { logger, clock: resolved.clock })
+  const classifier = withStoreErrors(given.store, guarded)
   return Object.freeze({
     ...resolved,
     logger,

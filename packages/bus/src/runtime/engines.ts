@@ -1,4 +1,4 @@
-import type { AnyMessageHandler, Inbox, StoredMessage, Transport } from '@litebus/core'
+import type { AnyMessageHandler, Inbox, MessageStore, StoredMessage, Transport } from '@litebus/core'
 import {
   isolateLogger,
   shareAbsence,
@@ -12,6 +12,7 @@ import {
   coalesce,
   createLogThrottle,
   defaultGroup,
+  hasCondition,
   readableVersions,
   withWiring,
 } from '@litebus/core/internal'
@@ -54,7 +55,7 @@ export function createRelays<TTransaction>(
   if (transport === undefined) return []
   const common = {
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption'),
-    ...(storage.given.control && { control: forRelay(storage.given.control) }),
+    ...(storage.given.control && { control: forRelay(storage.given.control, storage.outbox) }),
     ...more,
     ...withoutRetention(more),
     store: storage.outbox,
@@ -82,12 +83,11 @@ export function createRelays<TTransaction>(
 }
 
 /** A relay follows only the pauses of contracts. It must also run under a role that cannot read them. */
-function forRelay(control: ControlStore): ControlStore {
+function forRelay(control: ControlStore, store: Pick<MessageStore, 'explainError'>): ControlStore {
   let known: readonly string[] = []
   let isReadable = true
   const ifDenied = (error: unknown): undefined => {
-    // The SQLSTATE insufficient_privilege.
-    if ((error as { cause?: { code?: unknown } } | undefined)?.cause?.code !== '42501') throw error
+    if (!hasCondition(store, error, 'denied')) throw error
   }
   const ofContracts: ControlStore = {
     desiredState: () => Promise.resolve('running'),

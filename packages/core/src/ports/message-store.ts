@@ -1,3 +1,4 @@
+import type { DatabaseError } from './database-error.ts'
 import type { DeadLetterReader } from './dead-letter-query.ts'
 import type { Axis } from '../api/messages/message-state.ts'
 import type { NewMessage } from '../api/messages/new-message.ts'
@@ -281,6 +282,12 @@ export interface MessageStore<TTransaction = unknown>
    * @defaultValue `renew` is called instead
    */
   checkLeases?(leases: readonly Lease[]): Promise<readonly boolean[]>
+  /**
+   * Says what an error of the store's database means. The error may have been thrown by the store, or in a handler by the
+   * driver or an ORM. Returns undefined for any other error.
+   * @defaultValue the errors of PostgreSQL are recognized
+   */
+  explainError?(error: unknown): DatabaseError | undefined
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */
   probe(): Promise<void>
 }

@@ -2,6 +2,7 @@
  * A message store from an earlier release or from a third party may lack optional members of `MessageStore`. This
  * file adds fallbacks for them.
  */
+import { explainErrorOf } from '../../engine-kit/policies/database-errors.ts'
 import type { MessageStore } from '../../ports/message-store.ts'
 
 type AppenderMember =
@@ -97,6 +98,7 @@ export function completeStore<TTransaction>(store: MessageStore<TTransaction>): 
     isVolatile: store.isVolatile === true,
     ...completeAppender(store),
 
+    explainError: (error) => explainErrorOf(store, error),
     recordedBy: (telemetry) => store.recordedBy?.(telemetry),
     queueStatistics: (...given) => store.queueStatistics?.(...given) ?? store.statusCounts(...given),
     // If the store lacks `checkLeases`, answer false (not known to be held) for every lease. The caller then tries
