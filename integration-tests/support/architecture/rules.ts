@@ -99,6 +99,7 @@ export const architectureRules: ArchitectureRules = {
   },
   sdkPeers: {
     '@litebus/storage-citus': ['pg'],
+    '@litebus/storage-mysql': ['mysql2'],
     '@litebus/storage-postgres': ['pg'],
     '@litebus/transport-amqp': ['amqplib'],
     '@litebus/transport-kafka': ['kafkajs'],

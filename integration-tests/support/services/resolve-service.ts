@@ -27,7 +27,8 @@ export async function resolveService(
   if (localUrl !== undefined && mayUseLocal(environment) && (await isListening(definition, localUrl))) {
     return { status: 'available', source: 'local', service: await definition.attach(localUrl) }
   }
-  const own = await definition.startOwn()
+  const isContainerFirst = definition.prefersContainer === true && (await hasContainerEngine())
+  const own = isContainerFirst ? undefined : await definition.startOwn()
   if (own !== undefined) return { status: 'available', source: 'own', service: own }
   if (startContainer !== undefined && (await hasContainerEngine())) {
     return { status: 'available', source: 'docker', service: await startContainer() }

@@ -4,7 +4,7 @@ export type ServiceSource = 'environment' | 'local' | 'own' | 'docker'
 /** A server that answers, and what it takes to keep test files apart on it. */
 export interface RunningService extends AsyncDisposable {
   readonly url: string
-  /** `schema` is for PostgreSQL, and names a schema that the database has with all migrations applied. */
+  /** For databases, `schema` names the schema or table prefix that the space has, with all migrations applied. */
   readonly openSpace: (name: string, schema?: string) => Promise<ServiceSpace>
 }
 
@@ -29,6 +29,8 @@ export interface ServiceDefinition {
   readonly howToGet: string
   readonly probe: (url: string) => Promise<void>
   readonly attach: (url: string) => Promise<RunningService>
+  /** Whether a container is tried before the installed programs. @defaultValue false */
+  readonly prefersContainer?: boolean
   /** Absent where its own server is always there. */
   readonly startContainer?: () => Promise<RunningService>
   /** `undefined` where this machine has no programs to start. */

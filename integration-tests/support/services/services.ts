@@ -19,6 +19,13 @@ export interface PostgresService extends FoundService {
   migratedDatabase(schema?: string): Promise<TestDatabase>
 }
 
+export interface MysqlService extends FoundService {
+  /** A fresh, empty database; dropped at disposal, or at the latest with the test command. */
+  createDatabase(): Promise<TestDatabase>
+  /** The same with the tables of LiteBus, by default those with the prefix `litebus_`. */
+  migratedDatabase(tablePrefix?: string): Promise<TestDatabase>
+}
+
 export interface TestVhost extends AsyncDisposable {
   readonly url: string
   /** Begin every queue and exchange name with it: empty in a vhost of one's own, else it keeps tests apart. */
@@ -62,6 +69,18 @@ export async function postgres(): Promise<PostgresService> {
     ...(await found('postgres')),
     createDatabase: async () => disposable(await openSpace('postgres')),
     migratedDatabase: async (schema = 'litebus') => disposable(await openSpace('postgres', schema)),
+  }
+}
+
+export const mysql = (): Promise<MysqlService> => mysqlService('mysql')
+
+export const mariadb = (): Promise<MysqlService> => mysqlService('mariadb')
+
+async function mysqlService(id: string): Promise<MysqlService> {
+  return {
+    ...(await found(id)),
+    createDatabase: async () => disposable(await openSpace(id)),
+    migratedDatabase: async (tablePrefix = 'litebus_') => disposable(await openSpace(id, tablePrefix)),
   }
 }
 
