@@ -1,0 +1,90 @@
+/* Reads messages and counts them. */
+import type { MessageFilter, MessageRecord } from '@litebus/core'
+import {
+  cancelledByOperator,
+  readMessageFilter,
+  readMessageQuery,
+  type MessageAdministration,
+  type MessageState,
+} from '@litebus/core/adapter'
+import type { Context } from '../database/context.ts'
+import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
+import { Line, State } from '../schema/tables.ts'
+import { literal, now } from '../sql/literals.ts'
+import { dateOf, integer, integerOrNull, text, type Row } from '../sql/rows.ts'
+import { conditionOf, isDead, joined, stateName } from './selection-sql.ts'
+
+export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
+
+export function createQueries({ axis, t, maintenance, ready }: Context): Queries {
+  async function read(doing: string, sql: string): Promise<readonly Row[]> {
+    await ready()
+    return maintenance.read(doing, sql)
+  }
+  const page = (
+    filter: MessageFilter,
+    after: string,
+    limit: number,
+    skipBodies = false,
+  ): Promise<readonly Row[]> =>
+    read(
+      `read the ${axis}`,
+      // The inner query sorts only the keys of the rows, and not their bodies.
+      `SELECT q.*, renewed_until, job, created_at, metadata, digest, ${skipBodies ? 'NULL' : 'body'} AS body, ${stateName} AS named
+      FROM ${joined(t)} JOIN (SELECT seq FROM ${joined(t)} WHERE seq > ${String(BigInt(after))} AND ${conditionOf(filter)}
+        ORDER BY seq LIMIT ${literal(limit)}) page USING (seq)`,
+    ).then((rows) => rows.toSorted((a, b) => integer(a.seq) - integer(b.seq)))
+
+  return {
+    get: async (id) => (await page(readMessageFilter({ ids: [id] }), '0', 1)).map(recordOf)[0],
+    async query(query, { skipBodies } = {}) {
+      const { filter, after, limit } = readMessageQuery(query)
+      const rows = await page(filter, after, limit + 1, skipBodies)
+      return {
+        records: rows.slice(0, limit).map(recordOf),
+        ...(rows.length > limit && { next: text(rows[limit - 1]?.seq) }),
+      }
+    },
+    async statusCounts({ includeBlocked = false } = {}) {
+      const dueAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at)`
+      const isBlocked = `EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.dead)})`
+      const isDue = `line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
+      const rows = await read(
+        `count the messages of the ${axis}`,
+        `SELECT ${stateName} AS named, COUNT(*) AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
+          COUNT(DISTINCT IF(state = ${literal(State.dead)}, lane, NULL)) AS blocked,
+          SUM(${isDead} AND failure_code = ${literal(cancelledByOperator.code)}) AS cancelled
+        FROM ${t.queue} q FORCE INDEX (line) LEFT JOIN ${t.side} s USING (seq)
+        WHERE line <= ${literal(Line.dead)} AND state <> ${literal(State.done)} GROUP BY named`,
+      )
+      const of = (state: MessageState): Row => rows.find(({ named }) => text(named) === state) ?? {}
+      const ages = rows.flatMap(({ age }) => integerOrNull(age) ?? [])
+      const cancelled = integer(of('parked').cancelled)
+      return {
+        awaiting: integer(of('awaiting').count),
+        leased: integer(of('leased').count),
+        retryScheduled: integer(of('retryScheduled').count),
+        parked: integer(of('parked').count),
+        keysBlocked: integer(of('parked').blocked),
+        ...(cancelled > 0 && { cancelled }),
+        ...(ages.length > 0 && { oldestDueAgeMs: Math.max(...ages) / 1000 }),
+      }
+    },
+  }
+}
+
+function recordOf(found: Row): MessageRecord {
+  const row = queueRowOf(found)
+  const state = text(found.named) as MessageState
+  const { endedAt, firstFailureAt } = row
+  return {
+    message: messageOf(found),
+    payload: found.digest === null ? 'stored' : 'deleted',
+    state,
+    attempts: state === 'succeeded' ? 0 : row.attempts,
+    failures: failuresOf(row),
+    ...(endedAt === null && state !== 'leased' && { dueAt: dateOf(row.dueAt) }),
+    ...(endedAt !== null && { endedAt: dateOf(endedAt) }),
+    ...(firstFailureAt !== null && { firstFailureAt: dateOf(firstFailureAt) }),
+  }
+}

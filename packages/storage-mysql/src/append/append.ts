@@ -1,0 +1,125 @@
+import {
+  defaultGroup,
+  isTransactionEnded,
+  type AppendOptions,
+  type AppendResult,
+  type GivenUpLog,
+  type MessageAppender,
+  type NewMessage,
+} from '@litebus/core/adapter'
+import type { Context } from '../database/context.ts'
+import { binary, micros, nameOf, now } from '../sql/literals.ts'
+import type { Run } from '../sql/rows.ts'
+import type { Write } from '../transaction/calls.ts'
+import type { Transactions } from '../transaction/transactions.ts'
+import { findDuplicates } from './find-duplicates.ts'
+import { laneOf } from './slots.ts'
+import { assertWritable, writeBatch } from './write-batch.ts'
+
+type Batch = readonly NewMessage[]
+type Results = readonly AppendResult[]
+
+/** How long the row by which the senders of a key take turns is kept after its last use. */
+const turnLifetime = micros(86_400_000)
+
+/** Builds the writing part of a store. */
+export function createAppender<TTransaction>(
+  context: Context,
+  transactions: Transactions<TTransaction>,
+  givenUp: GivenUpLog,
+): Required<MessageAppender<TTransaction>> {
+  const { axis, t, database } = context
+  const doing = `append to the ${axis}`
+
+  /** Returns the size of the largest statement. */
+  async function prepare(messages: Batch): Promise<number> {
+    const { packetBytes } = await context.ready()
+    assertWritable(messages, packetBytes)
+    return packetBytes
+  }
+
+  /** For `ordering: 'commit'`: waits until no other open transaction has written one of these keys in that mode. */
+  async function takeTurns(run: Run, messages: Batch): Promise<void> {
+    const expiry = `${now} + ${String(turnLifetime)}`
+    for (const lane of [...new Set(messages.flatMap((message) => laneOf(message) ?? []))].sort())
+      await run(`INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(nameOf('turn', axis, lane))}, ${expiry})
+        ON DUPLICATE KEY UPDATE expires_at = ${expiry}`)
+  }
+
+  function wake(messages: Batch): void {
+    for (const group of new Set(messages.map((message) => message.group ?? defaultGroup))) context.wake(group)
+  }
+
+  async function appendAlone(
+    messages: Batch,
+    { ordering, signal }: AppendOptions<TTransaction>,
+  ): Promise<Results> {
+    const packetBytes = await prepare(messages)
+    if (messages.length === 0) return []
+    const results = await database.whileBusy(async () => {
+      const known = await findDuplicates(context, messages)
+      return database.transaction(
+        doing,
+        async ({ run, defer }) => {
+          if (ordering === 'commit') await takeTurns(run, messages)
+          return writeBatch({ t, run, defer, packetBytes }, messages, known)
+        },
+        { isSingle: true },
+      )
+    }, signal)
+    wake(messages)
+    return results
+  }
+
+  async function writeOf(
+    given: Promise<Batch>,
+    { ordering, signal }: AppendOptions<TTransaction>,
+  ): Promise<Write<Results>> {
+    const messages = await given
+    const packetBytes = await prepare(messages)
+    return {
+      isSingle: messages.length === 0,
+      async perform(run, claim) {
+        signal?.throwIfAborted()
+        if (ordering === 'commit') await takeTurns(run, messages)
+        const known = await findDuplicates(context, messages, run)
+        const results = await writeBatch({ t, run, packetBytes }, messages, known)
+        void claim.outcome.then((outcome) => {
+          if (outcome !== 'rolledBack') wake(messages)
+        })
+        return results
+      },
+    }
+  }
+
+  /** The caller may not be looking at the error of a write that came too late, so that is logged too. */
+  function reportDropped(given: Promise<Batch>): void {
+    given.then(
+      (messages) => {
+        const subject = { messageId: messages.at(-1)?.id, place: axis, count: messages.length }
+        givenUp.report({ ...subject, as: 'dropped', category: 'CANCELLED', code: 'TRANSACTION_ENDED' })
+      },
+      () => undefined,
+    )
+  }
+
+  async function appendWhenReady(
+    given: Promise<Batch>,
+    options: AppendOptions<TTransaction> = {},
+  ): Promise<Results> {
+    const { transaction, signal } = options
+    given.catch(() => undefined)
+    signal?.throwIfAborted()
+    if (transaction === undefined) return appendAlone(await given, options)
+    return transactions.join(doing, transaction, writeOf(given, options)).catch((error: unknown) => {
+      if (isTransactionEnded(error)) reportDropped(given)
+      throw error
+    })
+  }
+
+  return {
+    append: (messages, options) => appendWhenReady(Promise.resolve(messages), options),
+    appendWhenReady,
+    ownsTransaction: transactions.owns,
+  }
+}

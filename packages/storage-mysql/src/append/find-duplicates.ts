@@ -1,0 +1,71 @@
+/*
+ * Finds the duplicates of a batch before it is inserted. An INSERT has no NOWAIT: if another open transaction has written
+ * the same key, it waits, and two senders of the same keys in opposite order deadlock. So the store first reads the ids
+ * and keys at READ UNCOMMITTED, on a connection of its own. A row that it finds there, but that is neither committed nor
+ * the caller's own, belongs to another open transaction. The append is then refused at once.
+ *
+ * Two senders can still pass this check together. The INSERT of the second then waits for the first, and `append.ts`
+ * finds the duplicate.
+ */
+import { DuplicateInFlightError, type ConflictingSlot } from '@litebus/core'
+import type { NewMessage } from '@litebus/core/adapter'
+import type { Context } from '../database/context.ts'
+import { binary, inChunks, isAmong, literal, unionOf } from '../sql/literals.ts'
+import { nameOrNull, uuid, type Row, type Run } from '../sql/rows.ts'
+import { keyNameOf, learn, type KnownMessages } from './slots.ts'
+
+const doing = 'look for duplicates'
+
+/**
+ * Returns the stored messages that have an id or a key of the batch.
+ *
+ * @param own - Reads in the caller's transaction, if there is one.
+ * @throws DuplicateInFlightError
+ */
+export async function findDuplicates(
+  { database, t }: Context,
+  messages: readonly NewMessage[],
+  own?: Run,
+): Promise<KnownMessages> {
+  const known: KnownMessages = new Map()
+  const keys = messages.map(({ tenantId, idempotency }) => keyNameOf(tenantId, idempotency?.key))
+  /** For each id or key that anybody has written, the id of its message. */
+  const written = new Map<string | null, string>()
+  for (const some of inChunks([...messages.entries()])) {
+    const names = some.flatMap(([index]) => keys[index] ?? [])
+    const ids = some.flatMap(([, { id, idIsNew }]) => (idIsNew === true ? [] : id))
+    const queries = [
+      ...(names.length > 0 ? [`SELECT name, id FROM ${t.key} WHERE ${isAmong('name', names, binary)}`] : []),
+      ...(ids.length > 0
+        ? [`SELECT NULL AS name, id FROM ${t.message} WHERE ${isAmong('id', ids, binary)}`]
+        : []),
+    ]
+    if (queries.length > 0)
+      for (const { name, id } of await database.readUncommitted(doing, unionOf(queries)))
+        written.set(nameOrNull(name) ?? uuid(id), uuid(id))
+  }
+  // The snapshot of the caller's transaction may be too old to show what is committed, so the store reads that itself.
+  const readers = [
+    (sql: string) => database.read(doing, sql),
+    ...(own === undefined ? [] : [async (sql: string): Promise<readonly Row[]> => (await own(sql)).rows]),
+  ]
+  for (const read of readers)
+    for (const ids of inChunks([...new Set(written.values())].filter((id) => !known.has(id))))
+      for (const row of await read(`SELECT created_at, digest, metadata, body FROM ${t.message} FORCE INDEX (PRIMARY)
+        WHERE ${isAmong('id', ids, binary)} LIMIT ${literal(ids.length)}`))
+        learn(known, row)
+  const isInFlight = (name: string | undefined): boolean => {
+    const id = written.get(name ?? null)
+    return id !== undefined && !known.has(id)
+  }
+  const inFlight = messages.flatMap(({ id }, index): ConflictingSlot[] => {
+    if (isInFlight(id)) return [{ index, id, on: 'id' }]
+    return isInFlight(keys[index]) ? [{ index, id, on: 'key' }] : []
+  })
+  if (inFlight.length > 0)
+    throw new DuplicateInFlightError(
+      `expected the ids and idempotency keys to be free or committed, found ${String(inFlight.length)} that another open transaction is writing: try again after it has ended. Nothing was written`,
+      inFlight,
+    )
+  return known
+}

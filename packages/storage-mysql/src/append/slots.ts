@@ -1,0 +1,126 @@
+/* Decides, without the database, which messages of a batch are new. */
+import type { ConflictingSlot } from '@litebus/core'
+import {
+  bodyDigest,
+  decideSlot,
+  defaultGroup,
+  isSameBody,
+  type KnownMessage,
+  type NewMessage,
+  type StoredReceipt,
+} from '@litebus/core/adapter'
+import type { Metadata } from '../database/queue-row.ts'
+import { nameOf } from '../sql/literals.ts'
+import { dateOf, integer, parsed, textOrNull, type Row } from '../sql/rows.ts'
+
+/** A message that is stored, or that an earlier slot of the batch is going to store. */
+export interface Known {
+  readonly metadata: Metadata
+  /** Whether retention has deleted its payload, and with it its topic. */
+  readonly isStripped: boolean
+  readonly digest: () => string
+  /** Absent for a message of this batch. */
+  readonly createdAt?: number
+}
+
+/** Known messages, each by its id and by the name of its key. */
+export type KnownMessages = Map<string, Known>
+
+/** One message of a batch. */
+export interface Slot {
+  readonly message: NewMessage
+  /** The name of its idempotency key. */
+  readonly key: string | undefined
+  readonly isNew: boolean
+  /** The message itself if it is new, and otherwise the one that it repeats. */
+  readonly known: Known
+}
+
+/** The name of an idempotency key in the table `key`. */
+export function keyNameOf(tenantId: string | undefined, key: string | undefined): string | undefined {
+  return key === undefined ? undefined : nameOf(tenantId ?? '', key)
+}
+
+/** The name of a message's ordering key within its group and tenant. */
+export function laneOf({
+  group = defaultGroup,
+  tenantId = '',
+  orderingKey,
+}: Pick<NewMessage, 'group' | 'tenantId' | 'orderingKey'>): string | null {
+  return orderingKey === undefined ? null : nameOf(group, tenantId, orderingKey)
+}
+
+export function metadataOf(message: NewMessage): Metadata {
+  const { group, idempotency } = message
+  // JSON leaves out what is undefined.
+  const absent = {
+    body: undefined,
+    idempotency: undefined,
+    visibility: undefined,
+    idIsNew: undefined,
+    idNamesSend: undefined,
+  }
+  return {
+    ...message,
+    ...absent,
+    group: group === defaultGroup ? undefined : group,
+    idempotencyKey: idempotency?.key,
+  } as Metadata
+}
+
+/** Adds a row of the table `message`. */
+export function learn(known: KnownMessages, row: Row): Known {
+  const metadata = parsed(row.metadata) as Metadata
+  const digest = textOrNull(row.digest)
+  const one: Known = {
+    metadata,
+    isStripped: digest !== null,
+    digest: () => digest ?? bodyDigest(row.body ?? new Uint8Array()),
+    createdAt: integer(row.created_at),
+  }
+  for (const name of [metadata.id, keyNameOf(metadata.tenantId, metadata.idempotencyKey)])
+    if (name !== undefined) known.set(name, one)
+  return one
+}
+
+/** `writtenAt` is the time of this append. */
+export function receiptOf({ metadata, createdAt }: Known, writtenAt: number): StoredReceipt {
+  const { id, contractName, contractVersion, tenantId, trace } = metadata
+  return {
+    ...{ id, contractName, contractVersion, createdAt: dateOf(createdAt ?? writtenAt) },
+    ...(tenantId !== undefined && { tenantId }),
+    ...(trace !== undefined && { trace }),
+  }
+}
+
+/** Decides each slot by the stored messages that are known so far, and by the earlier slots. */
+export function planSlots(
+  messages: readonly NewMessage[],
+  stored: ReadonlyMap<string, Known>,
+): { readonly slots: readonly Slot[]; readonly conflicts: readonly ConflictingSlot[] } {
+  const known = new Map(stored)
+  const conflicts: ConflictingSlot[] = []
+  const slots = messages.map((message, index): Slot => {
+    const key = keyNameOf(message.tenantId, message.idempotency?.key)
+    const [byId, byKey] = [known.get(message.id), key === undefined ? undefined : known.get(key)]
+    const decision = decideSlot(message, compared(byId, message), compared(byKey, message))
+    if (decision.kind === 'conflict') conflicts.push({ index, id: message.id, on: decision.on })
+    const repeated = byId ?? byKey
+    if (repeated !== undefined) return { message, key, isNew: false, known: repeated }
+    const own = { metadata: metadataOf(message), isStripped: false, digest: () => bodyDigest(message.body) }
+    for (const name of [message.id, key ?? message.id]) known.set(name, own)
+    return { message, key, isNew: true, known: own }
+  })
+  return { slots, conflicts }
+}
+
+function compared(known: Known | undefined, message: NewMessage): KnownMessage | undefined {
+  if (known === undefined) return undefined
+  const { topic, idempotencyKey, id } = known.metadata
+  return {
+    receipt: receiptOf(known, 0),
+    sameBody: id === message.id && isSameBody(known.digest(), message.body),
+    otherTopic: !known.isStripped && topic !== message.topic,
+    ...(idempotencyKey !== undefined && { idempotencyKey }),
+  }
+}

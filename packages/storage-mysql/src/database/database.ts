@@ -1,0 +1,141 @@
+import { systemClock } from '@litebus/core'
+import { sleep, untilAborted } from '@litebus/core/adapter'
+import { isBusy, isReadOnly } from '../errors/server-errors.ts'
+import { translateError } from '../errors/translate-error.ts'
+import { runOn, type Connections, type OwnConnection, type OwnPool } from '../pool/connections.ts'
+import { isClosed } from '../pool/driver.ts'
+import type { Answer, Row, Run } from '../sql/rows.ts'
+
+/** A READ COMMITTED transaction of the store. */
+export interface OwnTransaction {
+  readonly run: Run
+  /** Sends a statement in one round trip with the next one, or with the commit. */
+  readonly defer: (sql: string) => void
+}
+
+/** Options of {@link Database.transaction}. */
+export interface Attempts {
+  /** Whether it fails if it meets a lock, instead of starting again. @defaultValue false */
+  readonly isSingle?: boolean
+  /** Ends the wait of the caller, and prevents further attempts. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/**
+ * Runs the store's own statements. `doing` completes the words "expected to" in an error. Every write runs in an explicit
+ * transaction, so that only a statement with `COMMIT` can commit, and any other may be ended after its timeout.
+ */
+export interface Database {
+  /** Reads what is committed. */
+  read(doing: string, sql: string): Promise<readonly Row[]>
+  /** Also reads what other transactions have written and not yet committed. */
+  readUncommitted(doing: string, sql: string): Promise<readonly Row[]>
+  /** Runs one write in a transaction of its own. */
+  write(doing: string, sql: string): Promise<Answer>
+  /** Runs `work` in a transaction. If that meets a lock, it is rolled back, and `work` is called again. */
+  transaction<T>(doing: string, work: (own: OwnTransaction) => Promise<T>, attempts?: Attempts): Promise<T>
+  /** Calls `work` again for as long as it meets a lock, up to the time limit. */
+  whileBusy<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T>
+  /** Lends a connection for statements that need one session. They commit by themselves, and are never ended. */
+  session<T>(doing: string, work: (run: Run) => Promise<T>): Promise<T>
+}
+
+/** Which connections a {@link Database} uses, and for how long. */
+export interface DatabaseOptions {
+  readonly pool: OwnPool
+  /** How many connections of the pool it leaves to more urgent work. */
+  readonly reserve: number
+  /** The limit for each statement, and for all attempts of a call that meets locks. */
+  readonly limitMs: number
+}
+
+/** Sends statements in one round trip, and returns the last answer. */
+type Send = (statements: readonly string[], mayCommit?: boolean) => Promise<Answer>
+
+/** Deferred statements beyond this size are sent at once, so that a round trip stays below `max_allowed_packet`. */
+const largestTrip = 256 * 1024
+
+export function createDatabase(
+  connections: Connections,
+  { pool, reserve, limitMs }: DatabaseOptions,
+): Database {
+  const sendOn = (connection: OwnConnection, doing: string): Send => {
+    return (statements, mayCommit = false) =>
+      connections
+        .within(runOn(connection, ...statements), [pool, connection], { doing, limitMs, mayCommit })
+        .catch((error: unknown) => {
+          throw translateError(doing, error)
+        })
+  }
+
+  async function recover(connection: OwnConnection, send: Send, error: unknown): Promise<void> {
+    // After a failover, the old connections can lead to a replica, while a new one would reach the source.
+    const isUsable = !isClosed(connection.driver) && !isReadOnly(error)
+    const isClean =
+      isUsable && !connections.isGivenUp(connection) && (await send(['ROLLBACK']).then(Boolean, () => false))
+    if (isClean) pool.release(connection)
+    else if (!connections.isGivenUp(connection)) pool.discard(connection)
+  }
+
+  async function borrow<T>(doing: string, work: (send: Send) => Promise<T>): Promise<T> {
+    const connection = await pool.acquire(reserve)
+    const send = sendOn(connection, doing)
+    try {
+      const result = await work(send)
+      pool.release(connection)
+      return result
+    } catch (error) {
+      await recover(connection, send, error)
+      throw error
+    }
+  }
+
+  async function whileBusy<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const until = performance.now() + limitMs
+    for (let attempt = 0; ; attempt += 1) {
+      signal?.throwIfAborted()
+      try {
+        return await untilAborted(work(), signal)
+      } catch (error) {
+        if (!isBusy(error) || performance.now() >= until) throw error
+        await sleep(systemClock, Math.random() * Math.min(100, 2 ** attempt), connections.closed)
+      }
+    }
+  }
+
+  async function inTransaction<T>(send: Send, work: (own: OwnTransaction) => Promise<T>): Promise<T> {
+    const deferred = ['BEGIN']
+    const run = async (sql: string, mayCommit = false): Promise<Answer> => {
+      const trip: string[] = []
+      let size = 0
+      for (const statement of [...deferred.splice(0), sql]) {
+        size += statement.length
+        if (size > largestTrip && trip.length > 0) {
+          await send(trip.splice(0))
+          size = statement.length
+        }
+        trip.push(statement)
+      }
+      return send(trip, mayCommit)
+    }
+    const result = await work({ run: (sql) => run(sql), defer: (sql) => void deferred.push(sql) })
+    await run('COMMIT', true)
+    return result
+  }
+
+  const transaction: Database['transaction'] = (doing, work, { isSingle = false, signal } = {}) => {
+    const attempt = () => borrow(doing, (send) => inTransaction(send, work))
+    return isSingle ? attempt() : whileBusy(attempt, signal)
+  }
+  const rowsOf = (doing: string, statements: readonly string[]): Promise<readonly Row[]> =>
+    whileBusy(() => borrow(doing, async (send) => (await send(statements)).rows))
+  return {
+    read: (doing, sql) => rowsOf(doing, [sql]),
+    // Without SESSION, the level applies only to the next transaction, which is the query.
+    readUncommitted: (doing, sql) => rowsOf(doing, ['SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED', sql]),
+    write: (doing, sql) => transaction(doing, ({ run }) => run(sql)),
+    transaction,
+    whileBusy,
+    session: (doing, work) => borrow(doing, (send) => work((sql) => send([sql], true))),
+  }
+}

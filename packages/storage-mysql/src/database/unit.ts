@@ -1,0 +1,249 @@
+/*
+ * A unit of work is one transaction of the store. It locks queue rows by primary key without waiting, lets the rules
+ * change them as plain objects, and writes the differences. `mysql-storage.ts` explains why.
+ */
+import type { Failure } from '@litebus/core'
+import { boundedDelayMs, failureCode, failureHistoryLength, type Lease } from '@litebus/core/adapter'
+import { Line, mutexCount, State } from '../schema/tables.ts'
+import { binary, bySize, deleteFrom, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
+import type { Tables } from '../sql/names.ts'
+import { integer, type Row } from '../sql/rows.ts'
+import type { Context } from './context.ts'
+import type { Attempts, Database, OwnTransaction } from './database.ts'
+import {
+  changingColumns,
+  isAsleep,
+  isHeldBy,
+  queueRowOf,
+  seqOf,
+  storedFailuresOf,
+  type QueueRow,
+} from './queue-row.ts'
+
+/** What a locking read does with a row that another transaction has locked: it fails the unit, or leaves the row out. */
+export type OnLocked = 'NOWAIT' | 'SKIP LOCKED'
+
+/** Options of {@link Unit.run}. */
+export interface UnitOptions extends Attempts {
+  /** Completes the words "expected to". */
+  readonly doing: string
+  /** @defaultValue the database of the context */
+  readonly database?: Database
+}
+
+/** A locked row, and what the database has of it. */
+interface Entry {
+  readonly row: QueueRow
+  saved: QueueRow
+  savedSide: string
+}
+
+type Member = keyof typeof changingColumns
+const members = Object.keys(changingColumns) as readonly Member[]
+
+/** The values of one UPDATE stay below this size, unless a single row exceeds it. */
+const largestUpdate = 128 * 1024
+
+export class Unit {
+  readonly context: Context
+  readonly t: Tables
+  readonly own: OwnTransaction
+  /** The groups in which a row has become ready. Their processors are woken after the commit. */
+  readonly woken: Set<string> = new Set()
+  /** The server's time when the last rows were locked. */
+  now = 0
+  readonly #entries = new Map<number, Entry>()
+  readonly #mutexes = new Set<number>()
+
+  private constructor(context: Context, own: OwnTransaction) {
+    this.context = context
+    this.t = context.t
+    this.own = own
+  }
+
+  /** Runs `work` in a new unit, and commits. If the unit meets a lock, `work` is called again with another one. */
+  static async run<T>(context: Context, options: UnitOptions, work: (unit: Unit) => Promise<T>): Promise<T> {
+    const { doing, database = context.database } = options
+    await context.ready()
+    const inUnit = async (own: OwnTransaction): Promise<readonly [T, ReadonlySet<string>]> => {
+      const unit = new Unit(context, own)
+      const result = await work(unit)
+      await unit.#finish()
+      return [result, unit.woken]
+    }
+    const [result, woken] = await database.transaction(doing, inUnit, options)
+    for (const group of woken) context.wake(group)
+    return result
+  }
+
+  async read(sql: string): Promise<readonly Row[]> {
+    return (await this.own.run(sql)).rows
+  }
+
+  /** A row that this unit has locked. */
+  get(seq: number): QueueRow | undefined {
+    return this.#entries.get(seq)?.row
+  }
+
+  /** Locks rows, and returns those that exist and are now locked, in the given order. */
+  async lock(seqs: readonly number[], onLocked: OnLocked = 'NOWAIT'): Promise<QueueRow[]> {
+    const { queue, side } = this.t
+    const missing = [...new Set(seqs)].filter((seq) => !this.#entries.has(seq))
+    if (missing.length > 0)
+      for (const found of await this.read(
+        `SELECT q.*, s.renewed_until, s.job, ${now} AS now FROM ${queue} q FORCE INDEX (PRIMARY)
+        LEFT JOIN ${side} s FORCE INDEX (PRIMARY) USING (seq) WHERE ${isAmong('q.seq', missing, literal)} FOR UPDATE ${onLocked}`,
+      )) {
+        const row = queueRowOf(found)
+        this.now = integer(found.now)
+        this.#entries.set(row.seq, { row, saved: { ...row }, savedSide: sideOf(row) })
+      }
+    return seqs.flatMap((seq) => this.get(seq) ?? [])
+  }
+
+  /** Locks the rows whose `seq` a query returns. The query itself locks nothing, so the rows may have changed since. */
+  async lockFound(sql: string, onLocked?: OnLocked): Promise<QueueRow[]> {
+    return this.lock(
+      (await this.read(sql)).map(({ seq }) => integer(seq)),
+      onLocked,
+    )
+  }
+
+  /** Locks the rows of leases. The result has a row for each lease that still stands, and undefined for each other. */
+  async lockLeased(leases: readonly Lease[]): Promise<(QueueRow | undefined)[]> {
+    await this.lock(leases.map(seqOf))
+    return leases.map((lease) => this.heldBy(lease))
+  }
+
+  /** The locked row of a lease, if that lease still stands. */
+  heldBy(lease: Lease): QueueRow | undefined {
+    const row = this.get(seqOf(lease))
+    return isHeldBy(row, lease) ? row : undefined
+  }
+
+  /** Tries to take the mutexes of lanes, and returns the lanes whose mutex the unit now has. */
+  async lockLanes(lanes: readonly string[], onLocked: OnLocked = 'SKIP LOCKED'): Promise<Set<string>> {
+    const missing = [...new Set(lanes.map(mutexOf))].filter((n) => !this.#mutexes.has(n))
+    if (missing.length > 0)
+      for (const { n } of await this.read(
+        `SELECT n FROM ${this.t.mutex} FORCE INDEX (PRIMARY) WHERE ${isAmong('n', missing, literal)} FOR UPDATE ${onLocked}`,
+      ))
+        this.#mutexes.add(integer(n))
+    return new Set(lanes.filter((lane) => this.#mutexes.has(mutexOf(lane))))
+  }
+
+  /** Makes a waiting row visible to lease calls, at `place` or when it is due, whichever is later. */
+  awake(row: QueueRow, place: number): void {
+    row.line = row.losses > 0 ? Line.lost : row.priority
+    row.place = Math.max(place, row.dueAt)
+    if (row.place <= this.now) this.woken.add(row.group)
+  }
+
+  /** Ends the lease of a row that is to run again. Without a delay, the row returns to its former place. */
+  lineUp(row: QueueRow, delayMs?: number): void {
+    row.state = State.waiting
+    row.owner = row.renewedUntil = null
+    if (delayMs !== undefined) row.dueAt = this.now + micros(boundedDelayMs(delayMs))
+    this.awake(row, 0)
+  }
+
+  /** Adds a failure to the history of a row. */
+  fail(row: QueueRow, { category, code, text }: Failure & { readonly text?: string }): void {
+    row.failureCode = failureCode(code)
+    const failure = { attempt: row.attempts, category, code: row.failureCode, at: this.now / 1000, text }
+    row.failures = JSON.stringify([...storedFailuresOf(row), failure].slice(-failureHistoryLength))
+    row.firstFailureAt ??= this.now
+  }
+
+  /** Ends a row, as a success or as a dead letter. Every row ends here, and wakes its successor with the commit. */
+  leave(row: QueueRow, state: number, endedAt: number = this.now): void {
+    row.state = state
+    row.line = Line.handover
+    row.owner = row.renewedUntil = null
+    row.endedAt = endedAt
+  }
+
+  /** Deletes locked rows with their side rows. */
+  remove(rows: readonly QueueRow[]): void {
+    for (const { seq } of rows) this.#entries.delete(seq)
+    const isRemoved = isAmong('seq', rows, ({ seq }) => literal(seq))
+    for (const table of [this.t.side, this.t.queue]) this.own.defer(deleteFrom(table, isRemoved))
+  }
+
+  /** Wakes the first row of each lane that has no run. The unit must hold the mutexes of these lanes. */
+  async wakeHeads(lanes: ReadonlySet<string>): Promise<void> {
+    this.#write()
+    if (lanes.size === 0) return
+    const heads = await this.read(
+      unionOf(
+        [...lanes].map(
+          (lane) => `SELECT seq, line FROM ${this.t.queue} FORCE INDEX (lane)
+          WHERE lane = ${binary(lane)} AND ${isAmong('turn', [State.leased, State.waiting], literal)} ORDER BY turn, seq LIMIT 1`,
+        ),
+      ),
+    )
+    const sleeping = heads.filter(({ line }) => isAsleep({ line: integer(line) }))
+    for (const row of await this.lock(sleeping.map(({ seq }) => integer(seq))))
+      if (isAsleep(row)) this.awake(row, this.now)
+    this.#write()
+  }
+
+  /** A row whose mutex is taken stays in `handover`, where the next lease call finds it. */
+  async #finish(): Promise<void> {
+    const left = [...this.#entries.values()]
+      .map(({ row }) => row)
+      .filter(({ line }) => line === Line.handover)
+    const lanes = await this.lockLanes(left.flatMap(({ lane }) => lane ?? []))
+    for (const row of left) {
+      if (row.lane !== null && !lanes.has(row.lane)) this.woken.add(row.group)
+      else {
+        row.line = row.state === State.done ? Line.done : Line.dead
+        row.place = row.endedAt ?? this.now
+      }
+    }
+    await this.wakeHeads(lanes)
+  }
+
+  #write(): void {
+    const entries = [...this.#entries.values()]
+    const changed = entries.filter(({ row, saved }) => members.some((name) => row[name] !== saved[name]))
+    const sizeOf = ({ row }: Entry): number => 200 + (row.failures?.length ?? 0) + (row.ending?.length ?? 0)
+    for (const some of bySize(changed, sizeOf, largestUpdate)) this.own.defer(updateOf(this.t, some))
+    const sides = entries
+      .filter(({ row, savedSide }) => sideOf(row) !== savedSide)
+      .map(({ row }) => sideOf(row))
+    for (const some of bySize(sides, ({ length }) => length, largestUpdate))
+      this.own.defer(`INSERT INTO ${this.t.side} VALUES ${some.join()}
+        ON DUPLICATE KEY UPDATE renewed_until = VALUES(renewed_until), job = VALUES(job)`)
+    for (const entry of entries)
+      Object.assign(entry, { saved: { ...entry.row }, savedSide: sideOf(entry.row) })
+  }
+}
+
+function mutexOf(lane: string): number {
+  return Number.parseInt(lane.slice(0, 4), 16) % mutexCount
+}
+
+/** The values of a side row. */
+function sideOf({ seq, renewedUntil, job }: QueueRow): string {
+  const doc = JSON.stringify(job)
+  return `(${literal(seq)}, ${literal(renewedUntil)}, ${literal(doc === '{}' ? null : doc)})`
+}
+
+/** One statement that writes the changed members of several rows. */
+function updateOf({ queue }: Tables, changed: readonly Entry[]): string {
+  const isOf = (entries: readonly Entry[]): string => isAmong('seq', entries, ({ row }) => literal(row.seq))
+  const assignments = members.flatMap((name) => {
+    const some = changed.filter(({ row, saved }) => row[name] !== saved[name])
+    if (some[0] === undefined) return []
+    const column = changingColumns[name]
+    const valueOf = ({ row }: Entry): string => (name === 'lane' ? binary(row.lane) : literal(row[name]))
+    const { row: first } = some[0]
+    if (changed.every(({ row }) => row[name] === first[name])) return `${column} = ${valueOf(some[0])}`
+    const cases = [...Map.groupBy(some, valueOf)].map(
+      ([value, entries]) => `WHEN ${isOf(entries)} THEN ${value}`,
+    )
+    return `${column} = CASE ${cases.join(' ')} ELSE ${column} END`
+  })
+  return `UPDATE ${queue} FORCE INDEX (PRIMARY) SET ${assignments.join()} WHERE ${isOf(changed)}`
+}

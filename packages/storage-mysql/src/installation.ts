@@ -1,0 +1,117 @@
+import { noTelemetry, systemClock, type Logger, type Telemetry } from '@litebus/core'
+import { createGivenUpLog, SuspectGate, type Axis, type GivenUpLog } from '@litebus/core/adapter'
+import type { Context } from './database/context.ts'
+import { createDatabase, type Database } from './database/database.ts'
+import type { ResolvedOptions } from './options.ts'
+import { createConnections, type Connections } from './pool/connections.ts'
+import { createSchema, type Schema } from './schema/schema-manager.ts'
+import { createOwnerSession, type OwnerSession } from './signal/owner-session.ts'
+import { createWorkSignals, type WorkSignals } from './signal/work-signal.ts'
+import { namesOf, type Names } from './sql/names.ts'
+
+/** The tables of one service, and what this process keeps for them. The storages of all libraries share it. */
+export interface Installation extends Readonly<Record<Axis, Context>> {
+  readonly names: Names
+  readonly schema: Schema
+  readonly signals: WorkSignals
+  readonly sessions: OwnerSession
+  readonly suspects: SuspectGate
+}
+
+/** What one call of `mysqlStorage` has opened. */
+export interface Server {
+  readonly options: ResolvedOptions
+  readonly logger: Logger
+  readonly connections: Connections
+  readonly database: Database
+  readonly givenUp: Readonly<Record<Axis, GivenUpLog>>
+  /** Counts dropped messages with the telemetry of a processor. */
+  readonly recordedBy: (telemetry: Telemetry) => void
+  installation(prefix: string): Installation
+  close(): Promise<void>
+}
+
+/** Connects when it is first used. */
+export function openServer(options: ResolvedOptions): Server {
+  const { logger, statementTimeoutMs, maintenanceTimeoutMs, ownerTimeoutMs } = options
+  const connections = createConnections(options)
+  const database = createDatabase(connections, {
+    pool: connections.own,
+    reserve: 0,
+    limitMs: statementTimeoutMs,
+  })
+  const maintenance = createDatabase(connections, {
+    pool: connections.own,
+    reserve: 2,
+    limitMs: maintenanceTimeoutMs,
+  })
+  // A heartbeat that gets no answer has to be repeated on a new connection before its session runs out.
+  const heartbeatMs = Math.min(statementTimeoutMs, 0.4 * ownerTimeoutMs)
+  const lifeline = createDatabase(connections, {
+    pool: connections.lifeline,
+    reserve: 0,
+    limitMs: heartbeatMs,
+  })
+  const installations = new Map<string, Installation>()
+  let recorder = noTelemetry
+  const telemetry: Telemetry = {
+    ...noTelemetry,
+    count(...counted) {
+      recorder.count(...counted)
+    },
+  }
+  const givenUp = {
+    inbox: createGivenUpLog({ logger, telemetry, clock: systemClock, scope: 'LiteBus.Inbox' }),
+    outbox: createGivenUpLog({ logger, telemetry, clock: systemClock, scope: 'LiteBus.Outbox' }),
+  }
+
+  function install(prefix: string): Installation {
+    const names = namesOf(options.schema, prefix)
+    const { closed } = connections
+    const schema = createSchema({
+      database,
+      maintenance,
+      names,
+      logger,
+      limitMs: maintenanceTimeoutMs,
+      closed,
+    })
+    const signals = createWorkSignals(database, names)
+    const contextOf = (axis: Axis): Context => ({
+      ...{ axis, t: names[axis], database, maintenance, ready: schema.ready },
+      wake(group) {
+        signals.raise(axis, group)
+      },
+    })
+    const onChange = (): void => {
+      signals.raise('inbox')
+      signals.raise('outbox')
+    }
+    return {
+      ...{ names, schema, signals, inbox: contextOf('inbox'), outbox: contextOf('outbox') },
+      sessions: createOwnerSession(lifeline, names.inbox, ownerTimeoutMs),
+      suspects: new SuspectGate({ patienceMs: options.suspectPatienceMs, onChange }),
+    }
+  }
+
+  let closing: Promise<void> | undefined
+  return {
+    ...{ options, logger, connections, database, givenUp },
+    recordedBy(given) {
+      if (recorder === noTelemetry) recorder = given
+    },
+    installation(prefix) {
+      const installation = installations.get(prefix) ?? install(prefix)
+      installations.set(prefix, installation)
+      return installation
+    },
+    close() {
+      for (const { signals, sessions } of installations.values()) {
+        signals.close()
+        sessions.close()
+      }
+      for (const log of Object.values(givenUp)) log.close()
+      return (closing ??= connections.close())
+    },
+  }
+}

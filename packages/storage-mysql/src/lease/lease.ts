@@ -1,0 +1,139 @@
+/* A lease call looks for candidates (`look.ts`), tidies up (`tidy.ts`), and then selects and leases (`selection.ts`). */
+import {
+  allowedCount,
+  hasGroupLimit,
+  limitedBatch,
+  PriorityTurns,
+  type LeaseBatch,
+  type LeasedEnvelope,
+  type LeaseRequest,
+  type ParkedMessage,
+  type SeparateLease,
+} from '@litebus/core/adapter'
+import type { Context } from '../database/context.ts'
+import { messageOf, type QueueRow } from '../database/queue-row.ts'
+import { Unit } from '../database/unit.ts'
+import { Line } from '../schema/tables.ts'
+import type { OwnerSession } from '../signal/owner-session.ts'
+import { binary, isAmong } from '../sql/literals.ts'
+import { dateOf } from '../sql/rows.ts'
+import { lockAllowance } from './group-limits.ts'
+import { createLook, type Candidate } from './look.ts'
+import { Selection, type Terms } from './selection.ts'
+import { tidy } from './tidy.ts'
+
+/** The lease calls of one store. */
+export interface Leasing {
+  lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease>
+  /** Makes the next calls read their lines from the start, because rows have returned to earlier places. */
+  readonly rewind: () => void
+}
+
+/** The result of one round. */
+interface Round extends Pick<Selection, 'hasMore' | 'hasSuspects'> {
+  readonly envelopes: readonly LeasedEnvelope[]
+  readonly parked: readonly ParkedMessage[]
+  /** Present if a limit of the group allows nothing. */
+  readonly limited?: LeaseBatch
+}
+
+/** Candidates that are put to sleep fill no batch, so a call reads again, each time four times as many. */
+const maxRounds = 4
+const maxSurplus = 1000
+
+export function createLeasing(context: Context, sessions: OwnerSession): Leasing {
+  const turns = new PriorityTurns()
+  const { look, rewind } = createLook(context)
+  const doing = `lease from the ${context.axis}`
+
+  async function take(unit: Unit, terms: Terms, candidates: readonly Candidate[]): Promise<Round> {
+    const { request } = terms
+    const allowance = hasGroupLimit(request) ? await lockAllowance(unit, request) : undefined
+    const limit = allowance === undefined ? request.limit : allowedCount(request, allowance)
+    if (allowance !== undefined && limit === 0)
+      return {
+        envelopes: [],
+        parked: [],
+        hasMore: false,
+        hasSuspects: false,
+        limited: limitedBatch(request, allowance, true),
+      }
+    const selection = new Selection(unit, { ...terms, request: { ...request, limit } })
+    await selection.choose(candidates)
+    const { leased, parked, hasMore, hasSuspects } = selection
+    allowance?.charge(leased.length)
+    return { envelopes: await envelopesOf(unit, leased, terms), parked, hasMore, hasSuspects }
+  }
+
+  async function lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> {
+    await context.ready()
+    const session = await sessions.current()
+    const envelopes: LeasedEnvelope[] = []
+    const parked: ParkedMessage[] = []
+    let last: Pick<Round, 'hasMore' | 'hasSuspects' | 'limited'> = { hasMore: true, hasSuspects: false }
+    let nextDueInMs: number | undefined
+    let maxBytes = request.maxBytes ?? Infinity
+
+    async function round(number: number): Promise<void> {
+      const limit = request.limit - envelopes.length
+      const count = Math.min((limit + 1) * 4 ** number, limit + maxSurplus)
+      let sight = await look(request, count, turns.order(request))
+      if (sight.looseEnds.length > 0 && (await tidy(context, sight.looseEnds)))
+        sight = await look(request, count, turns.order(request))
+      ;({ nextDueInMs } = sight)
+      const candidates = sight.candidates.filter(({ line }) => !takesSuspect || line >= Line.lost)
+      last = { hasMore: false, hasSuspects: last.hasSuspects }
+      if (candidates.length === 0) return
+      const terms = { request: { ...request, limit, maxBytes }, takesSuspect, session: session.id }
+      const taken = await Unit.run(context, { doing }, (unit) => take(unit, terms, candidates))
+      envelopes.push(...taken.envelopes)
+      parked.push(...taken.parked)
+      for (const { message } of taken.envelopes) maxBytes -= message.body.byteLength
+      last = { ...taken, hasMore: taken.limited === undefined && (taken.hasMore || sight.hasMore) }
+    }
+    const isFilled = (): boolean =>
+      envelopes.length >= (takesSuspect ? 1 : request.limit) ||
+      (envelopes.length > 0 && (hasGroupLimit(request) || maxBytes <= 0))
+
+    for (let number = 0; number < maxRounds && last.hasMore && !isFilled(); number += 1)
+      // If a later round fails, the caller still has to get what is committed. Its next call meets the fault again.
+      if (envelopes.length + parked.length === 0) await round(number)
+      else if (
+        !(await round(number).then(
+          () => true,
+          () => false,
+        ))
+      )
+        break
+    const batch: LeaseBatch = {
+      ...(nextDueInMs !== undefined && { nextDueInMs }),
+      ...last.limited,
+      ...{ envelopes, more: last.hasMore, parked: parked.length },
+      ...(parked.length > 0 && { parkedMessages: parked }),
+      ...(envelopes.length > 0 && { guard: session.guard }),
+    }
+    turns.record(request, batch)
+    return { batch, suspectsWaiting: last.hasSuspects }
+  }
+
+  return { lease, rewind }
+}
+
+async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms): Promise<LeasedEnvelope[]> {
+  if (rows.length === 0) return []
+  const found =
+    await unit.read(`SELECT created_at, metadata, body FROM ${unit.t.message} FORCE INDEX (PRIMARY)
+    WHERE ${isAmong('id', rows, ({ id }) => binary(id))}`)
+  const messages = new Map(found.map(messageOf).map((message) => [message.id, message]))
+  return rows.flatMap(({ id, seq, generation, attempts, firstFailureAt, job }) => {
+    const message = messages.get(id)
+    // Only a deletion by hand leaves a queue row without its message. Its leases expire until it is a dead letter.
+    if (message === undefined) return []
+    return {
+      lease: { id, sequence: String(seq), owner: terms.request.owner, generation: String(generation) },
+      ...{ message, attempt: attempts, suspect: terms.takesSuspect },
+      ...(firstFailureAt !== null && { firstFailureAt: dateOf(firstFailureAt) }),
+      ...(job.aborted !== undefined && { abortedRuns: job.aborted }),
+    }
+  })
+}

@@ -1,0 +1,173 @@
+/*
+ * The first step of a lease call: one statement, without a transaction and without locks. It reads the front of each
+ * line of the group, and whatever else needs attention. The call of an idle worker ends here.
+ */
+import type { Priority } from '@litebus/core'
+import { claimantOf, defaultGroup, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
+import type { Context } from '../database/context.ts'
+import { Line } from '../schema/tables.ts'
+import { isSessionDead } from '../signal/owner-session.ts'
+import { allOf, isAmong, literal, now, unionOf } from '../sql/literals.ts'
+import { integer, integerOrNull, nameOrNull } from '../sql/rows.ts'
+import { looseEnds, type LooseEnd } from './tidy.ts'
+
+/** A row that was due when it was read. */
+export interface Candidate {
+  readonly seq: number
+  readonly lane: string | null
+  readonly line: number
+}
+
+/** What one look has found. */
+export interface Sight {
+  /** In the order in which they should be leased. */
+  readonly candidates: readonly Candidate[]
+  /** Whether a line has further rows. */
+  readonly hasMore: boolean
+  readonly looseEnds: readonly LooseEnd[]
+  readonly nextDueInMs: number | undefined
+}
+
+/** Reads up to `count` rows of each line. `order` says which priority goes first. */
+export type Look = (request: LeaseRequest, count: number, order: readonly Priority[]) => Promise<Sight>
+
+/**
+ * Where the scans of one processor begin. Reading a line from its start is slow behind index entries that an old snapshot
+ * keeps from being purged, and behind rows that the processor's filter excludes. While that is so, scans begin shortly
+ * before the first candidate of the last scan. Once a second, a sweep reads from the start, and finds the rows that were
+ * committed late.
+ */
+interface Position {
+  readonly from: number
+  readonly sweepAt: number
+  /** How long the last scans from the start have taken. The shortest counts, since one slow scan may be chance. */
+  readonly durationsMs: readonly number[]
+}
+
+const sweepEveryMs = 1000
+const slowMs = 8
+/** How far before the first candidate the next scan begins, in microseconds. */
+const overlap = 1_000_000
+const maxPositions = 1000
+
+/** In the column `line` of the answer, these mark the row with the time, and a lease whose owner has died. */
+const [clockRow, orphanRow] = [-1, -2]
+
+export function createLook({ database, t, axis }: Context): {
+  readonly look: Look
+  readonly rewind: () => void
+} {
+  const positions = new Map<string, Position>()
+  const columns = `SELECT seq, lane, line, place, priority FROM ${t.queue} q FORCE INDEX (line)`
+
+  function queriesOf(
+    request: LeaseRequest,
+    count: number,
+    from: number,
+    isSweep: boolean,
+  ): readonly string[] {
+    const { group = defaultGroup, onKeyDeadLetter = 'block' } = request
+    const inLine = (line: number): string => `line = ${literal(line)} AND grp = ${literal(group)}`
+    const filter = filterOf(request)
+    const front = (line: number, least: number): string =>
+      `${columns} WHERE ${inLine(line)} AND place BETWEEN ${literal(least)} AND ${now} AND ${filter}
+      ORDER BY place, seq LIMIT ${literal(count)}`
+    return [
+      ...[Line.high, Line.normal, Line.low].map((line) => front(line, from)),
+      ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
+      // The time, and in the column `priority` how long it is until the next row is due.
+      `SELECT 0, NULL, ${literal(clockRow)}, ${now}, (SELECT place - ${now} FROM ${t.queue} FORCE INDEX (line)
+        WHERE ${inLine(Line.normal)} AND place > ${now} ORDER BY place LIMIT 1)`,
+      `${columns} WHERE ${inLine(Line.leased)} AND place <= ${now}
+        AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = q.seq), 0) <= ${now} LIMIT 1000`,
+      `${columns} WHERE ${looseEnds} LIMIT 1000`,
+      // The session is in the column `place`.
+      ...(isSweep
+        ? [
+            `SELECT seq, NULL, ${literal(orphanRow)}, session, 0 FROM ${t.queue} q FORCE INDEX (line)
+            WHERE ${inLine(Line.leased)} AND session IS NOT NULL AND ${isSessionDead(t, 'q.session')} LIMIT 1000`,
+          ]
+        : []),
+    ]
+  }
+
+  const look: Look = async (request, count, order) => {
+    const claimant = claimantOf('', request) + String(request.paused)
+    const position = positions.get(claimant) ?? { from: 0, sweepAt: 0, durationsMs: [0] }
+    const started = performance.now()
+    const isSweep = started >= position.sweepAt
+    const from = isSweep || Math.min(...position.durationsMs) < slowMs ? 0 : position.from
+    const answer = await database.read(
+      `lease from the ${axis}`,
+      unionOf(queriesOf(request, count, from, isSweep)),
+    )
+    const rows = answer.map((row) => ({
+      ...{ seq: integer(row.seq), lane: nameOrNull(row.lane), line: integer(row.line) },
+      ...{ place: integer(row.place), priority: integerOrNull(row.priority) },
+    }))
+    const { place: time = 0, priority: untilDue = null } = rows.find(({ line }) => line === clockRow) ?? {}
+    const ranks: readonly (number | null)[] = order.map((priority) => Line[priority])
+    const candidates = rows
+      .filter(({ line }) => line >= Line.high && line <= Line.blocked)
+      .sort(
+        (a, b) => ranks.indexOf(a.priority) - ranks.indexOf(b.priority) || a.place - b.place || a.seq - b.seq,
+      )
+    if (positions.size >= maxPositions) positions.clear()
+    positions.set(claimant, {
+      from: Math.max(0, candidates.reduce((least, { place }) => Math.min(least, place), time) - overlap),
+      sweepAt: isSweep ? started + sweepEveryMs : position.sweepAt,
+      durationsMs:
+        from > 0 ? position.durationsMs : [...position.durationsMs, performance.now() - started].slice(-8),
+    })
+    return {
+      ...upToFirstCut(candidates, count),
+      looseEnds: rows
+        .filter(({ line }) => line >= Line.leased || line === orphanRow)
+        .map(({ seq, line, place }) => ({ seq, deadSession: line === orphanRow ? place : undefined })),
+      nextDueInMs: untilDue === null ? undefined : Math.ceil(untilDue / 1000),
+    }
+  }
+  return {
+    look,
+    rewind() {
+      positions.clear()
+    },
+  }
+}
+
+/**
+ * If a line has more rows than were read, those may belong before the later candidates of other lines. So the list ends
+ * with the last row that was read of that line. Rows in `lost` stay, since suspects have to be noticed in a backlog too.
+ */
+function upToFirstCut(
+  candidates: readonly Candidate[],
+  count: number,
+): Pick<Sight, 'candidates' | 'hasMore'> {
+  const counts = new Map<number, number>()
+  const cut = candidates.findIndex(
+    ({ line }) => counts.set(line, (counts.get(line) ?? 0) + 1).get(line) === count,
+  )
+  if (cut === -1) return { candidates, hasMore: false }
+  return {
+    candidates: candidates.filter(({ line }, index) => index <= cut || line === Line.lost),
+    hasMore: true,
+  }
+}
+
+/** The condition in SQL that `matchesFilter` states in TypeScript. */
+function filterOf({ tenants, contracts, handles, except, paused }: LeaseRequest): string {
+  return allOf([
+    tenants && isAmong('tenant', tenants, literal),
+    contracts && isAmong('contract', contracts, literal),
+    handles && isSelected(handles),
+    except && `NOT ${isSelected(except)}`,
+    paused && `NOT (${isAmong('contract', paused, literal)})`,
+  ])
+}
+
+function isSelected(selectors: readonly ContractSelector[]): string {
+  const each = selectors.map(({ name, versions }) =>
+    allOf([`contract = ${literal(name)}`, versions && isAmong('version', versions, literal)]),
+  )
+  return `(${[...each, 'FALSE'].join(' OR ')})`
+}

@@ -1,0 +1,55 @@
+/* `@litebus/storage-mysql/mikro-orm` */
+import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
+import { hook, invoke, memberOf } from '../transaction/hooks.ts'
+import { sendInKysely } from '../transaction/kysely-handles.ts'
+import { trackPool } from '../transaction/mysql2-gate.ts'
+import { trackCallbacks } from '../transaction/scopes.ts'
+
+/** An `EntityManager` of MikroORM. */
+export interface MikroOrmManager {
+  /** The transaction in which it is, if any. */
+  getTransactionContext(): unknown
+  /** The connection to the database. */
+  getConnection(type: 'write'): object
+  /** A manager with its own unit of work. */
+  fork(): object
+}
+
+/**
+ * A storage that takes the transactions of MikroORM 7: an `em` inside `transactional()`, or after `begin()`. Handlers and
+ * `bus.transaction` get a fork of `orm.em`, which is flushed before the commit.
+ */
+export function mikroOrmStorage<TManager extends MikroOrmManager>(
+  storage: MysqlStorage,
+  orm: { readonly em: TManager },
+): MysqlStorage<TManager> {
+  const connection = orm.em.getConnection('write')
+  // The pool exists only once MikroORM has connected, and is replaced when it reconnects.
+  const sources = poolsOf.get(connection) ?? new WeakSet()
+  poolsOf.set(connection, sources)
+  hook(connection, 'begin', async (begin, [options]) => {
+    if (memberOf(options, 'ctx') === undefined) sources.add(trackPool(await nativeClientOf(connection)))
+    return begin(options)
+  })
+  trackCallbacks(connection, 'transactional', {
+    keyOf: (context) => context as object,
+    outerOf: (_, [, options]) => memberOf(options, 'ctx'),
+  })
+  return storageFor<TManager>(storage, {
+    expected: 'the em of em.transactional(async (em) => …) of MikroORM',
+    remedy: 'pass its ORM to mikroOrmStorage(storage, orm)',
+    sources,
+    defersWrites: true,
+    keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
+    send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
+    transaction: (work) => invoke(orm.em.fork(), 'transactional', work),
+  })
+}
+
+const poolsOf = new WeakMap<object, WeakSet<object>>()
+
+async function nativeClientOf(connection: object): Promise<unknown> {
+  return await (connection as { getNativeClient(): unknown }).getNativeClient()
+}
+
+export type { MysqlStorage } from '../mysql-storage.ts'

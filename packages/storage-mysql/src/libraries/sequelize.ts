@@ -1,0 +1,46 @@
+/* `@litebus/storage-mysql/sequelize` */
+import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
+import { hook, invoke, memberOf, type Method } from '../transaction/hooks.ts'
+import { checkOut } from '../transaction/mysql2-gate.ts'
+import { trackCallbacks } from '../transaction/scopes.ts'
+
+/** A `Sequelize` object of version 6 or 7, with the dialect `mysql`. */
+export type SequelizeDatabase<TTransaction> =
+  | { startUnmanagedTransaction(): Promise<TTransaction> }
+  | { readonly startUnmanagedTransaction?: undefined; transaction(): Promise<TTransaction> }
+
+/** A storage that takes the transactions of Sequelize. Handlers and `bus.transaction` get a `Transaction` of it. */
+export function sequelizeStorage<TTransaction extends object>(
+  storage: MysqlStorage,
+  sequelize: SequelizeDatabase<TTransaction>,
+): MysqlStorage<TTransaction> {
+  const isVersion6 = memberOf(sequelize, 'pool') === undefined
+  const [lender, method] = isVersion6 ? ['connectionManager', 'getConnection'] : ['pool', 'acquire']
+  hook(memberOf(sequelize, lender), method, async (acquire, values) =>
+    checkOut(await acquire(...values), sequelize),
+  )
+  trackCallbacks(sequelize, 'transaction', {
+    keyOf: (transaction) => transaction as object,
+    outerOf(_, [options]) {
+      const outer = memberOf(options, 'transaction')
+      if (isVersion6) return outer
+      const mode =
+        memberOf(options, 'nestMode') ?? memberOf(sequelize, 'options', 'defaultTransactionNestMode')
+      if (mode !== 'savepoint') return undefined
+      return outer ?? (memberOf(sequelize, 'getCurrentClsTransaction') as Method).call(sequelize)
+    },
+  })
+  return storageFor<TTransaction>(storage, {
+    expected: 'the transaction of sequelize.transaction(async (transaction) => …) of Sequelize',
+    remedy: "pass its instance to sequelizeStorage(storage, sequelize), with the dialect 'mysql'",
+    sources: new WeakSet([sequelize]),
+    keyOf: (transaction) =>
+      typeof memberOf(transaction, 'afterCommit') === 'function' ? transaction : undefined,
+    send: (transaction, sql) =>
+      invoke(sequelize, 'query', sql, { transaction, type: 'RAW', logging: false, retry: { max: 0 } }),
+    // Version 7 would otherwise reuse a transaction that it finds in the async context.
+    transaction: (work) => invoke(sequelize, 'transaction', isVersion6 ? {} : { nestMode: 'separate' }, work),
+  })
+}
+
+export type { MysqlStorage } from '../mysql-storage.ts'

@@ -1,0 +1,140 @@
+/*
+ * The storage for MySQL and MariaDB. It uses plain tables, and keeps its rules in TypeScript.
+ *
+ * How it locks
+ *
+ * InnoDB locks index entries, and at REPEATABLE READ also the gaps between them. A queue that locks the rows it scans,
+ * or the rows next to those that senders insert, therefore deadlocks with the application. This storage follows five rules:
+ *
+ * 1. A transaction of the application runs no rule about other rows. It inserts rows, or changes an existing row by its
+ *    primary key. If that has consequences for other rows, it leaves a mark, on which the next lease call acts. For
+ *    example, a handler moves its message to the line `ended`, and a later transaction wakes the next message of its key.
+ * 2. The store's own transactions are READ COMMITTED, and do not wait. They read candidates without locks, and then
+ *    lock them by primary key with SKIP LOCKED or NOWAIT. A transaction that cannot get a lock starts again.
+ * 3. A queue row does not change while it is leased. Renewals go to its side row. So the completion in a handler's
+ *    transaction never conflicts with a renewal, however old the snapshot of that transaction is.
+ * 4. Every row ends in one method, `Unit.leave`, which does what triggers would do.
+ * 5. Every locking statement names the primary key as its index. The optimizer would otherwise scan a small table, and
+ *    lock all of it.
+ *
+ * Senders take no lock on an ordering key. The lease calls and settlements of one key exclude each other with a row of
+ * the table `mutex`, which they only try to lock. Whoever does wait takes its locks in this order: cells, idempotency keys
+ * by name, messages by id, and then queue rows. The store itself waits only for a cell or an insert, for at most a second.
+ *
+ * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/selection.ts` for the
+ * order of keys, `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
+ */
+import { ArgumentError, type MessageStore } from '@litebus/core'
+import {
+  shareAbsence,
+  type DedupStore,
+  type InstanceRegistry,
+  type ServiceClaim,
+  type ServiceProfile,
+  type SubscriptionStore,
+} from '@litebus/core/adapter'
+import { createDedupStore } from './dedup/dedup-store.ts'
+import { openServer, type Server } from './installation.ts'
+import { resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
+import type { SchemaManager } from './schema/schema-manager.ts'
+import { createInstanceRegistry } from './service/instances.ts'
+import { createServiceClaim } from './service/ownership.ts'
+import { createSubscriptionStore } from './service/subscriptions.ts'
+import { defaultPrefix, namesOf, prefixOfService } from './sql/names.ts'
+import { createStore } from './store.ts'
+import type { Library } from './transaction/library.ts'
+import { ownLibrary, type MysqlTransaction } from './transaction/own-library.ts'
+import { createTransactions, type Transactions } from './transaction/transactions.ts'
+
+/** Inbox and outbox on MySQL or MariaDB. Only this package implements it, so a later version may add members. */
+export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisposable {
+  /** Store of the inbox. */
+  readonly inbox: MessageStore<TTransaction>
+  /** Store of the outbox. */
+  readonly outbox: MessageStore<TTransaction>
+  /** Deduplication for consumers without an inbox. */
+  readonly dedup: DedupStore<TTransaction>
+  /** The buses that use these tables. */
+  readonly instances: InstanceRegistry
+  /** The contracts that each handler group gets. */
+  readonly subscriptions: SubscriptionStore
+  /** Installs and migrates the tables, and returns the SQL of their migrations for review. */
+  readonly schema: SchemaManager
+  /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
+  transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
+  /** Runs `work` in a savepoint of a transaction that the storage has opened. For any other, it returns undefined. */
+  savepoint<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
+  /**
+   * Returns the storage of a named service, on the same connections. A bus calls this method. Without an explicit
+   * `tablePrefix`, its tables have the prefix `litebus_<service>_`.
+   */
+  forService(profile: ServiceProfile): MysqlStorage<TTransaction> & { readonly claim: ServiceClaim }
+  /** Closes the connections that the storage has opened. It never closes a pool of the application. Idempotent. */
+  close(): Promise<void>
+}
+
+/** The member by which the storage of a library finds what `mysqlStorage` has opened. */
+const opened = Symbol.for('@litebus/storage-mysql/server')
+
+/**
+ * Builds the storage on MySQL 8.0 or later, or MariaDB 10.11 or later. Connects when it is first used. Its transactions
+ * are those of `bus.transaction` and of handlers. To send in the transactions of your own pool or ORM, pass the result to
+ * the function for that library, such as `drizzleStorage` from `@litebus/storage-mysql/drizzle`.
+ *
+ * @throws OptionsError that names every fault of the options.
+ *
+ * @example
+ * ```ts
+ * import { mysqlStorage } from '@litebus/storage-mysql'
+ *
+ * const storage = mysqlStorage({ connection: process.env.MYSQL_URL })
+ * ```
+ */
+export function mysqlStorage(options: MysqlStorageOptions): MysqlStorage {
+  const server = openServer(resolveMysqlOptions(options))
+  const library = ownLibrary(server.connections, server.options.statementTimeoutMs)
+  return storageOf(server, createTransactions(library, server.connections))
+}
+
+/** Returns a storage on the same tables and connections that takes the transactions of a library. */
+export function storageFor<TTransaction extends object>(
+  storage: MysqlStorage,
+  library: Library<TTransaction>,
+): MysqlStorage<TTransaction> {
+  const { [opened]: server } = Object(storage) as { readonly [opened]?: Server }
+  if (server === undefined)
+    throw new ArgumentError(
+      'expected the result of mysqlStorage({ connection }) as the first argument, found another value',
+    )
+  return storageOf(server, createTransactions(library, server.connections))
+}
+
+function storageOf<TTransaction>(
+  server: Server,
+  transactions: Transactions<TTransaction>,
+  prefix = server.options.tablePrefix ?? defaultPrefix,
+): MysqlStorage<TTransaction> {
+  const { options, database } = server
+  const installation = server.installation(prefix)
+  const inbox = createStore('inbox', { server, installation, transactions })
+  const outbox = createStore('outbox', { server, installation, transactions })
+  const dedup = createDedupStore(installation.inbox, transactions, () => inbox.probe())
+  const schema = installation.schema.manager
+  shareAbsence(server, [inbox, outbox, dedup, schema])
+  const storage: MysqlStorage<TTransaction> = {
+    ...{ inbox, outbox, dedup, schema },
+    instances: createInstanceRegistry(installation.inbox),
+    subscriptions: createSubscriptionStore(installation.inbox),
+    transaction: transactions.transaction,
+    savepoint: transactions.savepoint,
+    forService({ service }) {
+      const ownPrefix = options.tablePrefix ?? prefixOfService(service)
+      const unnamed = options.tablePrefix === undefined ? namesOf(options.schema, defaultPrefix) : undefined
+      const claim = createServiceClaim(service, { ...server.installation(ownPrefix), database, unnamed })
+      return { ...storageOf(server, transactions, ownPrefix), claim }
+    },
+    close: () => server.close(),
+    [Symbol.asyncDispose]: () => server.close(),
+  }
+  return Object.assign(storage, { [opened]: server })
+}

@@ -1,0 +1,51 @@
+import type { PoolOptions } from 'mysql2'
+import { ConnectionStringFault, parseConnectionString } from './connection-string.ts'
+
+/** The options of a `mysql2` pool. Those that are given beside `uri` override its settings. */
+export interface MysqlConnectionOptions extends Omit<PoolOptions, 'password' | 'uri'> {
+  /** A connection string. */
+  readonly uri?: string | undefined
+  /** The password, or a function that is called for each login, such as one that returns an access token. */
+  readonly password?: string | (() => string | Promise<string>) | undefined
+}
+
+/** A connection string, or the options of a `mysql2` pool. */
+export type MysqlConnection = string | MysqlConnectionOptions
+
+/** How to log in. */
+export interface ConnectionConfig {
+  readonly options: Omit<PoolOptions, 'password'>
+  readonly password: MysqlConnectionOptions['password']
+  /** Whether a server without TLS is accepted, although `options` asks for TLS. */
+  readonly isTlsOptional: boolean
+  /** The names of the settings in the connection string that have no effect. */
+  readonly ignored: readonly string[]
+}
+
+const expected =
+  "expected connection to be a string such as 'mysql://app:secret@db.example/shop', or the options of mysql2"
+
+/** Reads the option `connection`. Returns the fault as a sentence if it cannot be used. */
+export function connectionConfigOf(given: unknown): ConnectionConfig | string {
+  if (given === undefined || given === '') return `${expected}, found none: check the environment variable`
+  if (typeof given === 'string') return connectionConfigOf({ uri: given })
+  if (given instanceof URL) return connectionConfigOf(given.href)
+  if (typeof given !== 'object' || given === null)
+    return `${expected}, found ${given === null ? 'null' : typeof given}`
+  if ('query' in given)
+    return `${expected}, found a pool or a connection: pass its settings here, and the pool to mysql2Storage`
+  const { uri, ...explicit } = given as MysqlConnectionOptions
+  try {
+    const parsed = uri === undefined ? undefined : parseConnectionString(uri)
+    const present = Object.entries(explicit).filter(([, value]) => value !== undefined)
+    const { password, ...options }: Omit<MysqlConnectionOptions, 'uri'> = {
+      ...parsed?.options,
+      ...Object.fromEntries(present),
+    }
+    const isTlsOptional = parsed?.isTlsOptional === true && explicit.ssl === undefined
+    return { options, password, isTlsOptional, ignored: parsed?.ignored ?? [] }
+  } catch (error) {
+    if (error instanceof ConnectionStringFault) return `${expected}, found ${error.message}`
+    throw error
+  }
+}

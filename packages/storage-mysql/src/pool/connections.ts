@@ -1,0 +1,191 @@
+/*
+ * The connections of one storage, in three pools:
+ *
+ * - `own` runs the statements of the store. No code of the application runs while one of these is in use.
+ * - `lifeline` has one connection for heartbeats, and for ending statements. It answers while `own` is used up.
+ * - `lent` has the transactions of handlers and of `bus.transaction`. It stays empty if an ORM opens those.
+ */
+import { StoreUnavailableError, systemClock } from '@litebus/core'
+import { sleep, withTimeout } from '@litebus/core/adapter'
+import { errors, ifServerSays } from '../errors/server-errors.ts'
+import { translateError } from '../errors/translate-error.ts'
+import type { ResolvedOptions } from '../options.ts'
+import type { Run } from '../sql/rows.ts'
+import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
+import { Logins } from './logins.ts'
+import { Pool } from './pool.ts'
+import { endSession, sessionOf, type Session } from './sessions.ts'
+
+/** A connection that the storage has opened. */
+export interface OwnConnection {
+  readonly driver: DriverConnection
+  readonly session: Session
+}
+
+export type OwnPool = Pool<OwnConnection>
+
+/** The time limit of a statement. */
+export interface Limit {
+  /** Completes the words "expected to". */
+  readonly doing: string
+  readonly limitMs: number
+  /** Whether the statement can commit. */
+  readonly mayCommit: boolean
+}
+
+/** The pools of one storage. */
+export interface Connections extends Readonly<Record<'own' | 'lifeline' | 'lent', OwnPool>> {
+  /** Aborts when the storage is closed. */
+  readonly closed: AbortSignal
+  /**
+   * Waits for the answer to a statement. If none comes in time, it throws, and takes the connection from the caller.
+   * The connection counts towards its pool until the statement has ended on the server.
+   */
+  within<T>(answer: Promise<T>, from: readonly [OwnPool, OwnConnection], limit: Limit): Promise<T>
+  /**
+   * Adapts a statement of the store to a session of the application. Under MariaDB's snapshot isolation, locking a row that
+   * is newer than the snapshot would roll the whole transaction back. The store's statements expect the latest row instead.
+   */
+  readonly forApplication: (sql: string) => string
+  /** Whether `within` has taken a connection from its caller. */
+  isGivenUp(connection: OwnConnection): boolean
+  /** Ends a session that is not committing. If the server cannot be asked, it does nothing. */
+  end(session: Session): Promise<void>
+  close(): Promise<void>
+}
+
+const ownSize = 5
+const lentSize = 10
+const idleMs = 10_000
+/** How long `close` waits for the connections that are in use. */
+const closeMs = 1000
+
+/** Makes the store's own connections independent of the application's driver options. */
+const ownOptions = {
+  ...{ ...plainResults, typeCast: false, queryFormat: undefined, flags: undefined },
+  ...{ multipleStatements: true, trace: false },
+}
+
+const readCommitted = 'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED'
+
+/**
+ * Makes them independent of the server's defaults. The store waits at most a second for any lock, and then starts again.
+ * With `wait_timeout`, the server ends the transaction of a process that is frozen or has vanished.
+ */
+const ownSettings = (idleLimitMs: number): string =>
+  `SET autocommit = 1, completion_type = 0, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION',
+    sql_safe_updates = 0, sql_select_limit = 18446744073709551615, innodb_lock_wait_timeout = 1, lock_wait_timeout = 1,
+    wait_timeout = ${String((3 * idleLimitMs) / 1000)} /*M! , in_predicate_conversion_threshold = 0 */`
+
+/** Only MariaDB has this setting, and only in its later versions. */
+const noSnapshotIsolation = 'innodb_snapshot_isolation = OFF'
+
+/** Runs a statement of the storage on one of its connections. Of several statements, it returns the last answer. */
+export function runOn(
+  { driver }: Pick<OwnConnection, 'driver'>,
+  ...statements: readonly string[]
+): ReturnType<Run> {
+  return query(driver, { sql: statements.join(';') }).then((result) =>
+    answerOf(statements.length > 1 ? (result as unknown[]).at(-1) : result),
+  )
+}
+
+/** Creates the pools. They connect when they are first used. */
+export function createConnections({
+  config,
+  connectTimeoutMs,
+  statementTimeoutMs,
+}: ResolvedOptions): Connections {
+  const closing = new AbortController()
+  const logins = new Logins(config, connectTimeoutMs, closing.signal)
+  const givenUp = new WeakSet<OwnConnection>()
+  let hasSnapshotIsolation = false
+
+  async function open(overrides: object, settings?: string): Promise<OwnConnection> {
+    const driver = await logins.open(overrides)
+    const run: Run = async (sql) => answerOf(await query(driver, { sql, ...asBytes }))
+    const setUp = async (): Promise<OwnConnection> => {
+      await run(readCommitted)
+      if (settings !== undefined) {
+        await run(settings)
+        hasSnapshotIsolation = await run(`SET ${noSnapshotIsolation}`).then(
+          Boolean,
+          ifServerSays([errors.unknownVariable], false),
+        )
+      }
+      return { driver, session: await sessionOf(run) }
+    }
+    return withTimeout(setUp(), { clock: systemClock, limitMs: connectTimeoutMs }).catch((error: unknown) => {
+      driver.stream.destroy()
+      throw translateError('set up a connection', error)
+    })
+  }
+  const ownPool = (size: number, idleLimitMs: number): OwnPool =>
+    new Pool({
+      size,
+      idleMs: idleLimitMs,
+      waitMs: connectTimeoutMs,
+      remedy: 'the server is slow, or another session has locked a table of LiteBus',
+      open: () => open(ownOptions, ownSettings(idleLimitMs)),
+    })
+  const own = ownPool(ownSize, idleMs)
+  // Its session shows that this process is alive, so it has to outlast a blocked event loop.
+  const lifeline = ownPool(1, 1_200_000)
+  const lent: OwnPool = new Pool({
+    size: config.options.connectionLimit || lentSize,
+    idleMs,
+    waitMs: connectTimeoutMs,
+    remedy: 'raise connectionLimit in the option connection, or shorten the transactions',
+    open: () => open({}),
+  })
+
+  /** Returns true if the session has ended, or if the server cannot be asked. */
+  async function tryToEnd(session: Session, mayCommit: boolean): Promise<boolean> {
+    const connection = await lifeline.acquire().catch(() => undefined)
+    if (connection === undefined) return true
+    const ending = endSession((sql) => runOn(connection, sql), session, mayCommit)
+    try {
+      const hasEnded = await withTimeout(ending, { clock: systemClock, limitMs: statementTimeoutMs })
+      lifeline.release(connection)
+      return hasEnded
+    } catch {
+      lifeline.discard(connection)
+      return true
+    }
+  }
+  async function giveUp(pool: OwnPool, connection: OwnConnection, mayCommit: boolean): Promise<void> {
+    givenUp.add(connection)
+    // The lifeline cannot end its own statement. None of its statements waits longer than a second for a lock.
+    while (pool !== lifeline && !(await tryToEnd(connection.session, mayCommit)))
+      await sleep(systemClock, 1000, closing.signal)
+    pool.discard(connection)
+  }
+  return {
+    own,
+    lifeline,
+    lent,
+    closed: closing.signal,
+    within: (answer, [pool, connection], { doing, limitMs, mayCommit }) =>
+      withTimeout(answer, {
+        clock: systemClock,
+        limitMs,
+        onLate() {
+          void giveUp(pool, connection, mayCommit)
+          const outcome = mayCommit
+            ? 'it is unknown whether the transaction has committed'
+            : 'nothing was written'
+          return new StoreUnavailableError(
+            `expected to ${doing} within ${String(limitMs)} ms, found no answer from MySQL; ${outcome}`,
+          )
+        },
+      }),
+    forApplication: (sql) => (hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation} FOR ${sql}` : sql),
+    isGivenUp: (connection) => givenUp.has(connection),
+    end: async (session) => void (await tryToEnd(session, false)),
+    async close() {
+      const pools = [own, lifeline, lent].map((pool) => pool.close(closeMs))
+      closing.abort(new StoreUnavailableError('expected an open storage, found it closed'))
+      await Promise.all(pools)
+    },
+  }
+}

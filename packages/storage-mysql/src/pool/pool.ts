@@ -1,0 +1,156 @@
+import { StoreUnavailableError, systemClock } from '@litebus/core'
+import { asStoreNotReached, withTimeoutOr } from '@litebus/core/adapter'
+import { isClosed, type DriverConnection } from './driver.ts'
+
+/** What a pool holds. */
+export interface Pooled {
+  readonly driver: DriverConnection
+}
+
+/** Options of a {@link Pool}. */
+export interface PoolOptions<T> {
+  /** The most connections that are open or being opened. */
+  readonly size: number
+  /** How long a connection may stay unused. */
+  readonly idleMs: number
+  /** How long a caller waits for a connection. */
+  readonly waitMs: number
+  /** What to do if callers wait in vain, for the error. */
+  readonly remedy: string
+  readonly open: () => Promise<T>
+}
+
+interface Waiter<T> {
+  readonly reserve: number
+  readonly resolve: (connection: T) => void
+  readonly reject: (error: unknown) => void
+}
+
+/**
+ * A pool of connections. The pool of `mysql2` cannot ask a function for the password, keeps no connections free for
+ * urgent work, and fails a caller whose login is refused although an open connection is about to become free.
+ */
+export class Pool<T extends Pooled> {
+  readonly #options: PoolOptions<T>
+  /** The most recently used connection is last. */
+  readonly #idle: { readonly connection: T; readonly since: number }[] = []
+  readonly #busy = new Set<T>()
+  readonly #waiters = new Set<Waiter<T>>()
+  #opening = 0
+  #failure: unknown
+  #timer: NodeJS.Timeout | undefined
+  #closing: PromiseWithResolvers<undefined> | undefined
+
+  constructor(options: PoolOptions<T>) {
+    this.#options = options
+  }
+
+  /**
+   * Takes a connection, and leaves at least `reserve` others to callers with a smaller reserve. Even so, a caller always
+   * gets a connection of a pool that is entirely unused.
+   *
+   * @throws StoreUnavailableError
+   */
+  acquire(reserve = 0): Promise<T> {
+    const { size, waitMs, remedy } = this.#options
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
+    const waiter = { reserve: Math.min(reserve, size - 1), resolve, reject }
+    this.#waiters.add(waiter)
+    this.#serve()
+    if (!this.#waiters.has(waiter)) return promise
+    const timer = setTimeout(() => {
+      const found = this.#busy.size === 0 ? 'that the server does not answer' : `all in use: ${remedy}`
+      const text = `expected a connection to MySQL within ${String(waitMs)} ms, found ${found}`
+      this.#refuse(waiter, this.#failure ?? new StoreUnavailableError(text))
+    }, waitMs)
+    return promise.finally(() => {
+      clearTimeout(timer)
+    })
+  }
+
+  /** Gives a connection back. It must not be in a transaction. */
+  release(connection: T): void {
+    if (!this.#busy.delete(connection)) return
+    // An idle connection does not keep the process alive.
+    connection.driver.stream.unref()
+    this.#idle.push({ connection, since: performance.now() })
+    this.#serve()
+  }
+
+  /** Closes a connection instead of giving it back. The server rolls its transaction back. */
+  discard(connection: T): void {
+    connection.driver.stream.destroy()
+    if (this.#busy.delete(connection)) this.#serve()
+  }
+
+  /** Refuses further callers. Connections that are still in use after `graceMs` are closed under their users. */
+  async close(graceMs: number): Promise<void> {
+    this.#closing ??= Promise.withResolvers()
+    this.#serve()
+    await withTimeoutOr(this.#closing.promise, { clock: systemClock, limitMs: graceMs }, undefined)
+    for (const connection of this.#busy) this.discard(connection)
+  }
+
+  #serve(): void {
+    this.#retireIdle()
+    if (this.#closing !== undefined) {
+      const closed = 'expected an open storage, found it closed: stop what uses the storage first'
+      for (const waiter of this.#waiters) this.#refuse(waiter, new StoreUnavailableError(closed))
+      if (this.#busy.size === 0) this.#closing.resolve(undefined)
+      return
+    }
+    // The number of waiters that may have a connection, but for which none is idle.
+    let wanted = 0
+    for (const waiter of this.#waiters) {
+      if (this.#busy.size + wanted >= this.#options.size) break
+      if (this.#busy.size + wanted >= this.#options.size - waiter.reserve) continue
+      const { connection } = this.#idle.pop() ?? {}
+      if (connection === undefined) wanted += 1
+      else {
+        this.#waiters.delete(waiter)
+        this.#busy.add(connection)
+        connection.driver.stream.ref()
+        waiter.resolve(connection)
+      }
+    }
+    while (this.#opening < wanted) void this.#open()
+  }
+
+  async #open(): Promise<void> {
+    this.#opening += 1
+    try {
+      const connection = await this.#options.open()
+      connection.driver.stream.unref()
+      this.#idle.push({ connection, since: performance.now() })
+      this.#failure = undefined
+    } catch (error) {
+      this.#failure = error
+      // While other connections are in use, callers wait for those. That is how work goes on if the server is full.
+      if (this.#busy.size === 0 && this.#opening === 1)
+        for (const waiter of this.#waiters) this.#refuse(waiter, error)
+    }
+    this.#opening -= 1
+    this.#serve()
+  }
+
+  #refuse(waiter: Waiter<T>, error: unknown): void {
+    if (this.#waiters.delete(waiter)) waiter.reject(asStoreNotReached(error))
+  }
+
+  /** It compares times instead of relying on the timer, which fires too late in a process that was frozen. */
+  #retireIdle(): void {
+    const oldest = this.#closing === undefined ? performance.now() - this.#options.idleMs : Infinity
+    for (const entry of this.#idle.splice(0)) {
+      const { driver } = entry.connection
+      if (isClosed(driver)) continue
+      if (entry.since > oldest) this.#idle.push(entry)
+      // A goodbye keeps the server from logging an aborted connection.
+      else driver.end(() => driver.stream.destroySoon())
+    }
+    if (this.#idle.length === 0) return
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined
+      this.#retireIdle()
+    }, this.#options.idleMs / 2).unref()
+  }
+}

@@ -1,0 +1,135 @@
+/*
+ * Lets other processes take over the leases of a dead one long before they expire.
+ *
+ * A process that leases has a session: a row whose `alive_until` it renews five times per `ownerTimeoutMs`. Its lifeline
+ * connection also holds a named lock. A session is dead when its row has run out and nobody holds its lock. The lock
+ * protects a process whose event loop is blocked, and the row protects one that is reconnecting. A dead session never
+ * becomes alive again, since a renewal requires the row not to have run out, or the lock to be still held.
+ *
+ * A process that gets no confirmation aborts its handlers before its row can run out, and begins a new session.
+ */
+import { randomInt } from 'node:crypto'
+import { inFreshContext, type LeaseGuard } from '@litebus/core/adapter'
+import type { Database } from '../database/database.ts'
+import { deleteFrom, isAmong, literal, micros, now } from '../sql/literals.ts'
+import type { Tables } from '../sql/names.ts'
+import { integer } from '../sql/rows.ts'
+
+/** One session of this process. */
+export interface LiveSession {
+  readonly id: number
+  readonly guard: LeaseGuard
+}
+
+/** The sessions of this process, one after another. */
+export interface OwnerSession {
+  /** Begins a session if there is none. */
+  current(): Promise<LiveSession>
+  close(): void
+}
+
+const doing = 'show that this process is alive'
+/** The timer ticks this often per timeout. Every second tick renews the session. */
+const ticksPerTimeout = 10
+/** The session is given up this many ticks after the start of its last confirmed renewal. */
+const patientTicks = 8
+
+function lockOf(id: string): string {
+  return `CONCAT('litebus:session:', ${id})`
+}
+
+/** The condition that the session with this id, an expression in SQL, is dead. */
+export function isSessionDead(t: Tables, id: string): string {
+  return `IF(COALESCE((SELECT alive_until FROM ${t.session} s WHERE s.id = ${id}), 0) < ${now}, IS_FREE_LOCK(${lockOf(id)}), 0)`
+}
+
+export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: number): OwnerSession {
+  const until = `${now} + ${literal(micros(timeoutMs))}`
+  const tickMs = timeoutMs / ticksPerTimeout
+  let current: Promise<LiveSession> | undefined
+  let stop: (() => void) | undefined
+  let isClosed = false
+
+  /** Takes the lock of a session, unless this connection has it already. */
+  const hold = (id: string): string => `DO IF(IS_FREE_LOCK(${lockOf(id)}), GET_LOCK(${lockOf(id)}, 0), 0)`
+
+  async function insert(id: string): Promise<void> {
+    await lifeline.transaction(doing, async ({ run, defer }) => {
+      const { rows } = await run(`SELECT id FROM ${t.session} o WHERE ${isSessionDead(t, 'o.id')} LIMIT 500`)
+      if (rows.length > 0)
+        defer(
+          deleteFrom(
+            t.session,
+            isAmong('id', rows, (row) => literal(integer(row.id))),
+          ),
+        )
+      defer(`INSERT INTO ${t.session} VALUES (${id}, ${until})`)
+      defer(hold(id))
+    })
+  }
+
+  /** Returns false if the session is dead. */
+  const renew = (id: string): Promise<boolean> =>
+    lifeline.transaction(doing, async ({ run, defer }) => {
+      const { rows } = await run(`SELECT 1 FROM ${t.session}
+        WHERE id = ${id} AND (alive_until > ${now} OR IS_USED_LOCK(${lockOf(id)}) = CONNECTION_ID()) FOR UPDATE`)
+      if (rows.length === 0) return false
+      defer(`UPDATE ${t.session} SET alive_until = ${until} WHERE id = ${id}`)
+      defer(hold(id))
+      return true
+    })
+
+  async function begin(): Promise<LiveSession> {
+    const id = randomInt(2 ** 47)
+    const revoked = new AbortController()
+    /** The start of the last renewal that was confirmed. */
+    let confirmed = { tick: 0, at: performance.now() }
+    await insert(literal(id))
+    let tick = 0
+    let isRenewing = false
+    const revoke = (): void => {
+      if (revoked.signal.aborted) return
+      clearInterval(timer)
+      current = undefined
+      revoked.abort()
+      // Without its lock, the session dies when its row runs out, so that no lease of it can stay behind.
+      lifeline.read(doing, `DO RELEASE_LOCK(${lockOf(literal(id))})`).catch(() => undefined)
+    }
+    const onTick = (): void => {
+      // Ticks, unlike the clock, stand still while the event loop is blocked. The lock covers that time.
+      tick += 1
+      if (tick - confirmed.tick >= patientTicks) revoke()
+      const isDue = tick - confirmed.tick >= 2 || performance.now() - confirmed.at >= 2 * tickMs
+      if (!isDue || isRenewing || revoked.signal.aborted) return
+      const started = { tick, at: performance.now() }
+      isRenewing = true
+      renew(literal(id))
+        .then((isAlive) => {
+          if (isAlive) confirmed = started
+          else revoke()
+        })
+        .catch(() => undefined)
+        .finally(() => (isRenewing = false))
+    }
+    const timer = inFreshContext(() => setInterval(onTick, tickMs).unref())
+    stop = () => {
+      clearInterval(timer)
+    }
+    if (isClosed) stop()
+    const isValid = (): boolean =>
+      !revoked.signal.aborted && performance.now() - confirmed.at < patientTicks * tickMs
+    return { id, guard: { isValid, revoked: revoked.signal } }
+  }
+
+  return {
+    current: () =>
+      (current ??= begin().catch((error: unknown) => {
+        current = undefined
+        throw error
+      })),
+    close() {
+      isClosed = true
+      stop?.()
+    },
+  }
+}

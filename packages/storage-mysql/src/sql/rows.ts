@@ -1,0 +1,54 @@
+/* The answers of the server. Every value arrives as bytes, so that no option of the application's driver can change it. */
+
+/** One value of a row. */
+export type Cell = Buffer | null | undefined
+
+/** One row, by the names of its columns. */
+export type Row = Readonly<Record<string, Cell>>
+
+/** The answer to one statement. */
+export interface Answer {
+  readonly rows: readonly Row[]
+  /** The rows that a write has changed. Depending on the session, rows that it has matched but left equal count too. */
+  readonly affected: number
+  /** The server's status flags. Drivers do not show them for every answer. */
+  readonly status: number | undefined
+}
+
+/** Runs one statement. */
+export type Run = (sql: string) => Promise<Answer>
+
+export function text(cell: Cell): string {
+  return cell?.toString() ?? ''
+}
+
+export function textOrNull(cell: Cell): string | null {
+  return cell?.toString() ?? null
+}
+
+export function integer(cell: Cell): number {
+  return Number(cell?.toString('latin1') ?? 0)
+}
+
+export function integerOrNull(cell: Cell): number | null {
+  return cell === null || cell === undefined ? null : integer(cell)
+}
+
+/** Reads a name, as `nameOf` returns it. */
+export function nameOrNull(cell: Cell): string | null {
+  return cell?.toString('hex') ?? null
+}
+
+export function uuid(cell: Cell): string {
+  return (nameOrNull(cell) ?? '').replace(/(.{8})(.{4})(.{4})(.{4})/u, '$1-$2-$3-$4-')
+}
+
+/** Reads JSON that the storage has written. `NULL` is `undefined`. */
+export function parsed(cell: Cell | string): unknown {
+  return cell === null || cell === undefined ? undefined : JSON.parse(cell.toString())
+}
+
+/** Converts a stored time. */
+export function dateOf(micros: number): Date {
+  return new Date(micros / 1000)
+}

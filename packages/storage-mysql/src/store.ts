@@ -1,0 +1,81 @@
+import { systemClock, type MessageStore } from '@litebus/core'
+import { gateSuspects, type Axis, type LeaseRequest, type SeparateLease } from '@litebus/core/adapter'
+import { createChanges } from './admin/change-messages.ts'
+import { createQueries } from './admin/query.ts'
+import { createRetention } from './admin/retention.ts'
+import { createAppender } from './append/append.ts'
+import { explainError } from './errors/server-errors.ts'
+import type { Installation, Server } from './installation.ts'
+import { createLeasing } from './lease/lease.ts'
+import { createChores } from './service/chores.ts'
+import { createCompleting } from './settle/complete.ts'
+import { createSettling } from './settle/settle.ts'
+import type { Transactions } from './transaction/transactions.ts'
+
+/** Dependencies of {@link createStore}. */
+export interface StoreParts<TTransaction> {
+  readonly server: Server
+  readonly installation: Installation
+  readonly transactions: Transactions<TTransaction>
+}
+
+/** Assembles the inbox or the outbox. */
+export function createStore<TTransaction>(
+  axis: Axis,
+  { server, installation, transactions }: StoreParts<TTransaction>,
+): MessageStore<TTransaction> {
+  const { [axis]: context, schema, signals, sessions, suspects } = installation
+  const leasing = createLeasing(context, sessions)
+  const settling = createSettling(context, leasing.rewind)
+  const lease = (request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> => {
+    signals.lower(axis, request.group)
+    return leasing.lease(request, takesSuspect)
+  }
+  const leaser = gateSuspects<TTransaction>(
+    {
+      ...settling,
+      ...createCompleting(context, transactions),
+      leaseOrdinary: (request) => lease(request, false),
+      leaseSuspect: (request) => lease(request, true),
+    },
+    { axis, gate: suspects, clock: systemClock },
+  )
+  return {
+    axis,
+    supportsEncryption: true,
+    leaseFeatures: {
+      group: true,
+      handles: true,
+      paused: true,
+      priority: true,
+      globalConcurrency: true,
+      rateLimit: true,
+    },
+    ...createAppender(context, transactions, server.givenUp[axis]),
+    ...settling,
+    ...leaser,
+    ...createQueries(context),
+    ...createChanges(context, server.logger),
+    ...createRetention(context),
+    chores: createChores(context),
+    explainError,
+    recordedBy: server.recordedBy,
+    schemaInfo: () => schema.manager.version(),
+    waitForWork: (signal, maxWaitMs, group) => signals.wait(axis, signal, maxWaitMs, group),
+    isWorkSignalDegraded: () => false,
+    async probe() {
+      try {
+        await schema.ready()
+        // A replica answers every query, so the probe has to be a write. This one changes no row.
+        await context.database.write(
+          `write to the ${axis}`,
+          `UPDATE ${context.t.queue} SET attempts = 0 WHERE seq = 0`,
+        )
+      } catch (error) {
+        // The server may have been replaced, so its settings and the schema are checked again.
+        schema.distrust()
+        throw error
+      }
+    },
+  }
+}

@@ -1,0 +1,54 @@
+import type { Session } from '../pool/sessions.ts'
+import type { Run } from '../sql/rows.ts'
+
+/** How a transaction has ended. It is `unknown` if the answer to its commit was lost, or after an implicit commit. */
+export type Outcome = 'committed' | 'rolledBack' | 'unknown'
+
+/** What a claim needs of its gate. */
+export interface ClaimedGate {
+  /** Runs a statement of the storage after the application's earlier statements and calls. */
+  queue(sql: string): Promise<void>
+  /** Closes the connection, unless it is committing. Returns whether it has. */
+  interrupt(claim: Claim, reason: Error): boolean
+  /** Rolls the transaction back if it is still open, and lets statements pass again. */
+  close(claim: Claim): void
+  /** The session of the connection. The first call asks the server with `run`. */
+  session(run: Run): Promise<Session>
+}
+
+/** One transaction in which LiteBus takes part, from its first call until its end. */
+export class Claim {
+  readonly gate: ClaimedGate
+  readonly #ended = Promise.withResolvers<Outcome>()
+  readonly outcome: Promise<Outcome> = this.#ended.promise
+  /** The value of `outcome`, as soon as the gate knows it. */
+  endedAs: Outcome | undefined
+  /** Why the transaction has ended without a commit. */
+  failure: Error | undefined
+  /** The number of rollbacks to a savepoint so far. Each may have undone a write. */
+  partialRollbacks = 0
+  /** A procedure has run, which may have committed and begun another transaction. */
+  mayHaveCommitted = false
+  /**
+   * Set if LiteBus has opened the transaction, for a handler or for `bus.transaction`. It can then commit only together
+   * with its `completion`, and no statement runs after it has failed.
+   */
+  isLent = false
+  /** Set once the work of a lent transaction has returned or thrown. From then on, a rollback is the library's own. */
+  isWorkOver = false
+  /** Runs directly before the commit of a lent transaction. If it throws, the transaction is rolled back. */
+  completion: ((run: Run) => Promise<void>) | undefined
+  /** While nested transactions run, it delays each statement until its level has the turn, or refuses it. */
+  admit: ((submit: () => Promise<void>) => Promise<void>) | undefined
+
+  constructor(gate: ClaimedGate) {
+    this.gate = gate
+  }
+
+  /** Called by the gate. */
+  end(outcome: Outcome, failure: Error | undefined): void {
+    this.endedAs = outcome === 'rolledBack' && this.mayHaveCommitted ? 'unknown' : outcome
+    this.failure = failure
+    this.#ended.resolve(this.endedAs)
+  }
+}

@@ -1,0 +1,55 @@
+/* The transactions of a storage without an ORM: they run on connections that the storage has opened itself. */
+import type { Connection } from 'mysql2/promise'
+import { isReadOnly } from '../errors/server-errors.ts'
+import { runOn, type Connections } from '../pool/connections.ts'
+import { isClosed } from '../pool/driver.ts'
+import { invoke, memberOf } from './hooks.ts'
+import type { Library, Purpose } from './library.ts'
+import { checkOut, seal } from './mysql2-gate.ts'
+
+/** A connection of `mysql2/promise` that is in a transaction. */
+export type MysqlTransaction = Connection
+
+/**
+ * How many connections each kind of transaction leaves free. Busy handlers thus cannot keep a request from its
+ * transaction, and an independent transaction inside another one does not wait for its own parent.
+ */
+const reserves: Readonly<Record<Purpose, number>> = { handler: 2, request: 1, nested: 0 }
+
+export function ownLibrary(connections: Connections, limitMs: number): Library<MysqlTransaction> {
+  const pool = connections.lent
+  return {
+    expected: 'the transaction of bus.transaction or of a handler',
+    remedy:
+      'hand your pool or ORM to the storage, as in mysql2Storage(mysqlStorage({ connection }), pool) from @litebus/storage-mysql/mysql2',
+    sources: new WeakSet([pool]),
+    keyOf: (handle) => (memberOf(handle, 'connection', 'addCommand') === undefined ? undefined : handle),
+    send: (handle, sql) => invoke(handle, 'query', sql),
+    async transaction(work, purpose) {
+      const connection = await pool.acquire(reserves[purpose])
+      const handle = checkOut(connection.driver, pool).promise() as MysqlTransaction
+      const send = (sql: string, doing: string): Promise<unknown> =>
+        connections.within(runOn(connection, sql), [pool, connection], {
+          doing: `${doing} a transaction`,
+          limitMs,
+          mayCommit: doing === 'commit',
+        })
+      let isClean = true
+      try {
+        await send('BEGIN', 'begin')
+        await work(handle)
+        await send('COMMIT AND NO CHAIN', 'commit')
+      } catch (error) {
+        isClean =
+          !connections.isGivenUp(connection) &&
+          !isReadOnly(error) &&
+          (await send('ROLLBACK AND NO CHAIN', 'roll back').then(Boolean, () => false))
+        throw error
+      } finally {
+        seal(handle)
+        if (isClean && !isClosed(connection.driver)) pool.release(connection)
+        else if (!connections.isGivenUp(connection)) pool.discard(connection)
+      }
+    },
+  }
+}

@@ -1,0 +1,112 @@
+/*
+ * A gate sees connections, but not for which piece of work a call is meant. A scope is the callback of one transaction
+ * or savepoint of a library. A call is refused in two cases:
+ *
+ * - Its scope has ended. For example, one branch of a `Promise.all` in a savepoint fails, and another sends afterwards.
+ *   Without the scope, that message would join the outer transaction, although the rows of its branch were rolled back.
+ * - A savepoint of other work is open. A rollback to that savepoint would undo the call without its caller's knowledge.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { InvalidOperationError } from '@litebus/core'
+import { hook, memberOf, type Method } from './hooks.ts'
+
+interface Scope {
+  readonly parent: Scope | undefined
+  /** Whether the library runs the savepoints of one parent one after another. */
+  readonly isSerial: boolean
+  isOver: boolean
+  openSavepoints: number
+  /** Settles when the library has sent the tickets of this scope. */
+  tickets?: Promise<unknown>
+}
+
+/** By a handle, or by an object that stands for it and can also be read through a proxy. */
+const scopes = new WeakMap<object, Scope>()
+
+/** The savepoints in whose callbacks the current code was started, the innermost last. */
+const entered = new AsyncLocalStorage<readonly Scope[]>()
+
+function isWithin(scope: Scope | undefined, outer: Scope): boolean {
+  return scope !== undefined && (scope === outer || isWithin(scope.parent, outer))
+}
+
+/** Inside the callback of a savepoint, an outer handle stands for that savepoint. TypeORM has no other handle. */
+function scopeOf(key: object): Scope {
+  const own = scopes.get(key) ?? { parent: undefined, isSerial: false, isOver: false, openSavepoints: 0 }
+  scopes.set(key, own)
+  return entered.getStore()?.findLast((scope) => isWithin(scope, own)) ?? own
+}
+
+/** Sends a ticket, or throws if its scope refuses it. */
+export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseLike<unknown> {
+  const own = scopeOf(key)
+  let inner: Scope | undefined
+  for (let scope: Scope | undefined = own; scope !== undefined; [inner, scope] = [scope, scope.parent]) {
+    if (scope.isOver)
+      throw new InvalidOperationError('the callback of the transaction or savepoint has ended')
+    const allowed = inner === undefined ? 0 : inner.isSerial ? Infinity : 1
+    if (scope.openSavepoints > allowed)
+      throw new InvalidOperationError(
+        'a savepoint of other work is open: await nested transactions one at a time',
+      )
+  }
+  const sent = send()
+  // Prisma and Sequelize defer statements, so the end of the callback has to wait for this one.
+  own.tickets = Promise.allSettled([own.tickets, sent]).then(Boolean)
+  return sent
+}
+
+/** How a library begins transactions and savepoints with a callback. */
+export interface Beginning {
+  /** The key of the handle that a callback gets. */
+  keyOf(handle: unknown): object
+  /** The key of the outer handle, if this call of the method opens a savepoint. */
+  outerOf(receiver: object, values: readonly unknown[]): unknown
+  /**
+   * Set if the library accepts statements after the whole transaction has ended. Otherwise the scope of a transaction
+   * stays open, so that the library's hooks can still send before the commit.
+   */
+  readonly endsWithCallback?: boolean
+  /** Set if the library runs the savepoints of one transaction one after another. */
+  readonly isSerial?: boolean
+  onHandle?(handle: unknown): void
+}
+
+/** Gives a scope to each callback that a method runs in a transaction or savepoint. */
+export function trackCallbacks(target: unknown, name: string, how: Beginning): void {
+  hook(target, name, (original, values, receiver) => {
+    const at = values.findIndex((value) => typeof value === 'function')
+    if (at === -1) return original(...values)
+    const work = values[at] as Method
+    const outer = how.outerOf(receiver, values)
+    const parent = outer === undefined || outer === null ? undefined : scopeOf(outer)
+    const scope: Scope = { parent, isSerial: how.isSerial === true, isOver: false, openSavepoints: 0 }
+    const around = entered.getStore() ?? []
+    const end = (): void => {
+      scope.isOver = parent !== undefined || how.endsWithCallback === true
+    }
+    function callback(this: unknown, handle: unknown): unknown {
+      const key = how.keyOf(handle)
+      if (!scopes.has(key)) scopes.set(key, scope)
+      how.onHandle?.(handle)
+      const start = (): unknown => work.call(this, handle)
+      const result = parent === undefined ? start() : entered.run([...around, scope], start)
+      // A callback of Knex that returns no promise ends its transaction by hand.
+      if (typeof memberOf(result, 'then') !== 'function') return result
+      return Promise.resolve(result).finally(() => {
+        end()
+        return scope.tickets
+      })
+    }
+    const outcome = original(...values.with(at, callback)) as PromiseLike<unknown>
+    if (parent !== undefined) parent.openSavepoints += 1
+    const close = (): void => {
+      end()
+      if (parent !== undefined) parent.openSavepoints -= 1
+    }
+    if (outcome instanceof Promise) return outcome.finally(close)
+    // Knex returns an object that also emits events, which a derived promise would not.
+    outcome.then(close, close)
+    return outcome
+  })
+}

@@ -1,0 +1,71 @@
+import { afterAll, beforeAll, describe, it } from '@jest/globals'
+import {
+  busStorageConformance,
+  dedupConformance,
+  registerSuite,
+  storeConformance,
+  type BusStorageCapabilities,
+  type Scope,
+  type StoreCapabilities,
+} from '@litebus/conformance'
+import type { MysqlService, TestDatabase } from '../../../integration-tests/support/services/services.ts'
+import { openFixture } from './mysql-fixture.ts'
+
+const ofStore: StoreCapabilities = {
+  ...{
+    callersTransactions: true,
+    separateClock: true,
+    earlyTakeover: true,
+    unblockedAge: true,
+    byteLimit: true,
+  },
+  ...{
+    groups: true,
+    groupLimits: true,
+    priority: true,
+    handles: true,
+    oldestFirst: true,
+    batchCompletion: true,
+  },
+}
+
+const ofBus: BusStorageCapabilities = {
+  ...{
+    callersTransactions: true,
+    transaction: true,
+    savepoint: true,
+    completeIn: true,
+    ownsTransaction: true,
+  },
+  ...{
+    batchCompletion: true,
+    forward: true,
+    groupRetention: true,
+    chores: true,
+    forService: true,
+    instances: true,
+  },
+  ...{ subscriptions: true, lineages: true, streamNotes: true },
+}
+
+/** Registers the suites of the conformance kit for one server. */
+export function registerKit(server: MysqlService): void {
+  let database: TestDatabase
+  beforeAll(async () => {
+    database = await server.migratedDatabase()
+  })
+  afterAll(() => database[Symbol.asyncDispose]())
+  const open = (scope: Scope) => openFixture(database.url, scope)
+  const openDedup = async (scope: Scope) => {
+    const fixture = await open(scope)
+    const another = async () => (await fixture.another()).dedup
+    return { ...fixture, store: fixture.storage.dedup, another, skewed: another }
+  }
+  const options = process.env.LITEBUS_LONG === '1' ? { checkerMs: 600_000, raceRows: 20_000 } : {}
+  for (const suite of [
+    storeConformance({ adapter: 'mysql', capabilities: ofStore, open }, options),
+    busStorageConformance({ adapter: 'mysql', capabilities: ofBus, open }),
+    dedupConformance({ adapter: 'mysql', capabilities: ofStore, open: openDedup }),
+  ])
+    registerSuite(suite, { describe, it })
+}
