@@ -269,10 +269,47 @@ export {
   burstOf,
   hasGroupLimit,
   limitedBatch,
+  limitOfTenant,
+  nextTokenInMs,
   matchesFilter,
   maxPerKeyOf,
   type Allowance,
 } from './store-kit/stores/lease-request.ts'
+export { freeId, idSeries } from './store-kit/jobs/id-series.ts'
+export {
+  blocksNoKey,
+  failureContractOf,
+  lacksSagaKey,
+  reactionsTo,
+  reportTo,
+  type CausedMessage,
+  type FailedRow,
+  type JobEnd,
+  type SagaJob,
+} from './store-kit/jobs/job-messages.ts'
+export {
+  openedJobOf,
+  reopenedStep,
+  resetsAttempts,
+  stoppingRestMs,
+  wakeDelayMs,
+  withOpening,
+  type WakeFacts,
+  type WorkflowRecord,
+} from './store-kit/jobs/workflow-rules.ts'
+export {
+  isOutdatedCall,
+  isPastDeadline,
+  isUniqueJob,
+  joinedTimer,
+  withTimes,
+  type RecordedCall,
+  type TimerTimes,
+} from './store-kit/jobs/timer-rules.ts'
+export { appendTimers, type FiringInbox } from './store-kit/stores/append-timers.ts'
+export { timerLimits } from './store-kit/stores/timer-limits.ts'
+export { keyOwnerOf } from './api/messages/saga-requests.ts'
+export { keyIdOf } from './engine-kit/encryption/envelope.ts'
 export { PriorityTurns } from './store-kit/stores/priority-turns.ts'
 export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-transactions.ts'
 export { cancelledByOperator } from './store-kit/stores/work-rules.ts'

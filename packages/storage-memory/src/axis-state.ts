@@ -1,13 +1,11 @@
 import type { Failure, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { failureHistoryLength, timerOrderingKey } from '@litebus/core/adapter'
-import { defaultGroup, isAbortedStep } from '@litebus/core/internal'
+import { blocksNoKey, failureHistoryLength, reopenedStep } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'
 import { History } from './history.ts'
-
-const untried = { hasFailures: undefined, value: undefined, attempts: undefined, failureCode: undefined }
 
 /** Separates events within one millisecond. */
 export const tickMs = 0.001
@@ -134,8 +132,7 @@ export class AxisState {
     row.leftAt = this.instant(now)
     if (row.isSetAside !== true) this.history.countsAt(now, row.message.group).deadLettered += 1
     if (blocksKey(row)) this.laneOf(row)?.letters.add(row)
-    const { contractName, topic, orderingKey } = row.message
-    if (topic !== undefined && orderingKey === timerOrderingKey(contractName, topic)) this.skip(row)
+    if (blocksNoKey({ ...row, failure: row.failures.at(-1) })) this.skip(row)
     this.onDeadLetter?.(row, now)
   }
 
@@ -169,9 +166,7 @@ export class AxisState {
     this.history.keep(row)
     row.isSetAside = false
     row.skipsCleanup = undefined
-    for (const [name, step] of row.steps ?? [])
-      if (step.hasFailures && !isAbortedStep(step))
-        row.steps?.set(name, { ...step, endedAt: undefined, ...(step.kind === 'step' && untried) })
+    for (const [name, step] of row.steps ?? []) row.steps?.set(name, reopenedStep(step) ?? step)
     this.unblock(row)
   }
 

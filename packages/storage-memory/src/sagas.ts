@@ -1,28 +1,20 @@
 import type { Clock } from '@litebus/core'
 import {
-  definedOptions,
+  freeId,
+  lacksSagaKey,
+  reportTo,
   type Erasure,
   type KeyUse,
-  type NewMessage,
+  type SagaJob,
   type SagaKey,
   type SagaRecord,
   type SagaStore,
 } from '@litebus/core/adapter'
-import {
-  cancelledByOperator,
-  erasedSaga,
-  erases,
-  failureBody,
-  keyIdOf,
-  sagaPrefix,
-  type ErasureKind,
-  type JobReport,
-} from '@litebus/core/internal'
+import { erasedSaga, erases, keyIdOf, type ErasureKind } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
 import { inRange } from './list-range.ts'
-import { freeId } from './free-id.ts'
 import { tenantOf, type Row } from './row.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
@@ -54,9 +46,7 @@ const keysOf = ({ body, progress }: SagaRecord): (string | undefined)[] =>
 
 /** Whether a row lacks its business key, and was due when `own` was stored or has been tried. */
 const isUnkeyed = ({ message, dueAt, attempts, wasReleased = false }: Row, own: Row): boolean =>
-  message.hasSagaKey !== true &&
-  !message.contractName.startsWith(sagaPrefix) &&
-  (dueAt <= own.createdAt || attempts > 0 || wasReleased)
+  lacksSagaKey(message) && (dueAt <= own.createdAt || attempts > 0 || wasReleased)
 
 /** Builds the saga instances of an inbox. */
 export function createMemorySagas(
@@ -69,7 +59,7 @@ export function createMemorySagas(
     readonly record: SagaRecord
     readonly endedAt: number | undefined
   }>()
-  const jobs = new TransactionalMap<SagaKey & Pick<JobReport, 'instanceId' | 'messageId'>>()
+  const jobs = new TransactionalMap<SagaJob>()
   const locked = async <T>(
     key: SagaKey,
     handle: MemoryTransaction,
@@ -250,31 +240,13 @@ export function createMemorySagas(
         return
       }
       if (place === 'dead') state.skip(row)
-      const { saga, key, tenantId, ...ids } = job
-      const { contractName, contractVersion, correlationId, sagaRequests, trace, headers, body } = message
       const result = place === 'done' && isCancelled !== true ? (row.result ?? '') : undefined
-      const failure =
-        last === undefined || last.code === cancelledByOperator.code
-          ? undefined
-          : { category: last.category, code: last.code, ...(last.text !== undefined && { text: last.text }) }
-      const report = definedOptions<NewMessage>({
-        ...{ contractVersion, tenantId, correlationId, sagaRequests, trace, headers },
-        id: freeId(state.byId, `job ${ids.messageId}`),
-        contractName: `${sagaPrefix}${saga}:${contractName}`,
-        body: failureBody(
-          {
-            ...ids,
-            orderingKey: message.orderingKey,
-            result,
-            resultVersion: row.resultVersion,
-            failure,
-          } satisfies JobReport,
-          body,
-        ),
-        group: saga,
-        orderingKey: key,
-        causationId: ids.messageId,
+      const { cause, message: caused } = reportTo(job, message, {
+        result,
+        resultVersion: row.resultVersion,
+        failure: last,
       })
+      const report = { ...caused, id: freeId(state.byId, cause) }
       const transaction = transactions.begin()
       append({ state, transactions, transaction, now, maxPendingRows: Infinity }, [report])
       transaction.commit()

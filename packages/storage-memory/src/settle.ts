@@ -1,6 +1,7 @@
 import {
   boundedDelayMs,
   failureCode,
+  stoppingRestMs,
   type Lease,
   type RefundedRun,
   type RenewResult,
@@ -10,9 +11,6 @@ import {
 import { runTimeOf } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { stepsOf, type Row } from './row.ts'
-
-/** A stopping row that waits for its children stays out of the line. Their ends wake it. */
-const stoppingRestMs = 86_400_000
 
 /** The row of a lease, when owner and generation still match. */
 export function fenced(state: AxisState, lease: Lease): Row | undefined {

@@ -1,4 +1,5 @@
 import {
+  resetsAttempts,
   untilAborted,
   type Lease,
   type SettleResult,
@@ -23,7 +24,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       if (!isCommitted) return
       const isNew = former === undefined
       if (step.writer === 'workflow') row.workflow ??= { terms: {} }
-      if (step.endedAt === undefined ? isNew && step.kind !== 'step' : row.workflow !== undefined)
+      if (resetsAttempts(step, { isNew, isWorkflow: row.workflow !== undefined }))
         Object.assign(row, { attempts: 1, losses: 0 })
       if (isNew) watchChildren(state, row, step.children ?? [])
       // The run may not have seen the cancellation yet.

@@ -1,7 +1,13 @@
 import type { CancelOutcome, Clock } from '@litebus/core'
-import type { NewMessage, TimerSeries } from '@litebus/core/adapter'
+import {
+  freeId,
+  isPastDeadline,
+  joinedTimer,
+  withTimes,
+  type NewMessage,
+  type TimerSeries,
+} from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
-import { freeId } from './free-id.ts'
 import type { OpenTransaction } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
 
@@ -68,26 +74,12 @@ export interface TimerTable {
   readonly isQueued: (id: string) => boolean
 }
 
-/** Applies the deadline of a timer, and the times that it inherits from the waiting one that it replaces. */
-function withTimes(next: Timer, old: Timer | undefined): Timer {
-  if (old?.series !== undefined && old.series.recurrence === next.series?.recurrence)
-    return { ...next, at: old.at, series: { ...next.series, tickAt: old.series.tickAt } }
-  if (next.deadline === undefined) return next
-  const deadline = Math.min(next.deadline, old?.deadline ?? Infinity)
-  return { ...next, deadline, at: Math.min(next.at, deadline) }
-}
-
 /** Creates an empty table. */
 export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
   const timers = new TransactionalMap<Timer>()
   const firings = new TransactionalMap<Firing>()
   const reservedIds = new TransactionalMap<{ readonly at: number }>()
   const isQueued = (id: string): boolean => state.byId.get(id)?.place === 'queue'
-  const isPastDeadline = (old: Timer | undefined, next: Timer): boolean =>
-    next.deadline !== undefined &&
-    next.isUnique !== true &&
-    old?.message === undefined &&
-    (old?.deadline ?? Infinity) <= clock.now()
 
   const withdraw = (timer: Timer | undefined, transaction: OpenTransaction): CancelOutcome => {
     if (timer === undefined) return 'notFound'
@@ -103,8 +95,7 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
     if (next.isUnique !== true || old?.isUnique !== true) return undefined
     const { message, firingId = '' } = old
     if (message !== undefined) {
-      const at = next.deadline === undefined ? Math.min(old.at, next.at) : next.at
-      timers.write(name, withTimes({ ...next, at, message }, old), transaction)
+      timers.write(name, joinedTimer(next, old), transaction)
       return message.id
     }
     const firing = firings.latest(firingId)
@@ -121,7 +112,7 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
     const old = timers.latest(name)
     let found: CancelOutcome = 'notFound'
     // After its deadline, a message keeps its place in the inbox, unless an earlier one still waits there.
-    if (!isPastDeadline(old, next)) found = withdraw(old, transaction)
+    if (!isPastDeadline(old, next, clock.now())) found = withdraw(old, transaction)
     else if (hasEarlierFiring(name, old)) withdraw(old, transaction)
     timers.write(
       name,
@@ -166,7 +157,8 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
       const old = transaction.turns.has(name) ? timers.latest(name) : timers.committed.get(name)
       if (old?.message !== undefined) return { ...old, id: old.message.id }
       const firing = firings.committed.get(old?.firingId ?? '')
-      if (old === undefined || firing === undefined || isPastDeadline(old, next)) return undefined
+      if (old === undefined || firing === undefined || isPastDeadline(old, next, clock.now()))
+        return undefined
       return firing.rowIds?.every(isQueued) === false ? undefined : { ...old, id: old.firedMessageId }
     },
   }

@@ -1,6 +1,8 @@
 import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@litebus/core'
 import {
   assertStorable,
+  isOutdatedCall,
+  isUniqueJob,
   uniqueSendPrefix,
   type JobRecord,
   type FireOptions,
@@ -52,9 +54,6 @@ const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
 
 const isSent = ({ key = '' }: Timer): boolean => key.startsWith(uniqueSendPrefix)
-
-const isUniqueJob = ({ isUnique, message }: Timer): boolean =>
-  isUnique === true && message?.orderingKey?.startsWith('unique:') === true
 
 /** Passes one batch of unique sends per contract and priority, and one of all other timers. */
 function createBatchFilter(): (timer: Timer) => boolean {
@@ -148,12 +147,7 @@ export function createMemoryTimers(
     make: () => Answer,
   ): CancelOutcome => {
     const known = callId === undefined || undoes.includes(callId) ? undefined : calls.latest(callId)
-    const { order = 0, position = 0 } = calls.latest(rerunMark?.id ?? '') ?? {}
-    const isOutdated =
-      known &&
-      rerunMark &&
-      order > known.order &&
-      (position < rerunMark.position || (position === rerunMark.position && known.position === undefined))
+    const isOutdated = known && isOutdatedCall(known, calls.latest(rerunMark?.id ?? ''), rerunMark)
     const first = isOutdated === true ? undefined : known
     if (first?.messageId !== undefined) onRepeat?.(first.messageId)
     if (first !== undefined) return first.found

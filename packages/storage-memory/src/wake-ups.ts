@@ -1,9 +1,7 @@
-import type { SignalRecord } from '@litebus/core/adapter'
+import { wakeDelayMs, type SignalRecord } from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 import { wait } from './settle.ts'
-
-const copyResultsMs = 60_000
 
 /** Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. Returns whether a stopping one has ended. */
 export function applyWakeUps(state: AxisState, request: { readonly group?: string }, now: number): boolean {
@@ -48,13 +46,8 @@ function isWatched(child: Row | undefined, parent: Row, place: Row['place']): bo
 }
 
 function delayOf(state: AxisState, row: Row): number {
-  let delayMs = Number.POSITIVE_INFINITY
-  for (const { endedAt, children, signals } of row.steps?.values() ?? []) {
-    if (endedAt !== undefined) continue
-    if (signals !== undefined && unreceivedSignals(row, signals).length > 0) return 0
-    if (children === undefined) continue
-    if (children.findLast((id) => isWatched(state.byId.get(id), row, 'queue')) === undefined) return 0
-    delayMs = copyResultsMs
-  }
-  return delayMs
+  return wakeDelayMs(row.steps?.values() ?? [], {
+    hasSignal: (names) => unreceivedSignals(row, names).length > 0,
+    isWatched: (id) => isWatched(state.byId.get(id), row, 'queue'),
+  })
 }

@@ -88,7 +88,7 @@ export function keyOwnerOf({
   sagaInstance,
   sagaRequests,
   orderingKey: key,
-}: MessageMetadata): Sender | undefined {
+}: MessageMetadata): MessageMetadata['sagaInstance'] {
   if (sagaInstance !== undefined) return sagaInstance.key === key ? sagaInstance : undefined
   const [saga = '', , , , id, digest] = entriesOf(sagaRequests)[0]?.split('.') ?? []
   return id !== undefined && key !== undefined && digest === digestOf(key) ? { id, saga, key } : undefined

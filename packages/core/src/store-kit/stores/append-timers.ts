@@ -5,8 +5,10 @@ import type { Failure } from '../../engine-kit/policies/failure.ts'
 import type { FireOptions } from '../../ports/timer-store.ts'
 
 /** The inbox, within the transaction that fires timers. */
-interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
+export interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
+  /** The rows of a message, one for each handler group. */
   readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
+  /** Appends rows. After a conflict, the transaction has to be usable. */
   readonly append: (rows: readonly NewMessage[]) => Promise<unknown>
   /** Turns rows that were just appended into dead letters. */
   readonly park: (ids: readonly string[], failure: Failure & { readonly text: string }) => unknown

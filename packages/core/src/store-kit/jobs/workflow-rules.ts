@@ -1,0 +1,90 @@
+/* The decisions about workflows that every store makes in the same way. */
+import { isAbortedStep } from '../../api/jobs/job-rules.ts'
+import type { StepRecord } from '../../ports/step-record.ts'
+import type {
+  AcceptedPayload,
+  OpenedJob,
+  WorkflowOpening,
+  WorkflowTerms,
+} from '../../ports/workflow-lifetime.ts'
+
+/** What a store keeps of a job that a workflow has begun. */
+export interface WorkflowRecord {
+  /** The options of the workflow that last opened it. */
+  terms: WorkflowTerms
+  /** When its cancellation was stored. */
+  cancelledAt?: number | undefined
+  /** Whether an operator has corrected it, or has rerun it from a step. */
+  isRepaired?: boolean | undefined
+  /** Its payload as its schema has returned it. */
+  accepted?: AcceptedPayload | undefined
+}
+
+/** What a waiting job can be woken by. */
+export interface WakeFacts {
+  /** Whether the job has a signal with one of these names that no step has received. */
+  hasSignal(names: readonly string[]): boolean
+  /** Whether a child is unfinished, and will wake the job when it ends. */
+  isWatched(childId: string): boolean
+}
+
+/** How soon a job runs while only some of its children have ended. It copies their results before retention deletes them. */
+const copyResultsMs = 60_000
+
+/** The record of a job after `WorkflowLifetime.open`. A workflow with a lower revision than its job changes nothing. */
+export function withOpening<T extends WorkflowRecord>(
+  record: T | undefined,
+  steps: readonly StepRecord[],
+  { terms, accepted }: WorkflowOpening,
+): T | WorkflowRecord | undefined {
+  const hasBegun = record !== undefined || steps.some(({ kind }) => kind !== 'correction')
+  const revision = hasBegun ? record?.terms.revision : terms.revision
+  if ((terms.revision ?? 1) < (revision ?? 1)) return record
+  const isNewVersion = accepted !== undefined && accepted.version !== record?.accepted?.version
+  return { ...record, terms: { ...terms, revision }, ...(isNewVersion && { accepted }) }
+}
+
+/** The result of `WorkflowLifetime.open`. */
+export function openedJobOf(record: WorkflowRecord | undefined, steps: readonly StepRecord[]): OpenedJob {
+  const { terms, cancelledAt, isRepaired = false, accepted } = record ?? {}
+  return {
+    steps,
+    isWorkflow: record !== undefined,
+    revision: terms?.revision ?? 1,
+    cancelledAt,
+    isRepaired,
+    accepted,
+  }
+}
+
+/** Whether saving a step resets the attempts of its job. The first write of a wait does, and the end of a workflow's step. */
+export function resetsAttempts(
+  { endedAt, kind }: Pick<StepRecord, 'endedAt' | 'kind'>,
+  { isNew, isWorkflow }: { readonly isNew: boolean; readonly isWorkflow: boolean },
+): boolean {
+  return endedAt === undefined ? isNew && kind !== 'step' : isWorkflow
+}
+
+/** What a redrive makes of a step; undefined if it leaves the step as it is. See `StepRecord.hasFailures`. */
+export function reopenedStep(step: StepRecord): StepRecord | undefined {
+  if (step.hasFailures !== true || isAbortedStep(step)) return undefined
+  const untried = { hasFailures: undefined, value: undefined, attempts: undefined, failureCode: undefined }
+  return { ...step, endedAt: undefined, ...(step.kind === 'step' && untried) }
+}
+
+/** How long a job may go on waiting after a wake-up: 0 if one of its steps can end, and `Infinity` if nothing has changed. */
+export function wakeDelayMs(steps: Iterable<StepRecord>, facts: WakeFacts): number {
+  let delayMs = Infinity
+  for (const { endedAt, children, signals } of steps) {
+    if (endedAt !== undefined) continue
+    if (signals !== undefined && facts.hasSignal(signals)) return 0
+    if (children === undefined) continue
+    // Children tend to end in their order, so the search begins with the last.
+    if (children.findLast((id) => facts.isWatched(id)) === undefined) return 0
+    delayMs = copyResultsMs
+  }
+  return delayMs
+}
+
+/** How long a stopping job that waits for its children stays out of the line. Their ends wake it earlier. */
+export const stoppingRestMs = 86_400_000
