@@ -2,6 +2,7 @@ import { noTelemetry, systemClock, type Logger, type Telemetry } from '@litebus/
 import { createGivenUpLog, SuspectGate, type Axis, type GivenUpLog } from '@litebus/core/adapter'
 import type { Context } from './database/context.ts'
 import { createDatabase, type Database } from './database/database.ts'
+import { inboxRules } from './jobs/inbox-rules.ts'
 import type { ResolvedOptions } from './options.ts'
 import { createConnections, type Connections } from './pool/connections.ts'
 import { createSchema, type Schema } from './schema/schema-manager.ts'
@@ -45,6 +46,11 @@ export function openServer(options: ResolvedOptions): Server {
     reserve: 2,
     limitMs: maintenanceTimeoutMs,
   })
+  const probes = createDatabase(connections, {
+    pool: connections.probes,
+    reserve: 0,
+    limitMs: statementTimeoutMs,
+  })
   // A heartbeat that gets no answer has to be repeated on a new connection before its session runs out.
   const heartbeatMs = Math.min(statementTimeoutMs, 0.4 * ownerTimeoutMs)
   const lifeline = createDatabase(connections, {
@@ -78,7 +84,8 @@ export function openServer(options: ResolvedOptions): Server {
     })
     const signals = createWorkSignals(database, names)
     const contextOf = (axis: Axis): Context => ({
-      ...{ axis, t: names[axis], database, maintenance, ready: schema.ready },
+      ...{ axis, t: names[axis], database, maintenance, probes, logger, ready: schema.ready },
+      rules: axis === 'inbox' ? inboxRules : undefined,
       wake(group) {
         signals.raise(axis, group)
       },

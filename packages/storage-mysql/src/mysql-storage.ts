@@ -11,8 +11,8 @@
  *    example, a handler moves its message to the line `ended`, and a later transaction wakes the next message of its key.
  * 2. The store's own transactions are READ COMMITTED, and do not wait. They read candidates without locks, and then
  *    lock them by primary key with SKIP LOCKED or NOWAIT. A transaction that cannot get a lock starts again.
- * 3. A queue row does not change while it is leased. Renewals go to its side row. So the completion in a handler's
- *    transaction never conflicts with a renewal, however old the snapshot of that transaction is.
+ * 3. What changes often while a row is leased, such as renewals and progress, goes to its side row. The queue row, with
+ *    its four indexes, changes only when its state does.
  * 4. Every row ends in one method, `Unit.leave`, which does what triggers would do.
  * 5. Every locking statement names the primary key as its index. The optimizer would otherwise scan a small table, and
  *    lock all of it.
@@ -32,16 +32,22 @@ import {
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
+  type TimerStore,
 } from '@litebus/core/adapter'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { openServer, type Server } from './installation.ts'
+import { createJobStore } from './jobs/job-store.ts'
+import { createStepStore } from './jobs/step-store.ts'
 import { resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
+import { createSagaStore } from './sagas/saga-store.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createServiceClaim } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
 import { defaultPrefix, namesOf, prefixOfService } from './sql/names.ts'
 import { createStore } from './store.ts'
+import { advanceTime } from './timers/advance-time.ts'
+import { createTimers } from './timers/timer-store.ts'
 import type { Library } from './transaction/library.ts'
 import { ownLibrary, type MysqlTransaction } from './transaction/own-library.ts'
 import { createTransactions, type Transactions } from './transaction/transactions.ts'
@@ -58,6 +64,10 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   readonly instances: InstanceRegistry
   /** The contracts that each handler group gets. */
   readonly subscriptions: SubscriptionStore
+  /** Timers and schedules of the inbox. */
+  readonly timers: TimerStore<TTransaction>
+  /** For the test bus: makes all inbox messages and timers due this much earlier. */
+  advanceTime(ms: number): Promise<void>
   /** Installs and migrates the tables, and returns the SQL of their migrations for review. */
   readonly schema: SchemaManager
   /** Runs `work` in a transaction: committed when it resolves, rolled back when it throws. */
@@ -116,7 +126,14 @@ function storageOf<TTransaction>(
 ): MysqlStorage<TTransaction> {
   const { options, database } = server
   const installation = server.installation(prefix)
-  const inbox = createStore('inbox', { server, installation, transactions })
+  const timers = createTimers(installation.inbox, transactions)
+  const inbox: MessageStore<TTransaction> = {
+    ...createStore('inbox', { server, installation, transactions }),
+    ...timers.inbox,
+    jobs: createJobStore(installation.inbox, timers.jobs),
+    steps: createStepStore(installation.inbox, transactions),
+    sagas: createSagaStore(installation.inbox, installation.names.outbox, transactions),
+  }
   const outbox = createStore('outbox', { server, installation, transactions })
   const dedup = createDedupStore(installation.inbox, transactions, () => inbox.probe())
   const schema = installation.schema.manager
@@ -125,6 +142,8 @@ function storageOf<TTransaction>(
     ...{ inbox, outbox, dedup, schema },
     instances: createInstanceRegistry(installation.inbox),
     subscriptions: createSubscriptionStore(installation.inbox),
+    timers: timers.store,
+    advanceTime: (ms) => advanceTime(installation.inbox, ms),
     transaction: transactions.transaction,
     savepoint: transactions.savepoint,
     forService({ service }) {

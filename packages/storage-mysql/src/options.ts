@@ -14,7 +14,7 @@ import { longestPrefix } from './sql/names.ts'
 export interface MysqlStorageOptions {
   /**
    * A connection string, or the options of a `mysql2` pool. Its `connectionLimit`, by default 10, limits the
-   * transactions of handlers and of `bus.transaction`. The storage holds up to six further connections.
+   * transactions of handlers and of `bus.transaction`. The storage holds up to eight further connections.
    */
   readonly connection: MysqlConnection | undefined
   /** The database for the tables of LiteBus. It has to exist. @defaultValue the database of `connection` */

@@ -27,6 +27,7 @@ const ofStore: StoreCapabilities = {
     oldestFirst: true,
     batchCompletion: true,
   },
+  ...{ fairTenants: true, tenantLimits: true },
 }
 
 const ofBus: BusStorageCapabilities = {
@@ -46,6 +47,9 @@ const ofBus: BusStorageCapabilities = {
     instances: true,
   },
   ...{ subscriptions: true, lineages: true, streamNotes: true },
+  ...{ jobs: true, steps: true, workflows: true, workflowLifetime: true, sagas: true, advanceTime: true },
+  ...{ timers: true, startTimers: true, timerCalls: true, countTimers: true, pruneTimers: true },
+  ...{ timerRules: true, timerTriggers: true },
 }
 
 /** Registers the suites of the conformance kit for one server. */

@@ -1,19 +1,16 @@
 /* Requeues and purges the messages that an operator selects. */
-import type { Logger, MessageFilter } from '@litebus/core'
+import type { MessageFilter } from '@litebus/core'
 import { leaseExpired, readPurge, readRequeue, type MessageAdministration } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
-import { State } from '../schema/tables.ts'
+import { Line, State } from '../schema/tables.ts'
 import { literal } from '../sql/literals.ts'
 import { forget } from './forget.ts'
 import { conditionOf, joined, stateName } from './selection-sql.ts'
 
-export function createChanges(
-  context: Context,
-  logger: Logger,
-): Pick<MessageAdministration, 'requeue' | 'purge'> {
-  const { axis, t, maintenance: database } = context
+export function createChanges(context: Context): Pick<MessageAdministration, 'requeue' | 'purge'> {
+  const { axis, t, logger, maintenance: database } = context
   const select = (filter: MessageFilter, condition: string, limit: number): string =>
     `SELECT seq FROM ${joined(t)} WHERE ${condition} AND ${conditionOf(filter)} ORDER BY seq LIMIT ${literal(limit)}`
   return {
@@ -21,8 +18,8 @@ export function createChanges(
       const { filter, limit } = readRequeue(given, options, logger)
       return Unit.run(context, { doing: `requeue messages of the ${axis}`, database }, async (unit) => {
         const found = await unit.lockFound(select(filter, conditionOf({ states: ['parked'] }), limit))
-        const rows = found.filter(isDeadLetter)
-        for (const row of rows) requeue(unit, row)
+        const rows = found.filter((row) => isDeadLetter(row) && row.line !== Line.ended)
+        for (const row of rows) await requeue(unit, row)
         return { requested: found.length, requeued: rows.length }
       })
     },
@@ -39,7 +36,8 @@ export function createChanges(
   }
 }
 
-function requeue(unit: Unit, row: QueueRow): void {
+async function requeue(unit: Unit, row: QueueRow): Promise<void> {
+  await unit.context.rules?.requeued(unit, row)
   row.state = State.waiting
   row.attempts = 0
   row.endedAt = null

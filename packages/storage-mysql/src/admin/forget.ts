@@ -3,7 +3,7 @@ import { keyNameOf } from '../append/slots.ts'
 import type { Database } from '../database/database.ts'
 import type { Metadata, QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
-import { Line } from '../schema/tables.ts'
+import { Line, State } from '../schema/tables.ts'
 import { binary, deleteFrom, inChunks, isAmong, literal } from '../sql/literals.ts'
 import { nameOrNull, parsed, uuid, type Row } from '../sql/rows.ts'
 
@@ -45,6 +45,16 @@ export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<nu
   const lanes = await unit.lockLanes(
     rows.flatMap(({ lane, line }) => (lane !== null && line < Line.done ? lane : [])),
     'NOWAIT',
+  )
+  // A purge ends a row as far as its parent, its children and its saga are concerned.
+  for (const row of rows.filter(({ line }) => line < Line.done)) {
+    row.isPurged = row.state !== State.done
+    if (row.line !== Line.handover || row.isPurged) unit.leave(row, State.done)
+  }
+  await unit.applyRules()
+  unit.context.rules?.stripped(
+    unit,
+    rows.filter(({ line }) => line !== Line.stripped),
   )
   own.defer(
     deleteFrom(

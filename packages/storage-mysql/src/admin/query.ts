@@ -7,7 +7,7 @@ import {
   type MessageAdministration,
   type MessageState,
 } from '@litebus/core/adapter'
-import type { Context } from '../database/context.ts'
+import { readerOf, type Context } from '../database/context.ts'
 import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { literal, now } from '../sql/literals.ts'
@@ -16,11 +16,10 @@ import { conditionOf, isDead, joined, stateName } from './selection-sql.ts'
 
 export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
 
-export function createQueries({ axis, t, maintenance, ready }: Context): Queries {
-  async function read(doing: string, sql: string): Promise<readonly Row[]> {
-    await ready()
-    return maintenance.read(doing, sql)
-  }
+export function createQueries(context: Context): Queries {
+  const { axis, t, maintenance } = context
+  const read = (doing: string, sql: string): Promise<readonly Row[]> =>
+    readerOf(context, doing, maintenance)(sql)
   const page = (
     filter: MessageFilter,
     after: string,

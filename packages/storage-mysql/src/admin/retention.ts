@@ -10,14 +10,15 @@ import {
   type MessageAdministration,
   type RetentionScope,
 } from '@litebus/core/adapter'
-import type { Context } from '../database/context.ts'
+import { readerOf, type Context } from '../database/context.ts'
 import { ifBusy } from '../errors/server-errors.ts'
-import type { QueueRow } from '../database/queue-row.ts'
+import { endingIn, endingOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { looseEnds, tidy } from '../lease/tidy.ts'
 import { Line } from '../schema/tables.ts'
 import { binary, bySize, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
-import { integer, text } from '../sql/rows.ts'
+import { integer } from '../sql/rows.ts'
+import { groupsOf } from './groups.ts'
 import { deleteNamed, forget, lockMessages } from './forget.ts'
 
 export type Retention = Required<Pick<MessageAdministration, 'runRetention' | 'runGroupRetention'>>
@@ -35,22 +36,9 @@ export function createRetention(context: Context): Retention {
   const { axis, t, maintenance: database } = context
   const doing = `delete old messages of the ${axis}`
 
-  /** Finds the groups of a line with one probe of the index each. */
-  async function* groupsOf(line: number): AsyncGenerator<string> {
-    for (let group = ''; ; yield group) {
-      const [next] = await database.read(
-        doing,
-        `SELECT grp FROM ${t.queue} FORCE INDEX (line) WHERE line = ${literal(line)} AND grp > ${literal(group)}
-        ORDER BY grp LIMIT 1`,
-      )
-      if (next === undefined) return
-      group = text(next.grp)
-    }
-  }
-
   async function sweep(line: number, { ageMs, limit, scope }: Sweep, stage: Stage): Promise<number> {
     let count = 0
-    for await (const group of groupsOf(line)) {
+    for await (const group of groupsOf(readerOf(context, doing, database), t, line)) {
       if (scope.groups.includes(group) === scope.isExcluded) continue
       for (let isFull = true; isFull && count < limit;) {
         const wanted = Math.min(rowsPerTransaction, limit - count)
@@ -118,7 +106,12 @@ interface Sweep {
 async function strip(unit: Unit, rows: readonly QueueRow[], keepsGroup: boolean): Promise<number> {
   let count = 0
   for (const some of bySize(rows, ({ size }) => size, bytesPerRead)) {
-    const values = (await lockMessages(unit, some, 'metadata, body')).map(({ row, metadata, columns }) => {
+    const messages = await lockMessages(unit, some, 'metadata, body')
+    unit.context.rules?.stripped(
+      unit,
+      messages.map(({ row }) => row),
+    )
+    const values = messages.map(({ row, metadata, columns }) => {
       const { id, contractName, contractVersion, tenantId, idempotencyKey, trace, group } = metadata
       const kept = {
         id,
@@ -130,7 +123,12 @@ async function strip(unit: Unit, rows: readonly QueueRow[], keepsGroup: boolean)
         ...(keepsGroup && { group }),
       }
       // Results and the texts of errors can quote the payload.
-      Object.assign(row, { line: Line.stripped, failures: null, job: {}, ending: null })
+      Object.assign(row, {
+        line: Line.stripped,
+        failures: null,
+        job: {},
+        ending: endingOf({ ...endingIn(row), result: undefined }),
+      })
       return `(${binary(id)}, 0, 0, ${literal(bodyDigest(columns.body ?? new Uint8Array()))}, ${jsonLiteral(kept)})`
     })
     if (values.length > 0)

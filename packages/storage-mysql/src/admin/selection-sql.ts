@@ -12,14 +12,23 @@ export const stateName: string = `CASE WHEN state = ${literal(State.done)} THEN 
   WHEN state = ${literal(State.leased)} AND COALESCE(renewed_until, place) > ${now} THEN 'leased'
   WHEN attempts > 0 THEN 'retryScheduled' ELSE 'awaiting' END`
 
-const unfinished = [Line.high, Line.normal, Line.low, Line.lost, Line.blocked, Line.asleep, Line.leased]
+/** The lines of the rows that wait or are leased. */
+export const unfinishedLines: readonly number[] = [
+  Line.high,
+  Line.normal,
+  Line.low,
+  Line.lost,
+  Line.blocked,
+  Line.asleep,
+  Line.leased,
+]
 
 /** The lines in which a message of each state can be. They let the index pass over the messages of other states. */
 const linesOf: Readonly<Record<MessageState, readonly number[]>> = {
-  awaiting: unfinished,
-  retryScheduled: unfinished,
+  awaiting: unfinishedLines,
+  retryScheduled: unfinishedLines,
   leased: [Line.leased],
-  parked: [Line.handover, Line.dead],
+  parked: [Line.ended, Line.handover, Line.dead],
   succeeded: [Line.ended, Line.handover, Line.done, Line.stripped],
 }
 

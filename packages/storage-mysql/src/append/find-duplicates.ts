@@ -23,7 +23,7 @@ const doing = 'look for duplicates'
  * @throws DuplicateInFlightError
  */
 export async function findDuplicates(
-  { database, t }: Context,
+  { database, probes, t }: Context,
   messages: readonly NewMessage[],
   own?: Run,
 ): Promise<KnownMessages> {
@@ -41,7 +41,7 @@ export async function findDuplicates(
         : []),
     ]
     if (queries.length > 0)
-      for (const { name, id } of await database.readUncommitted(doing, unionOf(queries)))
+      for (const { name, id } of await probes.readUncommitted(doing, unionOf(queries)))
         written.set(nameOrNull(name) ?? uuid(id), uuid(id))
   }
   // The snapshot of the caller's transaction may be too old to show what is committed, so the store reads that itself.

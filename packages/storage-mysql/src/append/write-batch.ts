@@ -8,7 +8,6 @@
  * 3. With what it has learnt, it decides the batch again, and deletes those of its own rows that are no longer wanted.
  * 4. It inserts the queue rows, in the order of the batch.
  */
-import { randomInt } from 'node:crypto'
 import { IdempotencyConflictError, InboxStorageError } from '@litebus/core'
 import { assertStorable, defaultGroup, type AppendResult, type NewMessage } from '@litebus/core/adapter'
 import { Line, State } from '../schema/tables.ts'
@@ -23,6 +22,7 @@ import {
   micros,
   nameOf,
   now,
+  randomKey,
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, nameOrNull, text, uuid, type Run } from '../sql/rows.ts'
@@ -59,6 +59,18 @@ export function assertWritable(messages: readonly NewMessage[], packetBytes: num
 }
 
 /**
+ * The same for another value, given as SQL. `what` names it in the error.
+ *
+ * @throws InboxStorageError
+ */
+export function assertFits(what: string, sql: string, packetBytes: number): void {
+  if (sql.length > packetBytes - overheadBytes)
+    throw new InboxStorageError(
+      `the store refuses ${what}: expected it to fit into the server's max_allowed_packet of ${String(packetBytes)} bytes, found that it needs ${String(sql.length)}; raise that setting, or store a reference to the data`,
+    )
+}
+
+/**
  * Writes all messages or none. `known` has the duplicates that were found beforehand.
  *
  * @throws IdempotencyConflictError after deleting what it has inserted.
@@ -92,7 +104,7 @@ export async function writeBatch(
 class Batch {
   readonly #to: Destination
   readonly #known: KnownMessages
-  readonly #token = literal(randomInt(2 ** 47))
+  readonly #token = literal(randomKey())
   /** The id for each key. */
   readonly #keys = new Map<string, string>()
   /** The message for each id. */

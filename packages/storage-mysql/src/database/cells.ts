@@ -11,9 +11,19 @@ export interface LockedCell {
   readonly now: number
 }
 
-/** Locks a cell, and creates it if need be. It inserts first, since locking a missing row would lock a gap. */
-export async function lockCell(run: Run, t: Tables, name: string): Promise<LockedCell> {
-  await run(`INSERT INTO ${t.cell} (name) VALUES (${binary(name)}) ON DUPLICATE KEY UPDATE name = name`)
+/**
+ * Locks a cell, and creates it if need be. It inserts first, since locking a missing row would lock a gap. Retention
+ * deletes a new cell that `isTransient`, unless the transaction saves it.
+ */
+export async function lockCell(
+  run: Run,
+  t: Tables,
+  name: string,
+  { isTransient = false }: { readonly isTransient?: boolean } = {},
+): Promise<LockedCell> {
+  await run(
+    `INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(name)}, ${isTransient ? '0' : 'NULL'}) ON DUPLICATE KEY UPDATE name = name`,
+  )
   const [row] = (
     await run(
       `SELECT doc, ${now} AS now FROM ${t.cell} FORCE INDEX (PRIMARY) WHERE name = ${binary(name)} LIMIT 1 FOR UPDATE`,

@@ -1,6 +1,13 @@
 /* The rows of the tables `queue`, `side` and `message` as objects. `schema/tables.ts` describes the columns. */
 import type { StoredMessage } from '@litebus/core'
-import type { FailureRecord, Lease, RefundedRun } from '@litebus/core/adapter'
+import type {
+  CurrentStep,
+  FailureRecord,
+  Lease,
+  RefundedRun,
+  SagaJob,
+  WorkflowRecord,
+} from '@litebus/core/adapter'
 import { Line, State } from '../schema/tables.ts'
 import {
   dateOf,
@@ -14,8 +21,27 @@ import {
   type Row,
 } from '../sql/rows.ts'
 
-/** The document of a side row. It has the number of refunded runs of each kind. */
-export type JobDocument = { [Kind in RefundedRun]?: number | undefined }
+/** The document of a side row. It has the number of refunded runs of each kind, and what jobs need. */
+export interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
+  progress?: string | undefined
+  /** The id of the row with which the job began, if it has moved since. */
+  home?: string | undefined
+  /** Set if the job has moved on, and has taken its steps with it. */
+  hasMoved?: boolean | undefined
+  hasSteps?: boolean | undefined
+  /** Whether its last step was saved with a `writer`. */
+  hasWriter?: boolean | undefined
+  current?: (Omit<CurrentStep, 'until'> & { readonly until?: number | undefined }) | undefined
+  workflow?: WorkflowRecord | undefined
+  /** The `seq` of the job that its end wakes. */
+  parent?: number | undefined
+  /** See `WorkflowLifetime`. */
+  isStopping?: boolean | undefined
+  /** Whether it has left the lane of its ordering key for good. */
+  isKeyReleased?: boolean | undefined
+  /** The instance that waits for its report. */
+  saga?: SagaJob | undefined
+}
 
 /** A queue row with its side row. Rules change its members, and a `Unit` writes the differences. */
 export interface QueueRow {
@@ -51,10 +77,16 @@ export interface QueueRow {
   ending: string | null
   renewedUntil: number | null
   job: JobDocument
+  /** Set, only in memory, on an unfinished row or dead letter that is being deleted. */
+  isPurged?: boolean
 }
 
-/** What a lease has left with its completion. */
-export type Ending = Pick<Lease, 'result' | 'resultVersion' | 'movedTo'>
+/** How a row that is `done` has ended. */
+export interface Ending extends Pick<Lease, 'result' | 'resultVersion' | 'movedTo'> {
+  readonly isCancelled?: boolean | undefined
+  /** Set if the transaction of its handler has written the report to its saga. */
+  readonly isReported?: boolean | undefined
+}
 
 /** The column of each member that can change in the table `queue`. */
 export const changingColumns = {
@@ -129,12 +161,22 @@ export function failuresOf(row: QueueRow): readonly FailureRecord[] {
   return storedFailuresOf(row).map((failure) => ({ ...failure, at: new Date(failure.at) }))
 }
 
-export function endingOf({ result, resultVersion, movedTo }: Ending): string | null {
-  return (result ?? movedTo) === undefined ? null : JSON.stringify({ result, resultVersion, movedTo })
+/** The column `ending` for a success. */
+export function endingOf({ result, resultVersion, movedTo, isCancelled, isReported }: Ending): string | null {
+  const ending = JSON.stringify({ result, resultVersion, movedTo, isCancelled, isReported })
+  return ending === '{}' ? null : ending
+}
+
+export function endingIn({ ending }: Pick<QueueRow, 'ending'>): Ending {
+  return parsed(ending) ?? {}
+}
+
+export function isQueued({ state }: Pick<QueueRow, 'state'>): boolean {
+  return state === State.waiting || state === State.leased
 }
 
 /** Whether a lease is the row's current one. This is the fence of every settlement. */
-export function isHeldBy(row: QueueRow | undefined, { id, owner, generation }: Lease): row is QueueRow {
+export function isHeldBy<T extends QueueRow>(row: T | undefined, { id, owner, generation }: Lease): row is T {
   return row?.owner === owner && String(row.generation) === generation && row.id === id
 }
 

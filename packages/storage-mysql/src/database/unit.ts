@@ -2,18 +2,31 @@
  * A unit of work is one transaction of the store. It locks queue rows by primary key without waiting, lets the rules
  * change them as plain objects, and writes the differences. `mysql-storage.ts` explains why.
  */
-import type { Failure } from '@litebus/core'
+import type { Failure, StoredMessage } from '@litebus/core'
 import { boundedDelayMs, failureCode, failureHistoryLength, type Lease } from '@litebus/core/adapter'
+import { isBusy } from '../errors/server-errors.ts'
 import { Line, mutexCount, State } from '../schema/tables.ts'
-import { binary, bySize, deleteFrom, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
+import {
+  binary,
+  bySize,
+  deleteFrom,
+  inChunks,
+  isAmong,
+  literal,
+  micros,
+  now,
+  randomKey,
+  unionOf,
+} from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { integer, type Row } from '../sql/rows.ts'
+import { integer, rowsOf, type Read } from '../sql/rows.ts'
 import type { Context } from './context.ts'
 import type { Attempts, Database, OwnTransaction } from './database.ts'
 import {
   changingColumns,
   isAsleep,
   isHeldBy,
+  messageOf,
   queueRowOf,
   seqOf,
   storedFailuresOf,
@@ -29,6 +42,11 @@ export interface UnitOptions extends Attempts {
   readonly doing: string
   /** @defaultValue the database of the context */
   readonly database?: Database
+  /**
+   * If a rule throws for a row that ends, the unit runs again without the rules, and leaves its rows in the line `ended`.
+   * `tidy` then applies the rules to each row alone, so that the faulty row holds up no other. @defaultValue false
+   */
+  readonly survivesRules?: boolean
 }
 
 /** A locked row, and what the database has of it. */
@@ -48,36 +66,46 @@ export class Unit {
   readonly context: Context
   readonly t: Tables
   readonly own: OwnTransaction
-  /** The groups in which a row has become ready. Their processors are woken after the commit. */
-  readonly woken: Set<string> = new Set()
+  /** The groups in which a row has become ready. Their processors are woken after the commit; for `undefined`, all. */
+  readonly woken: Set<string | undefined> = new Set()
   /** The server's time when the last rows were locked. */
   now = 0
+  readonly read: Read
   readonly #entries = new Map<number, Entry>()
   readonly #mutexes = new Set<number>()
+  /** The rows for which a rule has to run before the commit. */
+  readonly #events: { readonly rule: 'left' | 'stopping'; readonly row: QueueRow }[] = []
 
   private constructor(context: Context, own: OwnTransaction) {
     this.context = context
     this.t = context.t
     this.own = own
+    this.read = rowsOf(own.run)
   }
 
   /** Runs `work` in a new unit, and commits. If the unit meets a lock, `work` is called again with another one. */
   static async run<T>(context: Context, options: UnitOptions, work: (unit: Unit) => Promise<T>): Promise<T> {
     const { doing, database = context.database } = options
     await context.ready()
-    const inUnit = async (own: OwnTransaction): Promise<readonly [T, ReadonlySet<string>]> => {
+    const state = { skipsRules: false }
+    const inUnit = async (own: OwnTransaction): Promise<readonly [T, Unit['woken']]> => {
       const unit = new Unit(context, own)
       const result = await work(unit)
+      if (state.skipsRules) unit.#postponeRules()
+      await unit.applyRules().catch((error: unknown) => {
+        state.skipsRules = options.survivesRules === true && !isBusy(error)
+        throw error
+      })
       await unit.#finish()
       return [result, unit.woken]
     }
-    const [result, woken] = await database.transaction(doing, inUnit, options)
+    const attempt = () => database.transaction(doing, inUnit, options)
+    const [result, woken] = await attempt().catch((error: unknown) => {
+      if (!state.skipsRules) throw error
+      return attempt()
+    })
     for (const group of woken) context.wake(group)
     return result
-  }
-
-  async read(sql: string): Promise<readonly Row[]> {
-    return (await this.own.run(sql)).rows
   }
 
   /** A row that this unit has locked. */
@@ -109,10 +137,29 @@ export class Unit {
     )
   }
 
-  /** Locks the rows of leases. The result has a row for each lease that still stands, and undefined for each other. */
-  async lockLeased(leases: readonly Lease[]): Promise<(QueueRow | undefined)[]> {
-    await this.lock(leases.map(seqOf))
-    return leases.map((lease) => this.heldBy(lease))
+  /** Locks the rows that exist among these message ids, and returns them in the order of their sequence. */
+  async lockIds(ids: readonly string[]): Promise<QueueRow[]> {
+    const rows: QueueRow[] = []
+    for (const some of inChunks(ids))
+      rows.push(
+        ...(await this.lockFound(
+          `SELECT seq FROM ${this.t.queue} FORCE INDEX (id) WHERE ${isAmong('id', some, binary)}`,
+        )),
+      )
+    return rows.sort((a, b) => a.seq - b.seq)
+  }
+
+  /** Locks the row of a lease, and returns it if that lease still stands. */
+  async lockLeased(lease: Lease): Promise<QueueRow | undefined> {
+    await this.lock([seqOf(lease)])
+    return this.heldBy(lease)
+  }
+
+  async messageOf({ id }: QueueRow): Promise<StoredMessage> {
+    const [row = {}] = await this.read(
+      `SELECT created_at, metadata, body FROM ${this.t.message} WHERE id = ${binary(id)}`,
+    )
+    return messageOf(row)
   }
 
   /** The locked row of a lease, if that lease still stands. */
@@ -145,6 +192,7 @@ export class Unit {
     row.owner = row.renewedUntil = null
     if (delayMs !== undefined) row.dueAt = this.now + micros(boundedDelayMs(delayMs))
     this.awake(row, 0)
+    if (row.job.isStopping === true) this.#events.push({ rule: 'stopping', row })
   }
 
   /** Adds a failure to the history of a row. */
@@ -161,13 +209,38 @@ export class Unit {
     row.line = Line.handover
     row.owner = row.renewedUntil = null
     row.endedAt = endedAt
+    this.#events.push({ rule: 'left', row })
   }
 
-  /** Deletes locked rows with their side rows. */
+  /** Takes a row out of the lane of its ordering key for good, and lets that key continue. */
+  async releaseKey(row: QueueRow): Promise<void> {
+    const lanes = await this.lockLanes(row.lane === null ? [] : [row.lane], 'NOWAIT')
+    row.lane = null
+    row.job.isKeyReleased = true
+    if (isAsleep(row)) this.awake(row, this.now)
+    await this.wakeHeads(lanes)
+  }
+
+  /** Leaves a wake-up for a row, which need not be locked. A forced one makes the row due whatever its steps are. */
+  note(seq: number, { isForced = false }: { readonly isForced?: boolean } = {}): void {
+    this.own.defer(noteOf(this.t, seq, isForced))
+    this.woken.add(undefined)
+  }
+
+  /** Runs the rules for the rows that have ended so far, and for those that end as a consequence. */
+  async applyRules(): Promise<void> {
+    // The loop also reaches the events that its rules add.
+    for (const { rule, row } of this.#events)
+      if (rule === 'left' || row.state === State.waiting) await this.context.rules?.[rule](this, row)
+    this.#events.length = 0
+  }
+
+  /** Deletes locked rows with their side rows and notes. */
   remove(rows: readonly QueueRow[]): void {
     for (const { seq } of rows) this.#entries.delete(seq)
     const isRemoved = isAmong('seq', rows, ({ seq }) => literal(seq))
     for (const table of [this.t.side, this.t.queue]) this.own.defer(deleteFrom(table, isRemoved))
+    this.own.defer(`DELETE FROM ${this.t.note} WHERE ${isRemoved}`)
   }
 
   /** Wakes the first row of each lane that has no run. The unit must hold the mutexes of these lanes. */
@@ -186,6 +259,13 @@ export class Unit {
     for (const row of await this.lock(sleeping.map(({ seq }) => integer(seq))))
       if (isAsleep(row)) this.awake(row, this.now)
     this.#write()
+  }
+
+  #postponeRules(): void {
+    for (const { rule, row } of this.#events.splice(0)) {
+      if (rule === 'left') row.line = Line.ended
+      this.woken.add(row.group)
+    }
   }
 
   /** A row whose mutex is taken stays in `handover`, where the next lease call finds it. */
@@ -214,10 +294,15 @@ export class Unit {
       .map(({ row }) => sideOf(row))
     for (const some of bySize(sides, ({ length }) => length, largestUpdate))
       this.own.defer(`INSERT INTO ${this.t.side} VALUES ${some.join()}
-        ON DUPLICATE KEY UPDATE renewed_until = VALUES(renewed_until), job = VALUES(job)`)
+        ON DUPLICATE KEY UPDATE renewed_until = VALUES(renewed_until), saga = VALUES(saga), job = VALUES(job)`)
     for (const entry of entries)
       Object.assign(entry, { saved: { ...entry.row }, savedSide: sideOf(entry.row) })
   }
+}
+
+/** The statement that leaves a wake-up for a row. */
+export function noteOf({ note }: Tables, seq: number, isForced: boolean): string {
+  return `INSERT INTO ${note} VALUES (${literal(randomKey())}, ${literal(seq)}, NULL, ${literal(Number(isForced))})`
 }
 
 function mutexOf(lane: string): number {
@@ -227,7 +312,7 @@ function mutexOf(lane: string): number {
 /** The values of a side row. */
 function sideOf({ seq, renewedUntil, job }: QueueRow): string {
   const doc = JSON.stringify(job)
-  return `(${literal(seq)}, ${literal(renewedUntil)}, ${literal(doc === '{}' ? null : doc)})`
+  return `(${literal(seq)}, ${literal(renewedUntil)}, ${binary(job.saga?.instanceId)}, ${literal(doc === '{}' ? null : doc)})`
 }
 
 /** One statement that writes the changed members of several rows. */

@@ -11,15 +11,17 @@ import {
   type SeparateLease,
 } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
+import { withSagaJob } from '../settle/complete.ts'
 import { messageOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
-import { Line } from '../schema/tables.ts'
+import { Line, State } from '../schema/tables.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import { binary, isAmong } from '../sql/literals.ts'
 import { dateOf } from '../sql/rows.ts'
-import { lockAllowance } from './group-limits.ts'
+import { Counters } from './group-limits.ts'
 import { createLook, type Candidate } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
+import { TenantTurns, type FairSight } from './tenant-turns.ts'
 import { tidy } from './tidy.ts'
 
 /** The lease calls of one store. */
@@ -32,9 +34,21 @@ export interface Leasing {
 /** The result of one round. */
 interface Round extends Pick<Selection, 'hasMore' | 'hasSuspects'> {
   readonly envelopes: readonly LeasedEnvelope[]
+  readonly leased: readonly QueueRow[]
   readonly parked: readonly ParkedMessage[]
+  /** How long each tenant that has been passed over for its limit has to wait. */
+  readonly waitsMs: readonly number[]
   /** Present if a limit of the group allows nothing. */
   readonly limited?: LeaseBatch
+}
+
+const nothing: Round = {
+  envelopes: [],
+  leased: [],
+  parked: [],
+  hasMore: false,
+  hasSuspects: false,
+  waitsMs: [],
 }
 
 /** Candidates that are put to sleep fill no batch, so a call reads again, each time four times as many. */
@@ -43,26 +57,44 @@ const maxSurplus = 1000
 
 export function createLeasing(context: Context, sessions: OwnerSession): Leasing {
   const turns = new PriorityTurns()
+  const tenants = new TenantTurns(context)
   const { look, rewind } = createLook(context)
   const doing = `lease from the ${context.axis}`
 
   async function take(unit: Unit, terms: Terms, candidates: readonly Candidate[]): Promise<Round> {
     const { request } = terms
-    const allowance = hasGroupLimit(request) ? await lockAllowance(unit, request) : undefined
-    const limit = allowance === undefined ? request.limit : allowedCount(request, allowance)
-    if (allowance !== undefined && limit === 0)
-      return {
-        envelopes: [],
-        parked: [],
-        hasMore: false,
-        hasSuspects: false,
-        limited: limitedBatch(request, allowance, true),
-      }
-    const selection = new Selection(unit, { ...terms, request: { ...request, limit } })
+    const hasLimits = hasGroupLimit(request) || request.tenantLimits !== undefined
+    const counters = hasLimits ? await Counters.lock(unit, request) : undefined
+    const limit = counters === undefined ? request.limit : allowedCount(request, counters.allowance)
+    if (counters !== undefined && limit === 0)
+      return { ...nothing, limited: limitedBatch(request, counters.allowance, true) }
+    const selection = new Selection(unit, { ...terms, counters, request: { ...request, limit } })
     await selection.choose(candidates)
     const { leased, parked, hasMore, hasSuspects } = selection
-    allowance?.charge(leased.length)
-    return { envelopes: await envelopesOf(unit, leased, terms), parked, hasMore, hasSuspects }
+    if (leased.length > 0) counters?.save(unit)
+    const unserved = new Set(
+      candidates.filter(({ seq }) => unit.get(seq)?.state !== State.leased).map(({ tenant }) => tenant),
+    )
+    const waitsMs = [...unserved]
+      .map((tenant) => counters?.waitMs(tenant) ?? 0)
+      .filter((waitMs) => waitMs > 0)
+    return {
+      envelopes: await envelopesOf(unit, leased, terms),
+      leased,
+      parked,
+      hasMore,
+      hasSuspects,
+      waitsMs,
+    }
+  }
+
+  /** Looks, and looks again if tidying up has made rows ready. */
+  async function see(request: LeaseRequest, count: number): Promise<FairSight> {
+    const order = turns.order(request)
+    let sight = await look(request, count, order)
+    if (await tidy(context, sight.looseEnds)) sight = await look(request, count, order)
+    const isFair = request.fairTenants === true || request.tenantLimits !== undefined
+    return isFair ? tenants.arrange(request, sight, order, count) : { ...sight, waitsMs: [] }
   }
 
   async function lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> {
@@ -72,22 +104,25 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
     const parked: ParkedMessage[] = []
     let last: Pick<Round, 'hasMore' | 'hasSuspects' | 'limited'> = { hasMore: true, hasSuspects: false }
     let nextDueInMs: number | undefined
+    let waitsMs: readonly number[] = []
     let maxBytes = request.maxBytes ?? Infinity
 
     async function round(number: number): Promise<void> {
       const limit = request.limit - envelopes.length
       const count = Math.min((limit + 1) * 4 ** number, limit + maxSurplus)
-      let sight = await look(request, count, turns.order(request))
-      if (sight.looseEnds.length > 0 && (await tidy(context, sight.looseEnds)))
-        sight = await look(request, count, turns.order(request))
-      ;({ nextDueInMs } = sight)
+      const sight = await see(request, count)
+      ;({ nextDueInMs, waitsMs } = sight)
       const candidates = sight.candidates.filter(({ line }) => !takesSuspect || line >= Line.lost)
       last = { hasMore: false, hasSuspects: last.hasSuspects }
       if (candidates.length === 0) return
       const terms = { request: { ...request, limit, maxBytes }, takesSuspect, session: session.id }
-      const taken = await Unit.run(context, { doing }, (unit) => take(unit, terms, candidates))
+      const taken = await Unit.run(context, { doing, survivesRules: true }, (unit) =>
+        take(unit, terms, candidates),
+      )
       envelopes.push(...taken.envelopes)
       parked.push(...taken.parked)
+      waitsMs = [...waitsMs, ...taken.waitsMs]
+      tenants.record(request, taken.leased)
       for (const { message } of taken.envelopes) maxBytes -= message.body.byteLength
       last = { ...taken, hasMore: taken.limited === undefined && (taken.hasMore || sight.hasMore) }
     }
@@ -105,14 +140,17 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
         ))
       )
         break
+    const soonestMs = waitsMs.reduce((least, waitMs) => Math.min(least, waitMs), nextDueInMs ?? Infinity)
     const batch: LeaseBatch = {
-      ...(nextDueInMs !== undefined && { nextDueInMs }),
+      ...(Number.isFinite(soonestMs) && { nextDueInMs: soonestMs }),
+      ...(waitsMs.length > 0 && { hasLimitedTenants: true }),
       ...last.limited,
       ...{ envelopes, more: last.hasMore, parked: parked.length },
       ...(parked.length > 0 && { parkedMessages: parked }),
       ...(envelopes.length > 0 && { guard: session.guard }),
     }
-    turns.record(request, batch)
+    // A group that is at its limit has not caught up, so the turns of its priorities go on.
+    if (last.limited === undefined) turns.record(request, batch)
     return { batch, suspectsWaiting: last.hasSuspects }
   }
 
@@ -129,11 +167,13 @@ async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms):
     const message = messages.get(id)
     // Only a deletion by hand leaves a queue row without its message. Its leases expire until it is a dead letter.
     if (message === undefined) return []
+    const lease = { id, sequence: String(seq), owner: terms.request.owner, generation: String(generation) }
     return {
-      lease: { id, sequence: String(seq), owner: terms.request.owner, generation: String(generation) },
+      lease: job.saga === undefined ? lease : withSagaJob(lease, job.saga, message),
       ...{ message, attempt: attempts, suspect: terms.takesSuspect },
       ...(firstFailureAt !== null && { firstFailureAt: dateOf(firstFailureAt) }),
       ...(job.aborted !== undefined && { abortedRuns: job.aborted }),
+      ...((job.hasWriter === true || job.workflow !== undefined) && { hasSteps: true }),
     }
   })
 }

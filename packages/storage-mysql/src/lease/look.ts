@@ -8,7 +8,7 @@ import type { Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isSessionDead } from '../signal/owner-session.ts'
 import { allOf, isAmong, literal, now, unionOf } from '../sql/literals.ts'
-import { integer, integerOrNull, nameOrNull } from '../sql/rows.ts'
+import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
 
 /** A row that was due when it was read. */
@@ -16,12 +16,18 @@ export interface Candidate {
   readonly seq: number
   readonly lane: string | null
   readonly line: number
+  readonly place: number
+  /** The line of its priority. */
+  readonly priority: number
+  readonly tenant: string
 }
 
 /** What one look has found. */
 export interface Sight {
   /** In the order in which they should be leased. */
   readonly candidates: readonly Candidate[]
+  /** All due rows that were read. The `candidates` are those whose order among all rows is certain. */
+  readonly front: readonly Candidate[]
   /** Whether a line has further rows. */
   readonly hasMore: boolean
   readonly looseEnds: readonly LooseEnd[]
@@ -50,15 +56,15 @@ const slowMs = 8
 const overlap = 1_000_000
 const maxPositions = 1000
 
-/** In the column `line` of the answer, these mark the row with the time, and a lease whose owner has died. */
-const [clockRow, orphanRow] = [-1, -2]
+/** In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, and a note. */
+const [clockRow, orphanRow, noteRow] = [-1, -2, -3]
 
-export function createLook({ database, t, axis }: Context): {
+export function createLook({ database, t, axis, rules }: Context): {
   readonly look: Look
   readonly rewind: () => void
 } {
   const positions = new Map<string, Position>()
-  const columns = `SELECT seq, lane, line, place, priority FROM ${t.queue} q FORCE INDEX (line)`
+  const columns = `SELECT seq, lane, line, place, priority, tenant FROM ${t.queue} q FORCE INDEX (line)`
 
   function queriesOf(
     request: LeaseRequest,
@@ -77,14 +83,21 @@ export function createLook({ database, t, axis }: Context): {
       ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
       // The time, and in the column `priority` how long it is until the next row is due.
       `SELECT 0, NULL, ${literal(clockRow)}, ${now}, (SELECT place - ${now} FROM ${t.queue} FORCE INDEX (line)
-        WHERE ${inLine(Line.normal)} AND place > ${now} ORDER BY place LIMIT 1)`,
+        WHERE ${inLine(Line.normal)} AND place > ${now} ORDER BY place LIMIT 1), NULL`,
       `${columns} WHERE ${inLine(Line.leased)} AND place <= ${now}
         AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = q.seq), 0) <= ${now} LIMIT 1000`,
       `${columns} WHERE ${looseEnds} LIMIT 1000`,
+      // A wake-up waits while its job has a lease.
+      ...(rules === undefined
+        ? []
+        : [
+            `SELECT seq, NULL, ${literal(noteRow)}, 0, 0, NULL FROM ${t.note} n STRAIGHT_JOIN ${t.queue} q USING (seq)
+            WHERE q.owner IS NULL OR n.step IS NOT NULL LIMIT 1000`,
+          ]),
       // The session is in the column `place`.
       ...(isSweep
         ? [
-            `SELECT seq, NULL, ${literal(orphanRow)}, session, 0 FROM ${t.queue} q FORCE INDEX (line)
+            `SELECT seq, NULL, ${literal(orphanRow)}, session, 0, NULL FROM ${t.queue} q FORCE INDEX (line)
             WHERE ${inLine(Line.leased)} AND session IS NOT NULL AND ${isSessionDead(t, 'q.session')} LIMIT 1000`,
           ]
         : []),
@@ -101,12 +114,9 @@ export function createLook({ database, t, axis }: Context): {
       `lease from the ${axis}`,
       unionOf(queriesOf(request, count, from, isSweep)),
     )
-    const rows = answer.map((row) => ({
-      ...{ seq: integer(row.seq), lane: nameOrNull(row.lane), line: integer(row.line) },
-      ...{ place: integer(row.place), priority: integerOrNull(row.priority) },
-    }))
-    const { place: time = 0, priority: untilDue = null } = rows.find(({ line }) => line === clockRow) ?? {}
-    const ranks: readonly (number | null)[] = order.map((priority) => Line[priority])
+    const rows = answer.map(candidateOf)
+    const { place: time = 0, priority: untilDue = 0 } = rows.find(({ line }) => line === clockRow) ?? {}
+    const ranks: readonly number[] = order.map((priority) => Line[priority])
     const candidates = rows
       .filter(({ line }) => line >= Line.high && line <= Line.blocked)
       .sort(
@@ -121,10 +131,15 @@ export function createLook({ database, t, axis }: Context): {
     })
     return {
       ...upToFirstCut(candidates, count),
+      front: candidates,
       looseEnds: rows
-        .filter(({ line }) => line >= Line.leased || line === orphanRow)
-        .map(({ seq, line, place }) => ({ seq, deadSession: line === orphanRow ? place : undefined })),
-      nextDueInMs: untilDue === null ? undefined : Math.ceil(untilDue / 1000),
+        .filter(({ line }) => line >= Line.leased || line < clockRow)
+        .map(({ seq, line, place }) => ({
+          seq,
+          hasNote: line === noteRow,
+          deadSession: line === orphanRow ? place : undefined,
+        })),
+      nextDueInMs: untilDue <= 0 ? undefined : Math.ceil(untilDue / 1000),
     }
   }
   return {
@@ -132,6 +147,13 @@ export function createLook({ database, t, axis }: Context): {
     rewind() {
       positions.clear()
     },
+  }
+}
+
+export function candidateOf({ seq, lane, line, place, priority, tenant }: Row): Candidate {
+  return {
+    ...{ seq: integer(seq), lane: nameOrNull(lane), line: integer(line) },
+    ...{ place: integer(place), priority: integer(priority), tenant: text(tenant) },
   }
 }
 
@@ -155,7 +177,7 @@ function upToFirstCut(
 }
 
 /** The condition in SQL that `matchesFilter` states in TypeScript. */
-function filterOf({ tenants, contracts, handles, except, paused }: LeaseRequest): string {
+export function filterOf({ tenants, contracts, handles, except, paused }: LeaseRequest): string {
   return allOf([
     tenants && isAmong('tenant', tenants, literal),
     contracts && isAmong('contract', contracts, literal),

@@ -25,15 +25,18 @@ import type { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, isAmong, literal, micros, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull } from '../sql/rows.ts'
+import type { Counters } from './group-limits.ts'
 import type { Candidate } from './look.ts'
 
 /** The terms of one selection. */
 export interface Terms {
   /** Its `limit` and `maxBytes` are what is left for this selection. */
-  readonly request: LeaseRequest
+  readonly request: LeaseRequest & { readonly passesSuspects?: boolean }
   /** Whether it leases one suspect, instead of ordinary rows. */
   readonly takesSuspect: boolean
   readonly session: number
+  /** Present if the group or its tenants have limits. */
+  readonly counters?: Counters | undefined
 }
 
 /** The first rows of one key, as the unit has read them under the key's mutex. */
@@ -56,6 +59,8 @@ export class Selection {
   readonly #unit: Unit
   readonly #terms: Terms
   #bytesLeft: number
+  /** The tenants whose next token is kept for a suspect. */
+  readonly #reserved = new Set<string>()
 
   constructor(unit: Unit, terms: Terms) {
     this.#unit = unit
@@ -117,11 +122,18 @@ export class Selection {
           .sort((a, b) => a - b)
       const leased = inState(State.leased)
       const waiting = leased.length > 0 ? [] : inState(State.waiting)
+      const hasDeadLetter = inState(State.dead).length > 0
+      const parked = hasDeadLetter
+        ? await this.#unit.context.rules?.passDeadLetters(this.#unit, lane)
+        : undefined
+      // The lane has changed, so the next round decides it.
+      this.parked.push(...(parked ?? []))
+      if (parked !== undefined) continue
       fronts.set(lane, {
         depth: depthOf(lane),
         leased,
         waiting,
-        hasDeadLetter: inState(State.dead).length > 0,
+        hasDeadLetter,
       })
       left -= Math.min(waiting.length, depthOf(lane))
     }
@@ -152,13 +164,21 @@ export class Selection {
 
   /** Leases the rows at the start of a list that can run together, and returns their number. */
   #run(rows: readonly (QueueRow | undefined)[]): number {
-    const { request, takesSuspect } = this.#terms
+    const { request, takesSuspect, counters } = this.#terms
     const [first] = rows
     if (!this.#isReady(first)) return 0
     if (this.#isExhausted(first)) {
       this.#park(first, leaseExpired)
       return 0
     }
+    if (this.#reserved.has(first.tenantId) || (counters?.waitMs(first.tenantId) ?? 0) > 0) return 0
+    if (
+      !takesSuspect &&
+      this.#isSuspect(first) &&
+      request.tenantLimits !== undefined &&
+      request.passesSuspects !== true
+    )
+      this.#reserved.add(first.tenantId)
     const limit = takesSuspect ? 1 : request.limit
     const isFull = (): boolean => this.leased.length >= limit || this.#bytesLeft <= 0
     if (this.#isSuspect(first) && (!takesSuspect || isFull())) this.hasSuspects = true
@@ -176,7 +196,7 @@ export class Selection {
   }
 
   #lease(row: QueueRow): void {
-    const { request, session } = this.#terms
+    const { request, session, counters } = this.#terms
     row.state = State.leased
     row.line = Line.leased
     row.dueAt = row.place
@@ -185,6 +205,7 @@ export class Selection {
     row.session = session
     row.generation += 1
     row.attempts += 1
+    counters?.charge(row.tenantId)
     this.#bytesLeft -= row.size
     this.leased.push(row)
   }

@@ -1,7 +1,8 @@
-/* Finishes what other transactions have left: rows that the application has completed, and leases that are lost. */
-import { leaseExpired } from '@litebus/core/adapter'
+/* Finishes what other transactions have left: rows that the application has completed, notes, and leases that are lost. */
+import { isLiteBusError } from '@litebus/core'
+import { errorFields, leaseExpired } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
-import { ifBusy } from '../errors/server-errors.ts'
+import { errnoOf, explainError, isBusy } from '../errors/server-errors.ts'
 import { expiryOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
@@ -11,6 +12,7 @@ import { integer, nameOrNull } from '../sql/rows.ts'
 /** A row that needs attention. */
 export interface LooseEnd {
   readonly seq: number
+  readonly hasNote?: boolean
   /** Set if the process that has leased the row under this session is dead. */
   readonly deadSession?: number | undefined
 }
@@ -18,27 +20,61 @@ export interface LooseEnd {
 /** The condition for rows that have ended, but whose consequences are not yet stored. */
 export const looseEnds: string = isAmong('line', [Line.ended, Line.handover], literal)
 
+/** How long a row is left alone after one of its rules has thrown. */
+const faultPauseMs = 60_000
+
+/** For each store, the rows that are left alone, and until when. */
+const faulty = new WeakMap<Context, Map<number, number>>()
+
 /** Returns whether a row may have become ready. What another transaction has locked is left for a later call. */
-export async function tidy(context: Context, found: readonly LooseEnd[]): Promise<boolean> {
-  const hasWoken = await Unit.run(
-    context,
-    { doing: `tidy the ${context.axis}`, isSingle: true },
-    async (unit) => {
-      const rows = await unit.lock([...new Set(found.map(({ seq }) => seq))], 'SKIP LOCKED')
-      const dead = new Set(found.map(({ deadSession }) => deadSession))
-      const isLost = (row: QueueRow): boolean =>
-        row.state === State.leased &&
-        (expiryOf(row) <= unit.now || (row.session !== null && dead.has(row.session)))
-      await endLostLeases(unit, rows.filter(isLost))
-      for (const row of rows)
-        if (row.line === Line.ended) unit.leave(row, State.done, row.endedAt ?? unit.now)
-      return unit.woken
-    },
-  ).then((woken) => woken.size > 0, ifBusy(undefined))
-  if (hasWoken !== undefined || found.length === 1) return hasWoken === true
-  // One row whose successor is locked must not hold up the others.
-  for (const one of found) await tidy(context, [one])
-  return true
+export async function tidy(context: Context, given: readonly LooseEnd[]): Promise<boolean> {
+  const paused = faulty.get(context) ?? new Map<number, number>()
+  faulty.set(context, paused)
+  for (const [seq, until] of paused) if (until <= performance.now()) paused.delete(seq)
+  const ends = [...Map.groupBy(given, ({ seq }) => seq)].filter(([seq]) => !paused.has(seq))
+  const [first] = ends
+  if (first === undefined) return false
+  try {
+    const options = { doing: `tidy the ${context.axis}`, isSingle: true }
+    return (await Unit.run(context, options, (unit) => tidyIn(unit, new Map(ends)))).size > 0
+  } catch (error) {
+    if (isOutage(error)) throw error
+    if (ends.length > 1) {
+      // One row that meets a lock, or whose rule throws, must not hold up the others.
+      const halves = [ends.splice(0, ends.length >> 1), ends].map((half) => half.flatMap(([, own]) => own))
+      let hasWoken = false
+      for (const half of halves) hasWoken = (await tidy(context, half)) || hasWoken
+      return hasWoken
+    }
+    if (isBusy(error)) return false
+    paused.set(first[0], performance.now() + faultPauseMs)
+    context.logger.error(
+      'the consequences of the end of a message could not be stored, so its ordering key waits: they are tried again every minute',
+      { place: context.axis, sequence: first[0], ...errorFields(error) },
+    )
+    return false
+  }
+}
+
+/** Whether an error concerns the whole store, and not one row. */
+function isOutage(error: unknown): boolean {
+  if (!isLiteBusError(error, 'STORE_UNAVAILABLE')) return false
+  const { condition } = explainError(error) ?? {}
+  return errnoOf(error) === undefined || condition === 'outage' || condition === 'denied'
+}
+
+async function tidyIn(unit: Unit, ends: ReadonlyMap<number, readonly LooseEnd[]>): Promise<Unit['woken']> {
+  const rows = await unit.lock([...ends.keys()], 'SKIP LOCKED')
+  const has = (row: QueueRow, test: (end: LooseEnd) => boolean): boolean =>
+    ends.get(row.seq)?.some(test) === true
+  const isLost = (row: QueueRow): boolean =>
+    row.state === State.leased &&
+    (expiryOf(row) <= unit.now || has(row, ({ deadSession }) => deadSession === row.session))
+  const noted = rows.filter((row) => has(row, ({ hasNote }) => hasNote === true))
+  if (noted.length > 0) await unit.context.rules?.applyNotes(unit, noted)
+  await endLostLeases(unit, rows.filter(isLost))
+  for (const row of rows) if (row.line === Line.ended) unit.leave(row, row.state, row.endedAt ?? unit.now)
+  return unit.woken
 }
 
 /**

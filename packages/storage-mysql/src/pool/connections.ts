@@ -1,7 +1,8 @@
 /*
- * The connections of one storage, in three pools:
+ * The connections of one storage, in four pools:
  *
  * - `own` runs the statements of the store. No code of the application runs while one of these is in use.
+ * - `probes` reads uncommitted rows. A transaction on `own` may wait for such a read, so they cannot share a pool.
  * - `lifeline` has one connection for heartbeats, and for ending statements. It answers while `own` is used up.
  * - `lent` has the transactions of handlers and of `bus.transaction`. It stays empty if an ORM opens those.
  */
@@ -34,7 +35,7 @@ export interface Limit {
 }
 
 /** The pools of one storage. */
-export interface Connections extends Readonly<Record<'own' | 'lifeline' | 'lent', OwnPool>> {
+export interface Connections extends Readonly<Record<'own' | 'probes' | 'lifeline' | 'lent', OwnPool>> {
   /** Aborts when the storage is closed. */
   readonly closed: AbortSignal
   /**
@@ -55,6 +56,7 @@ export interface Connections extends Readonly<Record<'own' | 'lifeline' | 'lent'
 }
 
 const ownSize = 5
+const probesSize = 2
 const lentSize = 10
 const idleMs = 10_000
 /** How long `close` waits for the connections that are in use. */
@@ -129,6 +131,7 @@ export function createConnections({
       open: () => open(ownOptions, ownSettings(idleLimitMs)),
     })
   const own = ownPool(ownSize, idleMs)
+  const probes = ownPool(probesSize, idleMs)
   // Its session shows that this process is alive, so it has to outlast a blocked event loop.
   const lifeline = ownPool(1, 1_200_000)
   const lent: OwnPool = new Pool({
@@ -162,6 +165,7 @@ export function createConnections({
   }
   return {
     own,
+    probes,
     lifeline,
     lent,
     closed: closing.signal,
@@ -183,7 +187,7 @@ export function createConnections({
     isGivenUp: (connection) => givenUp.has(connection),
     end: async (session) => void (await tryToEnd(session, false)),
     async close() {
-      const pools = [own, lifeline, lent].map((pool) => pool.close(closeMs))
+      const pools = [own, probes, lifeline, lent].map((pool) => pool.close(closeMs))
       closing.abort(new StoreUnavailableError('expected an open storage, found it closed'))
       await Promise.all(pools)
     },

@@ -28,7 +28,7 @@ export const Line = {
   asleep: 5,
   /** Their `place` is the time at which the lease expires, unless the side row has renewed it. */
   leased: 6,
-  /** Rows that a transaction of the application has completed. `Unit.leave` has not run for them yet. */
+  /** Rows that have ended, as in a transaction of the application, but for which the rules have not run yet. */
   ended: 7,
   /** Rows that have ended, but have not yet woken the next row of their key. */
   handover: 8,
@@ -62,7 +62,8 @@ function tablesOfAxis(t: Tables): readonly string[] {
   KEY ordering_key (ordering_key), KEY correlation (correlation), KEY causation (causation), KEY source (source))`,
     // The idempotency keys, by the name of tenant and key.
     `${t.key} (name BINARY(16) PRIMARY KEY, token BIGINT NOT NULL, id BINARY(16) NOT NULL)`,
-    // The state of each message. A lane is an ordering key within its group and tenant.
+    // The state of each message. A lane is an ordering key within its group and tenant. The generated columns
+    // keep the indexes `lane` and `tenant` from changing for rows that they are not used to find.
     `${t.queue} (
   seq BIGINT AUTO_INCREMENT PRIMARY KEY, id BINARY(16) NOT NULL, grp VARBINARY(64) NOT NULL,
   contract VARBINARY(1024) NOT NULL, version INT NOT NULL, tenant VARBINARY(512) NOT NULL, size INT NOT NULL,
@@ -71,12 +72,14 @@ function tablesOfAxis(t: Tables): readonly string[] {
   attempts INT NOT NULL DEFAULT 0, losses INT NOT NULL DEFAULT 0, failures MEDIUMBLOB, failure_code VARBINARY(200),
   first_failure_at BIGINT, ended_at BIGINT, ending LONGBLOB, wait_ms BIGINT, run_ms BIGINT,
   turn TINYINT AS (IF(lane IS NULL, NULL, state)) STORED,
-  KEY line (line, grp, place), KEY lane (lane, turn), KEY id (id))`,
-    // What changes while a queue row is leased.
-    `${t.side} (seq BIGINT PRIMARY KEY, renewed_until BIGINT, job LONGBLOB)`,
+  ready_line TINYINT AS (IF(line <= ${String(Line.low)}, line, NULL)) STORED,
+  ready_place BIGINT AS (IF(line <= ${String(Line.low)}, place, NULL)) STORED,
+  KEY line (line, grp, place), KEY lane (lane, turn), KEY id (id), KEY tenant (ready_line, grp, tenant, ready_place))`,
+    // What changes often while a queue row is leased, and what only jobs have.
+    `${t.side} (seq BIGINT PRIMARY KEY, renewed_until BIGINT, saga BINARY(16), job LONGBLOB, KEY saga (saga))`,
     `${t.mutex} (n SMALLINT PRIMARY KEY)`,
-    // What a transaction of the application leaves for a later transaction of the store to act on.
-    `${t.note} (n BIGINT AUTO_INCREMENT PRIMARY KEY, seq BIGINT NOT NULL, step LONGBLOB, forced TINYINT NOT NULL)`,
+    // The wake-ups of jobs, and the steps that a transaction of the application has saved. A lease call acts on them.
+    `${t.note} (n BIGINT PRIMARY KEY, seq BIGINT NOT NULL, step LONGBLOB, forced TINYINT NOT NULL, KEY seq (seq))`,
     // The history of dead letters that were redriven or purged.
     `${t.failure} (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BINARY(16) NOT NULL, at BIGINT NOT NULL,
   doc MEDIUMBLOB NOT NULL, KEY id (id), KEY at (at))`,
@@ -104,16 +107,18 @@ function tablesOfService(t: Tables): readonly string[] {
 
 function tablesOfJobs(t: Tables): readonly string[] {
   return [
-    `${t.timer} (name BINARY(16) PRIMARY KEY, due_at BIGINT, set_at BIGINT, id BINARY(16), contract VARBINARY(1024),
-  share VARBINARY(1100), doc LONGBLOB, KEY due (share, due_at, set_at), KEY id (id))`,
-    `${t.trigger} (n BIGINT AUTO_INCREMENT PRIMARY KEY, name BINARY(16) NOT NULL, due_at BIGINT NOT NULL,
-  doc LONGBLOB NOT NULL, KEY name (name))`,
-    `${t.schedule} (name VARBINARY(1024), expression VARBINARY(1024), next_at BIGINT, doc BLOB,
-  PRIMARY KEY (name, expression))`,
+    // `id` and `contract` are those of the pending message.
+    `${t.timer} (name BINARY(16) PRIMARY KEY, share VARBINARY(1100) NOT NULL DEFAULT '', due_at BIGINT NOT NULL DEFAULT 0,
+  set_at BIGINT, id BINARY(16), contract VARBINARY(1024), doc LONGBLOB, KEY due (share, due_at, set_at), KEY id (id))`,
+    `${t.trigger} (n BIGINT AUTO_INCREMENT PRIMARY KEY, name BINARY(16) NOT NULL, id BINARY(16) NOT NULL,
+  contract VARBINARY(1024) NOT NULL, due_at BIGINT NOT NULL, doc LONGBLOB NOT NULL, KEY name (name), KEY id (id))`,
+    // One row for each expression of a schedule.
+    `${t.schedule} (id BINARY(16) PRIMARY KEY, name BINARY(16) NOT NULL, next_at BIGINT NOT NULL, doc MEDIUMBLOB NOT NULL)`,
     `${t.step} (home BINARY(16), name BINARY(16), ended TINYINT NOT NULL, doc LONGBLOB NOT NULL, PRIMARY KEY (home, name))`,
     `${t.signal} (home BINARY(16), position INT, doc LONGBLOB NOT NULL, PRIMARY KEY (home, position))`,
     `${t.saga} (name BINARY(16) PRIMARY KEY, id BINARY(16), saga VARBINARY(64), business_key VARBINARY(2048),
-  tenant VARBINARY(512), status VARBINARY(16), ended_at BIGINT, doc LONGBLOB, KEY id (id), KEY ended (saga, ended_at))`,
+  tenant VARBINARY(512), lane BINARY(16), status VARBINARY(16), ended_at BIGINT, encryption_keys BLOB, doc LONGBLOB,
+  body LONGBLOB, KEY id (id), KEY ended (saga, ended_at), KEY business_key (business_key(100)))`,
   ]
 }
 

@@ -1,14 +1,23 @@
 /*
- * Completes messages in a transaction of the application. All that it writes there is one UPDATE of their own rows, which
- * moves them to the line `ended`. The next lease call wakes their successors. Nothing else changes a leased queue row, so
- * the UPDATE succeeds however old the snapshot of the transaction is.
+ * Completes messages in a transaction of the application. It writes one UPDATE of their own rows there, which moves them
+ * to the line `ended`. The next lease call runs their rules, and wakes their successors.
  */
-import { systemClock } from '@litebus/core'
-import { withTimeoutOr, type Lease, type MessageLeaser, type OpenCompletion } from '@litebus/core/adapter'
-import type { Context } from '../database/context.ts'
+import { systemClock, type StoredMessage } from '@litebus/core'
+import {
+  reportTo,
+  withTimeoutOr,
+  type CausedMessage,
+  type SagaJob,
+  type Lease,
+  type MessageLeaser,
+  type OpenCompletion,
+} from '@litebus/core/adapter'
+import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts'
+import { withFreeIds } from '../jobs/caused-messages.ts'
+import { readerOf, type Context } from '../database/context.ts'
 import { endingOf, seqOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
-import { binary, inChunks, isAmong, literal, now } from '../sql/literals.ts'
+import { binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { Claim } from '../transaction/claim.ts'
 import type { Transactions } from '../transaction/transactions.ts'
@@ -20,6 +29,28 @@ export type Completing<TTransaction> = Required<
 /** How long `outcome` waits for a transaction that its owner has not ended. */
 const longestEndMs = 5000
 
+const sagaJobKey: unique symbol = Symbol('saga job')
+
+/** The lease of a job whose end a saga waits for. */
+type SagaLease = Lease & { readonly [sagaJobKey]?: readonly [SagaJob, StoredMessage] }
+
+/** Gives a lease what its completion needs to write the report to a saga. */
+export function withSagaJob(lease: Lease, job: SagaJob, message: StoredMessage): SagaLease {
+  return { ...lease, [sagaJobKey]: [job, message] }
+}
+
+/** A report has to precede whatever is sent after the commit, so it cannot wait for a later transaction. */
+function reportsOf({
+  [sagaJobKey]: sagaJob,
+  result = '',
+  resultVersion,
+  movedTo,
+}: SagaLease): CausedMessage[] {
+  return sagaJob === undefined || movedTo !== undefined
+    ? []
+    : [reportTo(...sagaJob, { result, resultVersion })]
+}
+
 export function createCompleting<TTransaction>(
   context: Context,
   transactions: Transactions<TTransaction>,
@@ -29,16 +60,24 @@ export function createCompleting<TTransaction>(
 
   /** Returns false if a lease is lost. The caller then has to roll back, unless there was only one. */
   async function markEnded(run: Run, leases: readonly Lease[]): Promise<boolean> {
-    for (const some of inChunks(leases)) {
+    const { packetBytes } = await context.ready()
+    const reports = new Map(leases.map((lease) => [lease, reportsOf(lease)]))
+    const ending = (lease: Lease): string =>
+      literal(endingOf({ ...lease, isReported: reports.get(lease)?.length === 1 || undefined }))
+    for (const some of bySize(leases, ({ result = '' }) => 512 + 2 * result.length, 256 * 1024)) {
       const each = (valueOf: (lease: Lease) => string): string =>
         `CASE seq ${some.map((lease) => `WHEN ${literal(seqOf(lease))} THEN ${valueOf(lease)}`).join(' ')} END`
-      const { affected } = await run(`UPDATE ${t.queue} FORCE INDEX (PRIMARY)
+      const update = `UPDATE ${t.queue} FORCE INDEX (PRIMARY)
         SET state = ${literal(State.done)}, line = ${literal(Line.ended)}, owner = NULL, ended_at = ${now},
-          ending = ${each((lease) => literal(endingOf(lease)))}
+          ending = ${each(ending)}
         WHERE ${isAmong('seq', some.map(seqOf), literal)} AND owner = ${each(({ owner }) => literal(owner))}
-          AND generation = ${each(({ generation }) => literal(Number(generation)))} AND id = ${each(({ id }) => binary(id))}`)
-      if (affected < some.length) return false
+          AND generation = ${each(({ generation }) => literal(Number(generation)))} AND id = ${each(({ id }) => binary(id))}`
+      assertFits('the result of a job', update, packetBytes)
+      if ((await run(update)).affected < some.length) return false
     }
+    const messages = await withFreeIds(readerOf(context, doing), t.message, [...reports.values()].flat())
+    assertWritable(messages, packetBytes)
+    await writeBatch({ t, run, packetBytes }, messages)
     return true
   }
 
@@ -78,7 +117,7 @@ export function createCompleting<TTransaction>(
     completeBatchInTransaction: completeBatch,
     completeIn: (lease, transaction) =>
       transactions.join(doing, transaction, {
-        isSingle: true,
+        isSingle: !(sagaJobKey in lease),
         perform: async (run, claim) =>
           (await markEnded(run, [lease])) ? completionOf(lease, claim) : undefined,
       }),

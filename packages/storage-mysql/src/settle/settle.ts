@@ -1,20 +1,21 @@
 /* Renews and ends leases in transactions of the store. */
 import type { MessageStore } from '@litebus/core'
-import { defaultGroup, type Lease, type RenewResult } from '@litebus/core/adapter'
-import { assertWritable, writeBatch } from '../append/write-batch.ts'
-import type { Context } from '../database/context.ts'
-import { endingOf, seqOf, type Ending, type QueueRow } from '../database/queue-row.ts'
+import { type Lease, type RenewResult } from '@litebus/core/adapter'
+import { appendIn } from '../jobs/caused-messages.ts'
+import { readRows, type SeenRow } from '../jobs/job-rows.ts'
+import { readerOf, type Context } from '../database/context.ts'
+import { endingOf, isHeldBy, seqOf, type Ending, type QueueRow } from '../database/queue-row.ts'
 import { Unit, type UnitOptions } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
-import { isAmong, literal, micros, now } from '../sql/literals.ts'
-import { text, type Row } from '../sql/rows.ts'
+import { micros } from '../sql/literals.ts'
+import type { Read } from '../sql/rows.ts'
 
 export type Settling = Required<
   Pick<MessageStore, 'renew' | 'settle' | 'release' | 'forward' | 'countRefundedRuns' | 'checkLeases'>
 >
 
 export function createSettling(context: Context, rewind: () => void): Settling {
-  const { axis, t, database } = context
+  const { axis, t } = context
 
   /** Applies `rule` to the row of each lease that still stands. The result is undefined for each other lease. */
   async function fenced<TItem, TResult>(
@@ -23,8 +24,11 @@ export function createSettling(context: Context, rewind: () => void): Settling {
     rule: (unit: Unit, row: QueueRow, item: TItem) => TResult | Promise<TResult>,
   ): Promise<(TResult | undefined)[]> {
     if (items.length === 0) return []
-    return Unit.run(context, options, async (unit) => {
-      await unit.lock(items.map(([lease]) => seqOf(lease)))
+    return Unit.run(context, { ...options, survivesRules: true }, async (unit) => {
+      const rows = await unit.lock(items.map(([lease]) => seqOf(lease)))
+      // A step that was saved in a transaction of the application may reset the attempts of its job.
+      const withSteps = rows.filter(({ job }) => job.hasSteps === true || job.workflow !== undefined)
+      if (withSteps.length > 0) await context.rules?.applyNotes(unit, withSteps)
       const results: (TResult | undefined)[] = []
       for (const [lease, item] of items) {
         const row = unit.heldBy(lease)
@@ -42,19 +46,37 @@ export function createSettling(context: Context, rewind: () => void): Settling {
     return 'applied'
   }
 
-  /** The query whose rows {@link standing} compares with the leases. It takes no lock. */
-  const holders = (leases: readonly Lease[]): string =>
-    `SELECT seq, generation, owner FROM ${t.queue} FORCE INDEX (PRIMARY)
-    WHERE ${isAmong('seq', leases.map(seqOf), literal)} AND state = ${literal(State.leased)}`
+  /** Reads the rows of the leases that still stand, without a lock, and tells their holders of a stop. */
+  async function standing(read: Read, leases: readonly Lease[]): Promise<ReadonlyMap<Lease, SeenRow>> {
+    const rows = new Map(
+      (
+        await readRows(
+          read,
+          t,
+          leases.map(({ id }) => id),
+        )
+      ).map((row) => [row.seq, row]),
+    )
+    const held = new Map<Lease, SeenRow>()
+    for (const lease of leases) {
+      const row = rows.get(seqOf(lease))
+      if (!isHeldBy(row, lease)) continue
+      if (row.job.isStopping === true) lease.cancellation?.abort()
+      held.set(lease, row)
+    }
+    return held
+  }
 
   async function renewIn(unit: Unit, leases: readonly Lease[], leaseMs: number): Promise<RenewResult[]> {
     await unit.lock(leases.map(seqOf), 'SKIP LOCKED')
-    const skipped = leases.filter((lease) => unit.get(seqOf(lease)) === undefined)
-    const stands = standing(skipped.length === 0 ? [] : await unit.read(holders(skipped)))
+    const skipped = await standing(
+      unit.read,
+      leases.filter((lease) => unit.get(seqOf(lease)) === undefined),
+    )
     return leases.map((lease) => {
       const row = unit.heldBy(lease)
-      if (row === undefined) return stands(lease) ? 'skipped' : 'lost'
-      // The renewal goes to the side row, so that it cannot conflict with the transaction of the handler.
+      if (row === undefined) return skipped.has(lease) ? 'skipped' : 'lost'
+      if (row.job.isStopping === true) lease.cancellation?.abort()
       row.renewedUntil = unit.now + micros(leaseMs)
       if (row.state === State.waiting) {
         // The lease had expired, but nobody else has taken the row.
@@ -73,8 +95,8 @@ export function createSettling(context: Context, rewind: () => void): Settling {
             renewIn(unit, leases, leaseMs),
           ),
     async checkLeases(leases) {
-      const isCurrent = `${holders(leases)} AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = ${t.queue}.seq), place) > ${now}`
-      return leases.map(standing(await database.read(`check leases in the ${axis}`, isCurrent)))
+      const rows = await standing(readerOf(context, `check leases in the ${axis}`), leases)
+      return leases.map((lease) => rows.get(lease)?.stateName === 'leased')
     },
     async settle(outcomes, { signal } = {}) {
       const results = await fenced(
@@ -82,6 +104,11 @@ export function createSettling(context: Context, rewind: () => void): Settling {
         outcomes.map((outcome) => [outcome.lease, outcome] as const),
         (unit, row, outcome): 'applied' => {
           if (outcome.kind === 'succeeded') return succeed(unit, row, outcome.lease)
+          // A stopping job ends as cancelled, also in place of a dead letter.
+          if (row.job.isStopping === true) {
+            unit.lineUp(row)
+            return 'applied'
+          }
           unit.fail(row, outcome)
           row.losses = 0
           if (outcome.kind === 'retry') unit.lineUp(row, outcome.delayMs)
@@ -99,14 +126,11 @@ export function createSettling(context: Context, rewind: () => void): Settling {
       if (delayMs === undefined) rewind()
     },
     async forward(lease, messages) {
-      const { packetBytes } = await context.ready()
-      assertWritable(messages, packetBytes)
       const [result] = await fenced(
         { doing: `forward a message in the ${axis}` },
         alone([lease]),
         async (unit, row) => {
-          await writeBatch({ t, ...unit.own, packetBytes }, messages)
-          for (const { group = defaultGroup } of messages) unit.woken.add(group)
+          await appendIn(unit, messages)
           return succeed(unit, row, { ...lease, movedTo: messages[0]?.id })
         },
       )
@@ -121,12 +145,4 @@ export function createSettling(context: Context, rewind: () => void): Settling {
       return counts.map((count) => count ?? 0)
     },
   }
-}
-
-/** Returns whether a lease is among those that the query `holders` has found. */
-function standing(rows: readonly Row[]): (lease: Lease) => boolean {
-  const held = new Set(
-    rows.map(({ seq, generation, owner }) => `${text(seq)} ${text(generation)} ${text(owner)}`),
-  )
-  return ({ sequence, generation, owner }) => held.has(`${sequence} ${generation} ${owner}`)
 }

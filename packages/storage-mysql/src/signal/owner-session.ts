@@ -8,10 +8,9 @@
  *
  * A process that gets no confirmation aborts its handlers before its row can run out, and begins a new session.
  */
-import { randomInt } from 'node:crypto'
 import { inFreshContext, type LeaseGuard } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { deleteFrom, isAmong, literal, micros, now } from '../sql/literals.ts'
+import { deleteFrom, isAmong, literal, micros, now, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer } from '../sql/rows.ts'
 
@@ -80,7 +79,7 @@ export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: num
     })
 
   async function begin(): Promise<LiveSession> {
-    const id = randomInt(2 ** 47)
+    const id = randomKey()
     const revoked = new AbortController()
     /** The start of the last renewal that was confirmed. */
     let confirmed = { tick: 0, at: performance.now() }

@@ -55,6 +55,10 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
     for (const end of entry.waiters) end()
   }
 
+  /** Any group of the inbox can act on a note, such as the wake-up of a job that has got a signal. */
+  const notes = `(SELECT SUM(n) FROM (SELECT n FROM ${names.inbox.note} LIMIT 100) few) AS notes`
+  let notesMark: string | null = null
+
   function markOf({ axis, group }: Watched, index: number): string {
     return `(SELECT SUM(seq) FROM (SELECT seq FROM ${names[axis].queue} FORCE INDEX (line)
       WHERE ${isAmong('line', [Line.high, Line.normal, Line.low], literal)} AND grp = ${literal(group)}
@@ -64,7 +68,11 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
   async function peek(): Promise<void> {
     const entries = waiting()
     if (entries.length === 0) return
-    const [row] = await database.read('look for work', `SELECT ${entries.map(markOf).join()}`)
+    const [row] = await database.read('look for work', `SELECT ${notes}, ${entries.map(markOf).join()}`)
+    const reader = entries.find(({ axis }) => axis === 'inbox')
+    const found = textOrNull(row?.notes)
+    if (reader !== undefined && found !== notesMark && found !== null) wake(reader)
+    if (reader !== undefined) notesMark = found
     for (const [index, entry] of entries.entries()) {
       const mark = textOrNull(row?.[`m${String(index)}`])
       if (mark !== null && mark !== entry.mark) wake(entry)

@@ -3,7 +3,7 @@
  * set and driver options it cannot know. So every value is written as an integer or as a hexadecimal literal. Both mean
  * the same in every session, and neither has a character that could end a literal or pass for a placeholder.
  */
-import { createHash } from 'node:crypto'
+import { createHash, randomInt } from 'node:crypto'
 import { ArgumentError } from '@litebus/core'
 
 /** The server's clock in microseconds since 1970, whatever the time zone of the session. All stored times use this unit. */
@@ -56,6 +56,11 @@ export function unionOf(queries: readonly string[]): string {
  */
 export function nameOf(...parts: readonly string[]): string {
   return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 32)
+}
+
+/** A number that no other row is going to have, for tables that cannot use AUTO_INCREMENT. */
+export function randomKey(): number {
+  return randomInt(2 ** 48 - 1)
 }
 
 /** Converts milliseconds to microseconds. The bound keeps the sum of a time and a duration a safe integer. */

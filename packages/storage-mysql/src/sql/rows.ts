@@ -52,3 +52,10 @@ export function parsed(cell: Cell | string): unknown {
 export function dateOf(micros: number): Date {
   return new Date(micros / 1000)
 }
+
+/** Runs one query. */
+export type Read = (sql: string) => Promise<readonly Row[]>
+
+export function rowsOf(run: Run): Read {
+  return async (sql) => (await run(sql)).rows
+}

@@ -264,8 +264,10 @@ export class Gate implements ClaimedGate {
       call.resolve(await write.perform(run, claim))
       this.#hasLent ||= claim.isLent
     } catch (error) {
-      // A write that refuses its messages has removed its rows itself. A rollback to the savepoint would leave gap locks.
-      const isRefusal = !state.hasFailed && isLiteBusError(error) && error.code !== 'STORE_UNAVAILABLE'
+      // An append that meets a duplicate has removed its rows itself. A rollback to the savepoint would leave gap locks.
+      const isRefusal =
+        !state.hasFailed &&
+        (isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || isLiteBusError(error, 'DUPLICATE_IN_FLIGHT'))
       if (!isRefusal) await this.#undo(error, state.hasSavepoint)
       call.reject(error)
     }

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError, isLiteBusError, StoreUnavailableError, systemClock } from '@litebus/core'
 import { errorType, isTransactionEnded, NestedTransactions, untilAborted } from '@litebus/core/adapter'
+import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Connections } from '../pool/connections.ts'
 import type { Session } from '../pool/sessions.ts'
@@ -25,8 +26,7 @@ export interface Lending {
 export interface Transactions<TTransaction> {
   /**
    * Performs a write in the application's transaction. The call is bound to that transaction before this method returns.
-   * If a statement of the write fails, the earlier ones are undone. If the write throws an error of its own, it has to
-   * undo them itself.
+   * If the write throws, its statements are undone, except after a duplicate: it then has to undo them itself.
    *
    * @throws InvalidOperationError if the handle is no open transaction of the library.
    */
@@ -40,6 +40,8 @@ export interface Transactions<TTransaction> {
   readonly transaction: <T>(work: (handle: TTransaction) => Promise<T>) => Promise<T>
   /** Implements `BusStorage.savepoint`. */
   readonly savepoint: <T>(handle: TTransaction, work: () => Promise<T>) => Promise<T> | undefined
+  /** Implements `StepStore.isLost`. */
+  isLost(handle: TTransaction): Promise<boolean>
   /** Implements `MessageStore.ownsTransaction`. */
   readonly owns: (handle: object) => boolean
 }
@@ -194,6 +196,12 @@ export function createTransactions<TTransaction extends object>(
       if (own === undefined || own.claim.endedAs === 'committed') return undefined
       return (own.nested ??= nestedIn(own)).run(work)
     },
+    isLost: (handle) =>
+      // A deadlock ends the transaction too, but that is the server's answer to a statement of the work.
+      join('test a transaction', handle, { isSingle: true, perform: (run) => run('DO 0') }).then(
+        () => false,
+        (error: unknown) => !isBusy(error),
+      ),
     owns(handle) {
       const own = lent.get(handle)
       return own !== undefined && own.claim.endedAs !== 'committed'

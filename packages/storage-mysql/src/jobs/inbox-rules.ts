@@ -1,0 +1,101 @@
+/* The rules that only the inbox has. A unit calls them for its rows; on PostgreSQL, triggers do this work. */
+import { reopenedStep } from '@litebus/core/adapter'
+import type { Rules } from '../database/context.ts'
+import { endingIn, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
+import type { Unit } from '../database/unit.ts'
+import { passDeadLetters } from '../sagas/successors.ts'
+import { State } from '../schema/tables.ts'
+import { binary, deleteFrom, isAmong, literal } from '../sql/literals.ts'
+import { integer, parsed } from '../sql/rows.ts'
+import { announceFailure, reportEnd } from './caused-messages.ts'
+import {
+  afterStep,
+  applyWakeUp,
+  cancelChildren,
+  rewriteStep,
+  stepsOf,
+  stopOrRest,
+  type SavedStep,
+} from './families.ts'
+import { homeOf, mailboxOf } from './job-rows.ts'
+
+export const inboxRules: Rules = {
+  async left(unit, row) {
+    const { job } = row
+    const { movedTo, isCancelled = false, isReported = false } = endingIn(row)
+    if (job.parent !== undefined) unit.note(job.parent)
+    job.parent = job.progress = job.isStopping = undefined
+    if (job.saga !== undefined && movedTo === undefined) {
+      if (!isReported) await reportEnd(unit, row, job.saga)
+      job.saga = undefined
+    }
+    if (row.isPurged === true || isCancelled) {
+      if (job.hasSteps === true) await cancelChildren(unit, await stepsOf(unit, row))
+    } else if (isDeadLetter(row)) await announceFailure(unit, row)
+    else if (movedTo !== undefined) await passOn(unit, row, movedTo)
+  },
+
+  stopping: stopOrRest,
+
+  async applyNotes(unit, rows) {
+    const { note } = unit.t
+    const notes = await unit.read(`SELECT n, seq, step, forced FROM ${note} FORCE INDEX (seq)
+      WHERE ${isAmong('seq', rows, ({ seq }) => literal(seq))} LIMIT 5000`)
+    const used: number[] = []
+    const notesOf = Map.groupBy(notes, ({ seq }) => integer(seq))
+    for (const row of rows) {
+      const own = notesOf.get(row.seq) ?? []
+      const saved = own.filter(({ step }) => step !== null)
+      const steps = saved.map(({ step }) => parsed(step) as SavedStep)
+      for (const step of steps.sort((a, b) => a.position - b.position)) await afterStep(unit, row, step)
+      // A job with a lease keeps its wake-ups, since its run may already have looked.
+      if (row.owner === null && own.length > 0)
+        await applyWakeUp(
+          unit,
+          row,
+          own.some(({ forced }) => integer(forced) === 1),
+        )
+      used.push(...(row.owner === null ? own : saved).map(({ n }) => integer(n)))
+    }
+    if (used.length > 0) unit.own.defer(deleteFrom(note, isAmong('n', used, literal)))
+  },
+
+  async requeued(unit, row) {
+    for (const step of row.job.hasSteps === true ? await stepsOf(unit, row) : []) {
+      const reopened = reopenedStep(step)
+      if (reopened !== undefined) rewriteStep(unit, row, reopened)
+    }
+  },
+
+  stripped(unit, rows) {
+    const { step, signal, cell } = unit.t
+    const homes = rows.filter(({ job }) => job.hasMoved !== true)
+    for (const table of [step, signal])
+      unit.own.defer(
+        deleteFrom(
+          table,
+          isAmong('home', homes, (row) => binary(homeOf(row))),
+        ),
+      )
+    unit.own.defer(
+      deleteFrom(
+        cell,
+        isAmong('name', homes, (row) => binary(mailboxOf(row))),
+      ),
+    )
+  },
+
+  passDeadLetters,
+}
+
+/** Hands the steps, the signals and the saga of a job to the row that replaces it. */
+async function passOn(unit: Unit, row: QueueRow, movedTo: string): Promise<void> {
+  const [successor] = await unit.lockIds([movedTo])
+  if (successor === undefined || successor.job.hasSteps === true) return
+  const { hasSteps, hasWriter, workflow, saga, isKeyReleased } = row.job
+  Object.assign(successor.job, { hasSteps, hasWriter, workflow, saga, isKeyReleased, home: homeOf(row) })
+  row.job = { hasMoved: true }
+  if (isKeyReleased === true) await unit.releaseKey(successor)
+  if (workflow?.cancelledAt !== undefined && successor.state === State.waiting)
+    unit.note(successor.seq, { isForced: true })
+}

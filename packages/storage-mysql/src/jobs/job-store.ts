@@ -1,0 +1,79 @@
+import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { keyNameOf } from '../append/slots.ts'
+import { readerOf, type Context } from '../database/context.ts'
+import { endingIn, failuresOf, isQueued } from '../database/queue-row.ts'
+import { Unit } from '../database/unit.ts'
+import { binary, isAmong, literal } from '../sql/literals.ts'
+import type { Tables } from '../sql/names.ts'
+import { uuid, type Read } from '../sql/rows.ts'
+import { endAsCancelled, storeCancellation } from './families.ts'
+import { readRows, type SeenRow } from './job-rows.ts'
+
+type KeyOfJob = Parameters<Required<JobStore>['findByKey']>
+
+/** See `JobStore.findByKey`. */
+export async function findByKey(
+  read: Read,
+  t: Tables,
+  ...[contractName, tenantId, keys]: KeyOfJob
+): Promise<string | undefined> {
+  const [row] = await read(`SELECT id FROM ${t.key} STRAIGHT_JOIN ${t.queue} FORCE INDEX (id) USING (id)
+    WHERE ${isAmong('name', keys, (key) => binary(keyNameOf(tenantId, key)))} AND contract = ${literal(contractName)}
+    ORDER BY seq LIMIT 1`)
+  return row && uuid(row.id)
+}
+
+/** Builds the jobs of the inbox. `timers` answers for the jobs that have not entered the inbox yet. */
+export function createJobStore(context: Context, timers: Pick<JobStore, 'read' | 'cancel'>): JobStore {
+  const { t } = context
+  const read = readerOf(context, 'read jobs')
+  const records = async (ids: readonly string[]): Promise<JobRecord[]> =>
+    (await readRows(read, t, ids)).map(recordOf)
+  const missingIn = (found: readonly JobRecord[], ids: readonly string[]): string[] => {
+    const known = new Set(found.map(({ id }) => id))
+    return ids.filter((id) => !known.has(id))
+  }
+  /** Returns undefined if the inbox has no such row. */
+  const cancelRow = (id: string): Promise<boolean | undefined> =>
+    Unit.run(context, { doing: 'cancel a job' }, async (unit) => {
+      const [row] = await unit.lockIds([id])
+      if (row === undefined || !isQueued(row)) return row && false
+      if (!(await storeCancellation(unit, row))) endAsCancelled(unit, row)
+      return true
+    })
+  // A timer can fire between two statements, so the inbox is asked again after the timers.
+  return {
+    async read(given) {
+      const ids = given.filter(isUuid)
+      const found = await records(ids)
+      for (const source of [timers.read.bind(timers), records]) {
+        const missing = missingIn(found, ids)
+        if (missing.length > 0) found.push(...(await source(missing)))
+      }
+      return found
+    },
+    findByKey: (...key) => findByKey(read, t, ...key),
+    async setProgress(lease, progress) {
+      await Unit.run(context, { doing: 'store the progress of a job' }, async (unit) => {
+        const row = await unit.lockLeased(lease)
+        if (row !== undefined) row.job.progress = progress
+      })
+    },
+    cancel: async (id) =>
+      (await cancelRow(id)) ?? ((await timers.cancel(id)) || ((await cancelRow(id)) ?? false)),
+  }
+}
+
+function recordOf(row: SeenRow): JobRecord {
+  const { id, contractName, stateName, job } = row
+  const { result, resultVersion = row.contractVersion, movedTo, isCancelled = false } = endingIn(row)
+  const { workflow, progress, isStopping } = isQueued(row) ? job : {}
+  return {
+    ...{ id, contractName, state: isCancelled ? 'cancelled' : stateName, progress, result, movedTo },
+    failure: stateName === 'parked' ? failuresOf(row).at(-1) : undefined,
+    ...(result !== undefined && { resultVersion }),
+    ...(workflow && { onCancel: workflow.terms.onCancel ?? 'unchosen' }),
+    ...(workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
+    ...(isStopping === true && { isStopping }),
+  }
+}

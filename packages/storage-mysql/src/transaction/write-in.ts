@@ -1,0 +1,73 @@
+import type { Context } from '../database/context.ts'
+import { rowsOf, type Read, type Run } from '../sql/rows.ts'
+import type { Claim } from './claim.ts'
+import type { Transactions } from './transactions.ts'
+
+/** The transaction in which a call writes: that of the application, or one of the store. */
+export interface Writer {
+  readonly run: Run
+  /** Reads in that transaction. At REPEATABLE READ, it sees the transaction's own writes and an old snapshot. */
+  readonly own: Read
+  /** Reads what is committed now. In a transaction of the store, that is `own`. */
+  readonly latest: Read
+  /** `latest` and, if that is another reader, `own`. */
+  readonly readers: readonly Read[]
+  /** Reads what is committed, and what any open transaction has written. */
+  readonly uncommitted: Read
+  /** Present in a transaction of the application. */
+  readonly claim: Claim | undefined
+  /** Calls `then` when the transaction may have committed. */
+  readonly afterCommit: (then: () => void) => void
+}
+
+/** Dependencies of {@link writeIn}. */
+export interface WriteParts<TTransaction> {
+  readonly context: Context
+  readonly transactions: Transactions<TTransaction>
+  /** Completes the words "expected to". */
+  readonly doing: string
+}
+
+/**
+ * Performs a call in the application's transaction, or else in one of the store. It binds to the application's transaction
+ * at once, and performs the call when `pending` has resolved. A transaction of the store may be tried several times.
+ */
+export async function writeIn<TTransaction, TCall, TResult>(
+  { context, transactions, doing }: WriteParts<TTransaction>,
+  transaction: TTransaction | undefined,
+  pending: TCall | Promise<TCall>,
+  perform: (writer: Writer, call: TCall) => Promise<TResult>,
+): Promise<TResult> {
+  const { database, probes } = context
+  const ready = Promise.all([pending, context.ready()]).then(([call]) => call)
+  const uncommitted: Read = (sql) => probes.readUncommitted(doing, sql)
+  if (transaction !== undefined) {
+    const latest: Read = (sql) => database.read(doing, sql)
+    const write = ready.then((call) => ({
+      isSingle: false,
+      perform(run: Run, claim: Claim) {
+        const own = rowsOf(run)
+        const afterCommit = (then: () => void): void => {
+          void claim.outcome.then((outcome) => {
+            if (outcome !== 'rolledBack') then()
+          })
+        }
+        return perform({ run, own, latest, readers: [latest, own], uncommitted, claim, afterCommit }, call)
+      },
+    }))
+    return transactions.join(doing, transaction, write)
+  }
+  const call = await ready
+  const after = new Set<() => void>()
+  const result = await database.transaction(doing, ({ run }) => {
+    const own = rowsOf(run)
+    after.clear()
+    const afterCommit = (then: () => void): void => void after.add(then)
+    return perform(
+      { run, own, latest: own, readers: [own], uncommitted, claim: undefined, afterCommit },
+      call,
+    )
+  })
+  for (const then of after) then()
+  return result
+}
