@@ -1,12 +1,18 @@
 import type { BusStorage } from '@litebus/bus'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
-import { postgres } from '../services/services.ts'
+import { mariadb, mysql, postgres } from '../services/services.ts'
 
-/** The storages on which the features of the bus are tested: `describe.each(storageKinds)`. */
-export const storageKinds = ['memory', 'PostgreSQL'] as const
+export type StorageKind = 'memory' | 'PostgreSQL' | 'MySQL' | 'MariaDB'
 
-export type StorageKind = (typeof storageKinds)[number]
+/**
+ * The storages on which the features of the bus are tested: `describe.each(storageKinds)`. `pnpm test` needs no MySQL, so
+ * the area `mysql` runs the same files again, with other kinds in `LITEBUS_TEST_STORAGES`.
+ */
+export const storageKinds = (process.env.LITEBUS_TEST_STORAGES?.split(',') ?? [
+  'memory',
+  'PostgreSQL',
+]) as readonly StorageKind[]
 
 /** The data of one test, empty at first. */
 export interface TestStorage extends AsyncDisposable {
@@ -26,11 +32,22 @@ export async function testStorage(kind: StorageKind, service?: string): Promise<
       [Symbol.asyncDispose]: () => memory[Symbol.asyncDispose](),
     }
   }
-  const database = await (await postgres()).migratedDatabase(service && `litebus_${service}`)
-  const open = () => postgresStorage({ connection: database.url })
+  const { database, open } = await (kind === 'PostgreSQL' ? onPostgres(service) : onMysql(kind, service))
   return {
     open,
     forTestBus: () => ({ storage: open() }),
     [Symbol.asyncDispose]: () => database[Symbol.asyncDispose](),
   }
+}
+
+async function onPostgres(service: string | undefined) {
+  const database = await (await postgres()).migratedDatabase(service && `litebus_${service}`)
+  return { database, open: () => postgresStorage({ connection: database.url }) }
+}
+
+async function onMysql(kind: 'MySQL' | 'MariaDB', service: string | undefined) {
+  const { mysqlStorage } = await import('@litebus/storage-mysql')
+  const server = await (kind === 'MySQL' ? mysql() : mariadb())
+  const database = await server.migratedDatabase(service && `litebus_${service}_`)
+  return { database, open: () => mysqlStorage({ connection: database.url }) }
 }

@@ -1,38 +1,11 @@
 import { startContainer } from '../container-engine.ts'
-import type { RunningService, ServiceDefinition } from '../service-definition.ts'
+import type { ServiceDefinition } from '../service-definition.ts'
+import { mysqlDatabases } from './mysql-databases.ts'
 import { queryMysql } from './query-mysql.ts'
 import { findMysqlServer, startMysqlNode, type MysqlFlavour } from './start-mysql-node.ts'
 
 /** Several test files share the server, and together they can exceed the default of 151. */
 const maxConnections = '500'
-
-/** A server on which every space is a database of its own. A space's `schema` is the prefix of the tables that it has. */
-function mysqlDatabases(url: string, end: () => Promise<void>): RunningService {
-  return {
-    url,
-    async openSpace(name, tablePrefix) {
-      await queryMysql(url, `CREATE DATABASE ${name}`)
-      const own = new URL(url)
-      own.pathname = `/${name}`
-      if (tablePrefix !== undefined) {
-        const { mysqlStorage } = await import('@litebus/storage-mysql')
-        await using storage = mysqlStorage({ connection: own.href, tablePrefix })
-        await storage.schema.migrate()
-      }
-      return { url: own.href, prefix: '', [Symbol.asyncDispose]: () => dropDatabase(url, name) }
-    },
-    [Symbol.asyncDispose]: end,
-  }
-}
-
-/** A session that a test has left in a transaction would make the drop wait. */
-async function dropDatabase(url: string, name: string): Promise<void> {
-  const sessions = await queryMysql(url, 'SELECT id AS id FROM information_schema.processlist WHERE db = ?', [
-    name,
-  ])
-  for (const { id } of sessions) await queryMysql(url, 'KILL ?', [id]).catch(() => undefined)
-  await queryMysql(url, `DROP DATABASE IF EXISTS ${name}`)
-}
 
 function definitionOf(flavour: MysqlFlavour, image: string, installation: string): ServiceDefinition {
   const variable = `${flavour.toUpperCase()}_URL`
