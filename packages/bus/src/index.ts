@@ -59,6 +59,8 @@ export type {
   RevisedWorkflowContext,
   WorkflowContext,
 } from './features/steps/workflow-types.ts'
+export { checkWorkflows } from './features/steps/check/check-workflows.ts'
+export type { CheckWorkflowsOptions, WorkflowFinding, WorkflowReport } from './features/steps/check/types.ts'
 export { isStepError, type StepError } from './features/steps/step-error.ts'
 export { sendSignal, type SignalByKeyOptions, type SignalOptions } from './features/steps/send-signal.ts'
 export { type SignalOutcome } from '@litebus/core/adapter'

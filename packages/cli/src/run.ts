@@ -5,6 +5,7 @@ import { Command, CommanderError } from 'commander'
 import { withBrokerOptions } from './broker-options.ts'
 import { otherSchemas } from './catalog.ts'
 import { inScope } from './command-line.ts'
+import { addCheckWorkflowsCommand } from './commands/check-workflows.ts'
 import { addConsoleCommand } from './commands/console.ts'
 import { migrate } from './commands/migrate.ts'
 import { addReplayCommand } from './commands/replay.ts'
@@ -35,7 +36,7 @@ export const exitCodes: {
   readonly failed: 1
   /** The request was invalid or cannot be carried out; nothing was changed. */
   readonly usage: 2
-  /** A change took effect only in part, a service or partition could not be read, or `doctor`, `contracts` or `verify` found a problem. */
+  /** A change took effect only in part, a service or partition could not be read, or `doctor`, `contracts`, `check-workflows` or `verify` found a problem. */
   readonly incomplete: 3
 } = { done: 0, failed: 1, usage: 2, incomplete: 3 }
 
@@ -69,6 +70,7 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     if ((await work(located, json)) === false || locator.isIncomplete) code = exitCodes.incomplete
   })
   addContractsCommand(program, terminal, () => (code = exitCodes.incomplete))
+  addCheckWorkflowsCommand(program, terminal, () => (code = exitCodes.incomplete))
   try {
     await program.parseAsync(args, { from: 'user' })
     return code

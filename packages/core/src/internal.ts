@@ -172,6 +172,8 @@ export { NestedTransactions, type Savepoint } from './store-kit/stores/nested-tr
 export { alignedClock, coalesce, pollingClock } from './util/time/shared-polling.ts'
 export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
+export { decodeAccepted, decodeStored, type DecodedRow } from './engine-kit/decode-stored.ts'
+export { checkWorkflowsKey, workflowTerms } from './api/jobs/workflow-marks.ts'
 export { sourceContractOf } from './engine-kit/source-contract.ts'
 export {
   channelKinds,

@@ -16,10 +16,10 @@ import {
   type RegisteredHandler,
   type Span,
 } from '@litebus/core/adapter'
-import { inFreshContext, isTransactionEndedByHandler, type CompleteStore } from '@litebus/core/internal'
+import { inFreshContext, isTransactionEndedByHandler, type CompleteStore, type DecodedRow } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import type { Admit } from './admission.ts'
-import type { DecodedRow, HandlerCall } from './decode.ts'
+import type { HandlerCall } from './handler-call.ts'
 import { dispatchInTransaction, outcomeOf } from './dispatch-in-transaction.ts'
 import { handlerOf } from './handler-overrides.ts'
 import { createSharedCommitPauses } from './shared-commit-pauses.ts'

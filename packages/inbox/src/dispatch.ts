@@ -25,11 +25,10 @@ import {
   type HandlerRegistry,
   type LeasedEnvelope,
 } from '@litebus/core/adapter'
-import { isJob, missingKeyOf, timerCallsOf, type Cipher, type CompleteStore } from '@litebus/core/internal'
+import { decodeAccepted, decodeStored, isJob, missingKeyOf, timerCallsOf, type Cipher, type CompleteStore, type DecodedRow } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { createAdmission } from './admission.ts'
 import { createBatches } from './batches.ts'
-import { decodeAccepted, decodeStored, type DecodedRow, type HandlerCall } from './decode.ts'
 import {
   dispatchInTransaction,
   noTransactionReporter,
@@ -37,6 +36,7 @@ import {
   type Outcome,
 } from './dispatch-in-transaction.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
+import type { HandlerCall } from './handler-call.ts'
 import type { IgnoredVersions } from './ignored-versions.ts'
 import { MessageContext } from './message-context.ts'
 import { inSpan } from './spans.ts'

@@ -2,8 +2,8 @@ import { postpone, type Clock } from '@litebus/core'
 import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
 import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
-import type { HandlerCall } from './decode.ts'
 import type { Outcome } from './dispatch-in-transaction.ts'
+import type { HandlerCall } from './handler-call.ts'
 
 interface StepOption {
   readonly acceptsSteps?: boolean

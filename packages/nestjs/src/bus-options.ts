@@ -5,6 +5,7 @@ import {
   createHandleInTransaction,
   isJob,
   withWiring,
+  workflowTerms,
   type HandleInTransaction,
 } from '@litebus/core/internal'
 import { createAttemptScope, type AttemptScope } from './attempt-scope.ts'
@@ -70,7 +71,11 @@ function handlerWithSteps(
       ? defineWorkflow(withWiring(given, { busSendsAsStep: true }))
       : // eslint-disable-next-line @typescript-eslint/no-deprecated -- for `OnResumable`
         defineResumableHandler(given)
-  return handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
+  const wrapped = handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
+  // The wrapper only opens a scope, so `checkWorkflows` may call it like the workflow itself.
+  const terms = workflowTerms.get(handle)
+  if (terms !== undefined) workflowTerms.set(wrapped.handle, terms)
+  return wrapped
 }
 
 function handlerOf(

@@ -1,3 +1,4 @@
+import { checkWorkflowsKey } from '@litebus/core/internal'
 /* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
 import { createBus } from '@litebus/bus'
 import { OptionsError } from '@litebus/core'
@@ -43,7 +44,7 @@ export class LiteBusModule {
         {
           provide: LiteBusService,
           inject: [BusRuntime],
-          useFactory: (runtime: BusRuntime) => new MessageBusService(() => runtime.bus()),
+          useFactory: (runtime: BusRuntime) => Object.assign(new MessageBusService(() => runtime.bus()), { [checkWorkflowsKey]: runtime.checkWorkflows.bind(runtime) }),
         },
         { provide: MessageBusService, useExisting: LiteBusService },
         {

@@ -1,4 +1,5 @@
-import { createBus, type BusOptions, type MessageBus } from '@litebus/bus'
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { checkWorkflows, createBus, type BusOptions, type CheckWorkflowsOptions, type MessageBus, type WorkflowReport } from '@litebus/bus'
 import { InvalidOperationError, OptionsError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import type { ModulesContainer } from '@nestjs/core'
@@ -26,6 +27,8 @@ export class BusRuntime {
   readonly #factory: BusFactory
   #autoStart = true
   #bus: MessageBus<unknown> | undefined
+  /** The bus whose workflows are being checked. They may use the injected bus although `init` has not run. */
+  readonly #checked = new AsyncLocalStorage<MessageBus<unknown>>()
 
   constructor(options: LiteBusModuleOptions, modules: ModulesContainer, factory: BusFactory) {
     this.#options = options
@@ -34,15 +37,22 @@ export class BusRuntime {
   }
 
   bus(): MessageBus<unknown> {
-    if (this.#bus !== undefined) return this.#bus
+    const bus = this.#bus ?? this.#checked.getStore()
+    if (bus !== undefined) return bus
     throw new InvalidOperationError(
       'expected an initialized application, found the bus used earlier; use it in onModuleInit or later instead of a constructor or factory, and call init() on a testing module',
     )
   }
 
-  /** The bus or, before the application is initialized, one like it that never connects. */
+  /** The bus or, before the application is initialized, one like it that is never started. */
   async preview(): Promise<MessageBus<unknown>> {
     return this.#bus ?? (await this.#create({ create: createBus })).bus
+  }
+
+  /** Implements `checkWorkflows` for the injectable bus, also before the application is initialized. */
+  async checkWorkflows(options: CheckWorkflowsOptions): Promise<WorkflowReport> {
+    const bus = await this.preview()
+    return this.#checked.run(bus, () => checkWorkflows(bus, options))
   }
 
   async #create(factory: BusFactory): Promise<{ bus: MessageBus<unknown>; options: LiteBusModuleOptions }> {

@@ -1,4 +1,4 @@
-import type { Lease, SettleResult, WorkflowLifetime, WorkflowOpening } from '@litebus/core/adapter'
+import type { Lease, OpenedJob, SettleResult, WorkflowLifetime, WorkflowOpening } from '@litebus/core/adapter'
 import type { StoreParts } from './memory-store.ts'
 import { stepsOf, type Row } from './row.ts'
 import { fenced, fencedForSteps } from './settle.ts'
@@ -22,15 +22,11 @@ export function createMemoryLifetime({
       const row = fencedForSteps(state, lease)
       if (row === undefined) return Promise.resolve('leaseLost')
       if (opening !== undefined) record(row, opening)
-      const { terms, cancelledAt, isRepaired = false, accepted } = row.workflow ?? {}
-      return Promise.resolve({
-        steps: stepsOf(row),
-        isWorkflow: row.workflow !== undefined,
-        revision: terms?.revision ?? 1,
-        cancelledAt,
-        isRepaired,
-        accepted,
-      })
+      return Promise.resolve(jobOf(row))
+    },
+    peek(ids) {
+      const rows = ids.flatMap((id) => state.byId.get(id) ?? [])
+      return Promise.resolve(new Map(rows.map((row) => [row.message.id, jobOf(row)])))
     },
     readAccepted: (id) => Promise.resolve(state.byId.get(id)?.workflow?.accepted),
     readCancellations: (ids) =>
@@ -50,6 +46,18 @@ export function createMemoryLifetime({
       change(lease, (row) => {
         state.releaseKey(row)
       }),
+  }
+}
+
+function jobOf(row: Row): OpenedJob {
+  const { terms, cancelledAt, isRepaired = false, accepted } = row.workflow ?? {}
+  return {
+    steps: stepsOf(row),
+    isWorkflow: row.workflow !== undefined,
+    revision: terms?.revision ?? 1,
+    cancelledAt,
+    isRepaired,
+    accepted,
   }
 }
 

@@ -55,7 +55,7 @@ import {
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
 import { createInstanceRegistry } from './service/instances.ts'
-import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
+import { recordOwner, schemaOfService, usesUnnamed, verifyOwner } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
 import { Listener, type ListenerClient } from './signal/listener.ts'
 import { OwnerSession } from './signal/owner-session.ts'
@@ -424,6 +424,7 @@ function openStorage(
         })
         await recordOwner(database, current === own ? ownNames : names, profile.service)
       },
+      verify: () => verifyOwner(database, current === own ? ownNames : names, profile.service),
     }
     return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }

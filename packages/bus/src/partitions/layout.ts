@@ -15,6 +15,8 @@ const patienceMs = 5000
 export interface Layout {
   /** Runs `prepare`, checks the store, and records its place if it has none. Call it for all partitions at once. */
   open(name: string, prepare: () => Promise<unknown>): Promise<void>
+  /** Checks that a store is this partition, without opening it or recording anything. */
+  verify(name: string): Promise<void>
   /** Checks an open store again: with `withinMs`, only the tenants that are that new. */
   recheck(name: string, withinMs?: number): Promise<void>
   /** Whether a store has passed its checks. */
@@ -127,9 +129,7 @@ export function bindLayout<TTransaction>(
     const witness = [...places.values()].find(({ partitions }) => partitions.includes(name))
     // Another instance may have recorded it meanwhile.
     if (witness !== undefined && (await record.read()) === undefined)
-      throw refusal(
-        `expected the database of partition ${name}, which partition ${witness.name} has recorded, found one that is no partition; correct its connection, or restore it`,
-      )
+      throw noPartition(name, witness)
     const [model = home] = places.has(home) ? [] : places.keys()
     if (witness === undefined && model !== name && reachable.has(model))
       await copyControl(entryOf(stores, model).control, entryOf(stores, name).control)
@@ -172,6 +172,15 @@ export function bindLayout<TTransaction>(
       await joinOnce(name)
       await completeAll()
     },
+    async verify(name) {
+      const place = await entryOf(records, name).read()
+      const fault = place && placeFault(place, { name, home, partitions: [...stores.keys()] })
+      if (fault !== undefined) throw refusal(fault)
+      for (const other of place === undefined ? records.values() : []) {
+        const witness = await other.read()
+        if (witness?.partitions.includes(name) === true) throw noPartition(name, witness)
+      }
+    },
     async recheck(name, withinMs) {
       await inspect(name, withinMs)
       await complete(name)
@@ -182,6 +191,12 @@ export function bindLayout<TTransaction>(
 
 function refusal(fault: string): Error {
   return new OptionsError('partitions', [fault])
+}
+
+function noPartition(name: string, witness: PartitionPlace): Error {
+  return refusal(
+    `expected the database of partition ${name}, which partition ${witness.name} has recorded, found one that is no partition; correct its connection, or restore it`,
+  )
 }
 
 function placeFault(found: PartitionPlace, { name, home, partitions }: PartitionPlace): string | undefined {

@@ -51,6 +51,7 @@ export function planPartitions<TTransaction>(
     }
     const plan = planStore(own, { partition: name, transactions, topology: plans.get(home)?.topology })
     const open = (migrate: boolean): Promise<void> => layout.open(name, () => plan.storage.open(migrate))
+    const openToRead = (): Promise<void> => plan.storage.openToRead().then(() => layout.verify(name))
     const answers = (ifRefused = false): Promise<boolean> =>
       withTimeoutOr(
         plan.storage.inbox.probe().then(
@@ -64,7 +65,7 @@ export function planPartitions<TTransaction>(
     const isVacantAndDown = async (): Promise<boolean> =>
       layout.isVacant(name) && !(layout.isOpen(name) && (await answers()))
     const isVacantAndSilent = async (): Promise<boolean> => layout.isVacant(name) && !(await answers(true))
-    plans.set(name, { ...plan, isVacantAndDown, isVacantAndSilent, storage: { ...plan.storage, open } })
+    plans.set(name, { ...plan, isVacantAndDown, isVacantAndSilent, storage: { ...plan.storage, open, openToRead } })
   }
   const ofService = new Map([...plans].map(([name, { storage }]) => [name, storage.given]))
   const layout = bindLayout(ofService, directory, options.clock)

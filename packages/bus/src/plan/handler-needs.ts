@@ -1,13 +1,7 @@
 import { isolateLogger, type WorkflowTerms } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { workflowTerms } from '@litebus/core/internal'
 import type { BusPlan } from './plan.ts'
 import type { CompleteStorage } from './storage.ts'
-
-/**
- * The options of each workflow, by the `handle` function that `defineWorkflow` has made for it. Copies of a handler keep
- * that function. Of a handler that wraps it, only `acceptsSteps` is known.
- */
-export const workflowTerms: WeakMap<object, WorkflowTerms> = processWide('workflowTerms', () => new WeakMap())
 
 /** Whether a workflow has an option that only a step store with `workflows.lifetime` can record. */
 export function needsLifetime({ revision, onCancel, onWait }: WorkflowTerms): boolean {

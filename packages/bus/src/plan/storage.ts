@@ -124,6 +124,8 @@ export interface CompleteStorage<TTransaction> {
   transactionOf(options: TransactionalWriteOptions<TTransaction>): TTransaction | undefined
   /** Finds the service's tables, migrates them if asked to, and records that they belong to this service. */
   open(migrate: boolean): Promise<void>
+  /** Finds the service's tables, and checks that they are its own. Unlike `open`, this writes nothing. */
+  openToRead(): Promise<void>
   schemaName(): string | undefined
   close(): Promise<void>
 }
@@ -213,6 +215,11 @@ export function completeStorage<TTransaction>(
       await claim?.locate()
       if (migrate) await schema?.migrate()
       await claim?.record()
+    },
+    async openToRead() {
+      await claim?.locate()
+      await inbox.probe()
+      await claim?.verify?.()
     },
     schemaName: () => given.operations?.schemaName?.(),
     close: async () => given[Symbol.asyncDispose]?.(),

@@ -1,7 +1,7 @@
 /* The composition that the real bus and the test bus share. Features are attached here; `partition-runtimes.ts` joins those of several stores. */
 import type { Logger } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
-import { busEncryption } from '@litebus/core/internal'
+import { busEncryption, checkWorkflowsKey } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 import { planKey } from '../asyncapi/async-api-of.ts'
 import type { ResolvedBusOptions } from '../plan/bus-options.ts'
@@ -35,6 +35,9 @@ import { createTimerWriter, type TimerWriter } from '../features/timers/timer-wr
 import { createTimers } from '../features/timers/timers.ts'
 import { createUniqueWrite } from '../features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from '../features/versions/versions.ts'
+import { checkStores } from '../features/steps/check/check-stores.ts'
+import { inertInDryRuns } from '../features/steps/check/inert-sends.ts'
+import type { CheckWorkflowsOptions } from '../features/steps/check/types.ts'
 import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handler.ts'
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
@@ -165,6 +168,7 @@ export function createRuntime<TTransaction>(
     sagas,
     streams,
     createVersions(plan),
+    { describe: () => ({ findings: steps.findings() }) },
     omittedVersions ?? {},
     ...(extraFeatures?.(plan) ?? []),
   ]
@@ -205,7 +209,7 @@ export function createRuntime<TTransaction>(
   const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, wrapHandler, keyOf })
 
   const api = {
-    ...methodsOf(),
+    ...inertInDryRuns(methodsOf()),
     storage: plan.storage.given,
     topology: () => plan.topology?.resources ?? [],
     transaction: plan.transactions.run,
@@ -213,6 +217,8 @@ export function createRuntime<TTransaction>(
     readSaga,
     [jobKey]: jobs.jobOf,
     [planKey]: () => plan,
+    [checkWorkflowsKey]: (given: CheckWorkflowsOptions) =>
+      checkStores(siblings?.all().map((runtime) => runtime.plan) ?? [plan], given),
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }

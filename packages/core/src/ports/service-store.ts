@@ -65,4 +65,11 @@ export interface ServiceClaim {
    * @throws OptionsError if another service owns the tables.
    */
   record(): Promise<void>
+  /**
+   * Like `record`, for a caller that only reads: it accepts tables without an owner, and writes nothing.
+   *
+   * @throws OptionsError if another service owns the tables.
+   * @defaultValue the owner is not checked
+   */
+  verify?(): Promise<void>
 }

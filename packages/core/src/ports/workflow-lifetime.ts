@@ -65,6 +65,13 @@ export interface WorkflowLifetime {
    * nothing, and the caller tries again later. After it, no call of the run waits for a sender.
    */
   open(lease: Lease, opening?: WorkflowOpening): Promise<OpenedJob | 'busy' | 'leaseLost'>
+  /**
+   * Reads each of these rows as `open` would without `opening`, but needs no lease, takes no lock and writes nothing. It
+   * also reads dead letters, and rows without steps. An id that has no row is left out.
+   *
+   * @defaultValue `checkWorkflows` refuses the storage
+   */
+  peek?(ids: readonly string[]): Promise<ReadonlyMap<string, OpenedJob>>
   /** The accepted payload of a row. */
   readAccepted(id: string): Promise<AcceptedPayload | undefined>
   /** The `cancelledAt` of those of the rows that have one. */

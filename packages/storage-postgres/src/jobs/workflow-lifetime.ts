@@ -1,6 +1,7 @@
-import type { Lease, StepRecord, WorkflowLifetime } from '@litebus/core/adapter'
+import type { Lease, OpenedJob, StepRecord, WorkflowLifetime } from '@litebus/core/adapter'
 import { lockLanes } from '../admin/rewind-lanes.ts'
 import { withFlag } from '../schema/current/lifetime-parts.ts'
+import { isListedStep, stepFields, stepValue } from '../schema/current/step-rows.ts'
 import { textArray, type Row } from '../sql/statement.ts'
 import type { JobParts } from './job-store.ts'
 
@@ -32,6 +33,19 @@ export function stepsOf(rows: readonly Row[]): StepRecord[] {
   }))
 }
 
+/** Decodes the rows of `open_job`. */
+function jobOf([header, value]: Row, steps: readonly Row[]): OpenedJob {
+  const job = JSON.parse(String(header)) as JobHeader
+  return {
+    steps: stepsOf(steps),
+    isWorkflow: job.isWorkflow,
+    revision: job.revision ?? 1,
+    cancelledAt: job.cancelledAt && job.cancelledAt / 1000,
+    isRepaired: job.isRepaired ?? (job.isWorkflow && job.isRewound),
+    accepted: job.version === null ? undefined : { version: job.version, value: String(value) },
+  }
+}
+
 /** Builds the records of the workflows of an inbox. */
 export function createWorkflowLifetime({
   database,
@@ -45,7 +59,7 @@ export function createWorkflowLifetime({
       const { terms, accepted } = opening ?? {}
       const { revision, onCancel, onChange, onWait } = terms ?? {}
       const recorded = terms && JSON.stringify({ revision, onCancel, onChange, onWait })
-      const [[header, value] = [], ...steps] = await database.run(
+      const [first = [], ...steps] = await database.run(
         'read steps',
         `select * from ${axis.fn('open_job')}($1::bigint, $2::bigint, $3::text, $4::uuid, $5::text::jsonb, $6::integer, $7::text)`,
         [
@@ -56,17 +70,29 @@ export function createWorkflowLifetime({
           accepted?.value ?? null,
         ],
       )
+      const [header] = first
       if (header === 'lost') return 'leaseLost'
       if (header === 'busy') return header
-      const job = JSON.parse(String(header)) as JobHeader
-      return {
-        steps: stepsOf(steps),
-        isWorkflow: job.isWorkflow,
-        revision: job.revision ?? 1,
-        cancelledAt: job.cancelledAt && job.cancelledAt / 1000,
-        isRepaired: job.isRepaired ?? (job.isWorkflow && job.isRewound),
-        accepted: job.version === null ? undefined : { version: job.version, value: String(value) },
-      }
+      return jobOf(first, steps)
+    },
+    async peek(ids) {
+      await ready()
+      // Each job has the same rows as from `open_job`. Its `lifetime` comes from `inbox_step`, because a dead letter
+      // has no queue row.
+      const rows = await database.read(
+        'read steps',
+        `select job, value, id::text from (
+          select (coalesce(s.lifetime, '{}') || jsonb_build_object('isWorkflow', (m.step_writer = 'workflow') is true,
+            'isRewound', s.rewind is not null, 'version', s.value_version))::text as job, s.value, m.id, -1 as position
+          from ${axis.message} m left join ${installation.step} s on s.id = m.id and s.name = ''
+          where m.id = any ($1::uuid[])
+          union all select json_strip_nulls(json_build_object(${stepFields}))::text, ${stepValue}, id, position
+          from ${installation.step} where id = any ($1::uuid[]) and ${isListedStep}
+        ) found order by position`,
+        [ids],
+      )
+      const jobs = Map.groupBy(rows, ([, , id]) => String(id))
+      return new Map([...jobs].map(([id, [first = [], ...steps]]) => [id, jobOf(first, steps)]))
     },
     async readAccepted(id) {
       await ready()

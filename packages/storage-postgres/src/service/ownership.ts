@@ -22,8 +22,21 @@ export async function recordOwner(database: Database, names: Names, service: str
     service,
   ])
   const owner = await ownerOf(database, names)
-  if (owner === service) return
-  throw new OptionsError('bus', [
+  if (owner !== service) throw otherOwner(names, service, owner)
+}
+
+/**
+ * Reads the owner of an installation.
+ *
+ * @throws OptionsError if that is another service.
+ */
+export async function verifyOwner(database: Database, names: Names, service: string): Promise<void> {
+  const owner = await ownerOf(database, names)
+  if (owner !== undefined && owner !== service) throw otherOwner(names, service, owner)
+}
+
+function otherOwner(names: Names, service: string, owner: string | undefined): Error {
+  return new OptionsError('bus', [
     `expected schema "${names.schemaName}" to belong to service ${service}, found that it belongs to ${String(owner)}; omit schema, or choose another one. If the service was renamed, delete the row of ${names.service}`,
   ])
 }

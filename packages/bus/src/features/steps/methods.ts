@@ -71,6 +71,8 @@ export function namedCalls<TTransaction>(
           const waiting = precede()
           if (waiting !== undefined) await waiting
         }
+      // A call with stored children is stopped in `runChildren`, which first compares their contract with the stored one.
+      if (rules.stopAt && !isReplay && (call.isNew || kind !== 'children')) await rules.stopAt(call)
       if (call.isNew && isAborted(call)) await rejectionOf(call)
       return failure ?? work(stored ?? { name, kind, follows, startedAt: clock.now() }, call)
     }

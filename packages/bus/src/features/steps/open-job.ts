@@ -85,12 +85,20 @@ export async function openJob<TTransaction>({
   return { ...job, key, accepted, steps: await decryptSteps(job.steps, cipher) }
 }
 
-/** Decrypts the values of steps. */
-export function decryptSteps(steps: readonly StepRecord[], cipher: Cipher): Promise<StepRecord[]> {
+/**
+ * Lists the steps that a workflow has stored, which its function has to call again. The list is empty if an operator
+ * has corrected the job or rerun it from a step, because the function may then rightly take another path.
+ */
+export function expectedSteps({ steps, isRepaired }: Pick<OpenedJob, 'steps' | 'isRepaired'>): StepRecord[] {
+  return isRepaired ? [] : steps.filter(({ writer }) => writer === 'workflow')
+}
+
+/** Decrypts the values of steps. `wait` says how long to wait for the provider of a key. */
+export function decryptSteps(steps: readonly StepRecord[], cipher: Cipher, wait: 'brief' | 'full' = 'brief'): Promise<StepRecord[]> {
   return Promise.all(
     steps.map(async (step) => ({
       ...step,
-      value: step.value && (await cipher.decryptText('step', step.value, 'brief')),
+      value: step.value && (await cipher.decryptText('step', step.value, wait)),
     })),
   )
 }

@@ -190,6 +190,11 @@ export interface StepRules<TTransaction> {
    * the new call may be a compensation, such as a refund, after which the failed step must not run again.
    */
   beforeStep(call: Call, follows: string | undefined): Promise<void> | undefined
+  /**
+   * Called in place of the work of a call that has no stored outcome, and never resolves. Only the dry run of
+   * `checkWorkflows` has this rule.
+   */
+  stopAt?(call: Call): Promise<never>
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
   /**

@@ -66,7 +66,7 @@ import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } fr
  * If the workflow's function does not call a step that an earlier run has stored, its code may have changed. With
  * `onChange: 'wait'`, the run waits this long for the call before it assumes that the code has changed.
  */
-const changeGraceMs = 1000
+export const changeGraceMs = 1000
 
 /**
  * Extra time for which a run stays alive. A run can be ended while the workflow's function still awaits something

@@ -27,13 +27,14 @@ import type { CompleteSteps } from '../../plan/storage.ts'
 import { inStep } from '../../send/step-sends.ts'
 import { encodeProgress, valueLimits } from '../job-values.ts'
 import { createCancellations } from './cancellations.ts'
+import { createChangeReports, type ChangeReports } from './change-reports.ts'
 import { namedCalls, runFunction } from './methods.ts'
 import { createObstacles, type Obstacles } from './obstacles.ts'
-import { decryptSteps, openJob, type Job } from './open-job.ts'
+import { decryptSteps, expectedSteps, openJob, type Job } from './open-job.ts'
 import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
-import type { RunParts, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
+import type { RunParts, StepRules, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
 import { WorkflowRun } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { createStepTelemetry } from './step-telemetry.ts'
@@ -55,6 +56,7 @@ interface Leased<TTransaction> {
 /**
  * Creates the runner of workflows for one bus. `methodsOf` creates the send methods of a context. Call
  * `checkCancellations` after this process has cancelled a job, so that a run of that job notices at once.
+ * `findings` describes the changed workflows that the runs have met. Only a dry run passes its own `rulesOf`.
  */
 export function createSteps<TTransaction>(
   plan: BusPlan<TTransaction>,
@@ -64,13 +66,15 @@ export function createSteps<TTransaction>(
     recordSender,
   }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'recordSender'>,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
-): Steps<TTransaction> & { readonly checkCancellations: () => Promise<void> } {
+  rulesOf: (parts: WorkflowParts<TTransaction>) => StepRules<TTransaction> = workflowRules,
+): Steps<TTransaction> & Pick<ChangeReports, 'findings'> & { readonly checkCancellations: () => Promise<void> } {
   const { storage, options, transactions } = plan
   const { clock } = options
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const telemetryOf = createStepTelemetry(options.telemetry)
-  const obstaclesOf = createObstacles(plan)
+  const { report, findings } = createChangeReports(clock)
+  const obstaclesOf = createObstacles(plan, report)
   const cancellations = storage.steps?.lifetime && createCancellations(storage.steps.lifetime, clock)
 
   const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (given, workflow, earlierRules) => {
@@ -95,7 +99,7 @@ export function createSteps<TTransaction>(
       return runFunction(parts, earlierRules(parts), handle)
     }
     const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow'), leased, workflow)
-    const rules = workflowRules(parts)
+    const rules = rulesOf(parts)
     if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
     const stopWatching =
       terms.onCancel === 'throw'
@@ -145,12 +149,7 @@ export function createSteps<TTransaction>(
       isWorkflow: writer === 'workflow',
       hasSteps: job.steps.some(({ kind }) => kind !== 'correction'),
       changes: {
-        // Lists the steps that a workflow has stored, which its function has to call again. The list is empty
-        // if an operator has corrected the job or rerun it from a step (`isRepaired`), because the function
-        // may then rightly take another path.
-        steps: job.steps.filter(
-          (step) => step.writer === 'workflow' && writer === 'workflow' && !job.isRepaired,
-        ),
+        steps: writer === 'workflow' ? expectedSteps(job) : [],
         warn: obstacles.warnOfChange,
         hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
       },
@@ -240,7 +239,7 @@ export function createSteps<TTransaction>(
     return parts
   }
 
-  return { runWorkflow, checkCancellations: async () => cancellations?.checkAll() }
+  return { runWorkflow, findings, checkCancellations: async () => cancellations?.checkAll() }
 }
 
 function withWorkflowParts<TTransaction>(

@@ -14,8 +14,7 @@ import {
   type OptionShape,
   type WorkflowTerms,
 } from '@litebus/core/adapter'
-import { wiringKey, wiringOf } from '@litebus/core/internal'
-import { workflowTerms } from '../../plan/handler-needs.ts'
+import { wiringKey, wiringOf, workflowTerms } from '@litebus/core/internal'
 import { errorClassFaults, listedClasses, type ErrorClasses } from './error-classes.ts'
 import type { WorkflowCall } from './run-parts.ts'
 import type { OpenTransaction } from './types.ts'

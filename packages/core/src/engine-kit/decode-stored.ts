@@ -1,35 +1,18 @@
 /* Turns the body of a stored message into the payload for its handler. */
-import { isLiteBusError, type StoredMessage } from '@litebus/core'
-import {
-  unplacedMessages,
-  type ContractRegistry,
-  type DecodedMessage,
-  type LeasedEnvelope,
-  type RegisteredHandler,
-  type WorkflowLifetime,
-} from '@litebus/core/adapter'
-import {
-  andThen,
-  restoreAccepted,
-  unreadableContract,
-  type Accepted,
-  type Cipher,
-  type DataKey,
-} from '@litebus/core/internal'
-import type { DispatchContext } from '@litebus/processing'
+import { restoreAccepted, type Accepted } from '../api/contracts/accepted-payload.ts'
+import type { ContractRegistry, DecodedMessage } from '../api/contracts/contract-registry.ts'
+import { isLiteBusError } from '../api/errors/litebus-error.ts'
+import type { StoredMessage } from '../api/messages/new-message.ts'
+import { unplacedMessages } from '../api/messages/unplaced.ts'
+import { unreadableContract } from '../api/messages/unreadable-contract.ts'
+import type { WorkflowLifetime } from '../ports/workflow-lifetime.ts'
+import { andThen, type Cipher } from './encryption/cipher.ts'
+import type { DataKey } from './encryption/data-key.ts'
 
 /** A decoded message. If the message was encrypted, this also has its encryption key and its decrypted body. */
 export type DecodedRow = DecodedMessage & {
   readonly key?: DataKey | undefined
   readonly body?: Uint8Array | undefined
-}
-
-/** A message that is about to reach its handler. */
-export interface HandlerCall<TTransaction> {
-  readonly handler: RegisteredHandler<TTransaction>
-  readonly envelope: LeasedEnvelope
-  readonly row: DecodedRow
-  readonly dispatch: DispatchContext
 }
 
 /**

@@ -1,0 +1,90 @@
+/*
+ * Reads the jobs for `checkWorkflows`, one page at a time. `judge.ts` decides on each job with the help of
+ * `dry-run.ts`, and `tally.ts` sums up the verdicts.
+ */
+import { InvalidOperationError } from '@litebus/core'
+import type { MessageState, ServiceInstance } from '@litebus/core/adapter'
+import { valuesOf, type BusPlan } from '../../../plan/plan.ts'
+import { createJudge } from './judge.ts'
+import { Tally } from './tally.ts'
+import type { CheckWorkflowsOptions, WorkflowReport } from './types.ts'
+
+/** The jobs of a page are checked side by side, so that they share the time that a dry run waits for a late call. */
+const pageSize = 250
+
+/**
+ * The queue and the dead letters are read separately, because one query for both would also scan the messages that have
+ * succeeded. The dead letters come last, so that a job which fails during the check is not missed.
+ */
+const passes: readonly (readonly MessageState[])[] = [['awaiting', 'leased', 'retryScheduled'], ['parked']]
+
+/** Checks the jobs in all stores of a bus. */
+export async function checkStores<TTransaction>(
+  plans: readonly BusPlan<TTransaction>[],
+  { onProgress }: CheckWorkflowsOptions,
+): Promise<WorkflowReport> {
+  const stores = plans.map((plan) => ({ plan, peek: peekOf(plan) }))
+  const instances: ServiceInstance[] = []
+  for (const { storage } of plans) {
+    await storage.openToRead()
+    instances.push(...((await storage.given.operations?.instances()) ?? []))
+  }
+  const tally = new Tally()
+  for (const { plan, peek } of stores) {
+    const judge = createJudge(plan, instances)
+    for (const states of passes) {
+      let after: string | undefined
+      do {
+        const { records, next } = await plan.storage.inbox.query({
+          states,
+          limit: pageSize,
+          ...(after !== undefined && { after }),
+        })
+        if (records.length === 0 && next === undefined) break
+        const jobs = await peek(records.map(({ message }) => message.id))
+        const verdicts = await allEnded(records.map((record) => judge(record, jobs.get(record.message.id))))
+        for (const [index, record] of records.entries()) tally.add(record, verdicts[index])
+        onProgress?.(tally.jobs)
+        after = next
+      } while (after !== undefined)
+    }
+  }
+  if (tally.jobs === 0) await expectTrace(plans, instances)
+  return tally.report()
+}
+
+function peekOf<TTransaction>({ storage }: BusPlan<TTransaction>) {
+  const { lifetime } = storage.steps ?? {}
+  if (lifetime?.peek === undefined)
+    throw new InvalidOperationError(
+      'expected a storage with inbox.steps.workflows.lifetime.peek for checkWorkflows, found one without; update the package of the storage',
+    )
+  return lifetime.peek.bind(lifetime)
+}
+
+/** Like `Promise.all`, but rejects only after all have ended, so that no dry run outlasts the check. */
+async function allEnded<T>(all: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(all)
+  return Promise.all(all)
+}
+
+/**
+ * A storage without jobs may simply be the wrong one, such as an empty test database. So "no jobs" counts as a result
+ * only if some instance, subscription or message shows that the handlers of this bus have been used there.
+ */
+async function expectTrace<TTransaction>(
+  plans: readonly BusPlan<TTransaction>[],
+  instances: readonly ServiceInstance[],
+): Promise<void> {
+  for (const { handled, storage } of plans) {
+    const contracts = valuesOf(handled, 'name')
+    const { subscriptions } = await storage.subscriptions.read()
+    const known = [...subscriptions.map(({ contract }) => contract), ...instances.flatMap(({ handles }) => handles)]
+    if (known.some((name) => contracts.includes(name))) return
+    if (contracts.length > 0 && (await storage.inbox.query({ contracts, limit: 1 })).records.length > 0) return
+  }
+  const schema = plans[0]?.storage.schemaName()
+  throw new InvalidOperationError(
+    `expected the storage of the deployed service, found no trace of the handlers of this bus${schema === undefined ? '' : ` in schema "${schema}"`}; correct handlers, service, schema or connection, or skip the check before the first deployment`,
+  )
+}

@@ -1,0 +1,17 @@
+/* The marks by which `@litebus/bus` and the packages that wrap it recognize workflows, also across copies of a package. */
+import type { WorkflowTerms } from '../../ports/workflow-lifetime.ts'
+import { processWide } from '../../util/process/process-wide.ts'
+
+/**
+ * The options of each workflow, by the `handle` function that `defineWorkflow` has made for it. Copies of a handler keep
+ * that function. Of a handler that wraps it, only `acceptsSteps` is known.
+ *
+ * `checkWorkflows` calls the functions in this map. So add a wrapper only if it has no effects of its own.
+ */
+export const workflowTerms: WeakMap<object, WorkflowTerms> = processWide('workflowTerms', () => new WeakMap())
+
+/**
+ * The key of the method that `checkWorkflows` calls on a bus. Because the bus brings this method, the check always
+ * uses the engine that would run the workflows, even if the CLI has another copy of `@litebus/bus`.
+ */
+export const checkWorkflowsKey: unique symbol = Symbol.for('litebus.checkWorkflows')

@@ -1,0 +1,11 @@
+import type { LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
+import type { DecodedRow } from '@litebus/core/internal'
+import type { DispatchContext } from '@litebus/processing'
+
+/** A message that is about to reach its handler. */
+export interface HandlerCall<TTransaction> {
+  readonly handler: RegisteredHandler<TTransaction>
+  readonly envelope: LeasedEnvelope
+  readonly row: DecodedRow
+  readonly dispatch: DispatchContext
+}
