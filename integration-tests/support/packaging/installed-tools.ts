@@ -46,3 +46,21 @@ export async function listDeadLetters(
   await runCommand(node22, [...litebus, 'migrate'])
   return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])
 }
+
+const releaseModule = `
+import { createBus, defineWorkflow } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { defineJob } from '@litebus/core'
+
+const contract = defineJob({ name: 'checkout', version: 1 })
+const handlers = [defineWorkflow({ contract, handle: (_, { sleep }) => sleep('packing', 3_600_000) })]
+const deployed = await createTestBus({ handlers })
+await deployed.deliver(contract, 1)
+export const bus = createBus({ storage: deployed.storage, handlers })
+`
+
+/** Runs the command that loads the bus of the application. */
+export async function checkWorkflowsOf({ folder }: InstalledProject): Promise<string> {
+  await writeFile(join(folder, 'release.mjs'), releaseModule)
+  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'check-workflows', 'release.mjs'], { cwd: folder })
+}

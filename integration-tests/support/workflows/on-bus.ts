@@ -1,6 +1,9 @@
 /* Runs generated programs as workflows, with crashes and stops, and compares them with the reference. */
+import { setImmediate } from 'node:timers/promises'
 import { expect } from '@jest/globals'
 import {
+  checkWorkflows,
+  createBus,
   defineWorkflow,
   sendSignal,
   type ChildOutcome,
@@ -54,9 +57,7 @@ export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, co
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
     const { id } = await bus.send(job, undefined)
     worlds.set(id, newWorld(seed))
-    for (const { name } of worldOf(id).leaves.filter((leaf) => leaf.kind === 'earlySignals'))
-      for (const key of ['first', 'first', 'second'])
-        await sendSignal(bus, signalOf(name), key, { job, id, key })
+    await sendEarlySignals(bus, id, worldOf(id))
   }
   // No race may wait for its loser.
   await bus.advance(farMs / 2)
@@ -70,6 +71,54 @@ export async function expectSameAsPlain(kind: StorageKind, firstSeed: number, co
     expect({ seed, outcome, effects: effects.sort() }).toEqual({ seed, ...(await runPlain(program)) })
   }
   expect(warnings.filter((text) => text.includes('has changed'))).toEqual([])
+}
+
+/**
+ * Runs one program, and checks it after each write: unchanged, and with one stored call renamed. Returns the problems
+ * that the check has reported for each.
+ */
+export async function checkAfterEachWrite(seed: number) {
+  const world = newWorld(seed)
+  await using bus = await createTestBus({ handlers: handlersOf(() => world), logger: silentLogger })
+  const { storage } = bus
+  const check = async (renamed?: string) => {
+    const workflow = defineWorkflow({
+      contract: job,
+      onChange: seed % 2 === 0 ? 'wait' : 'warn',
+      handle: (_, context) => evaluate(world.program, (leaf) => runLeaf(leaf, renaming(context, renamed), world)),
+    })
+    const { findings } = await checkWorkflows(createBus({ storage, handlers: [workflow], logger: silentLogger }))
+    return findings.map(({ severity, problem }) => `${severity}: ${problem}`)
+  }
+  const unchanged: string[][] = []
+  const renames: Promise<{ readonly step: string; readonly problems: string[] }>[] = []
+  injectFaults(storage.inbox, () => world, async (id) => {
+    unchanged.push(await check())
+    const stored = ((await storage.inbox.steps?.read(id)) ?? []).filter(({ name }) => !name.includes('#'))
+    const step = stored[(seed + world.writes) % stored.length]?.name
+    if (step === undefined) return
+    // The check reads the job at once, and may then wait for a second while the program goes on.
+    renames.push(check(step).then((problems) => ({ step, problems })))
+    await setImmediate()
+  })
+  const { id } = await bus.send(job, undefined)
+  await sendEarlySignals(bus, id, world)
+  await bus.advance(farMs / 2)
+  return { unchanged, renamed: await Promise.all(renames) }
+}
+
+function renaming(context: WorkflowContext, renamed: string | undefined): WorkflowContext {
+  const methods = (['step', 'transactionalStep', 'sleep', 'receive', 'run', 'runAll'] as const).map((method) => [
+    method,
+    (name: string, ...rest: unknown[]): unknown =>
+      Reflect.apply(context[method], undefined, [name === renamed ? 'renamed' : name, ...rest]),
+  ])
+  return { ...context, ...Object.fromEntries(methods) } as WorkflowContext
+}
+
+async function sendEarlySignals(bus: Parameters<typeof sendSignal>[0], id: string, { leaves }: World) {
+  for (const { name } of leaves.filter((leaf) => leaf.kind === 'earlySignals'))
+    for (const key of ['first', 'first', 'second']) await sendSignal(bus, signalOf(name), key, { job, id, key })
 }
 
 function handlersOf(worldOf: (id: string) => World) {
@@ -178,7 +227,7 @@ async function attemptStep(
 }
 
 /** A crash takes the lease away and uses an attempt, so that nothing more of its run is stored. */
-function injectFaults(inbox: MessageStore, worldOf: (id: string) => World): void {
+function injectFaults(inbox: MessageStore, worldOf: (id: string) => World, afterWrite?: (id: string) => Promise<void>): void {
   const { steps = {} as StepStore } = inbox
   const plain = { ...steps }
   const write = async (
@@ -201,6 +250,7 @@ function injectFaults(inbox: MessageStore, worldOf: (id: string) => World): void
     const call = run.unstored.get(name)
     if (result === 'applied' && call !== undefined && run.unstored.delete(name)) world.effects.push(call)
     if (fault === 'crashAfter') await crash()
+    if (afterWrite) await afterWrite(lease.id)
     return result
   }
   steps.save = (lease, step) => write(lease, async (before) => plain.save(lease, await before(step)))

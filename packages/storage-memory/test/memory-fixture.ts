@@ -115,6 +115,7 @@ export const memoryBusBinding: BusStorageBinding = {
     steps: true,
     workflows: true,
     workflowLifetime: true,
+    workflowPeek: true,
     sagas: true,
     streamNotes: true,
     chores: true,

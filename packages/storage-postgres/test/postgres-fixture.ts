@@ -248,6 +248,7 @@ export const postgresBusBinding: BusStorageBinding = {
     steps: true,
     workflows: true,
     workflowLifetime: true,
+    workflowPeek: true,
     sagas: true,
     streamNotes: true,
     chores: true,

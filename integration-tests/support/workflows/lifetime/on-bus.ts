@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { expect } from '@jest/globals'
-import { defineWorkflow, sendSignal, type StepContext, type WorkflowContext } from '@litebus/bus'
+import { checkWorkflows, createBus, defineWorkflow, sendSignal, type WorkflowReport, type StepContext, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -103,8 +103,15 @@ export async function expectLifetimeAsPlain(
   }
 }
 
+/** Runs programs, and checks the unchanged and the guarded ones against the newest release after each of their runs. */
+export async function checkAfterEachRun(firstSeed: number, count: number): Promise<WorkflowReport[]> {
+  const reports: WorkflowReport[] = []
+  await runOnOneBus('memory', firstSeed, count, (report) => reports.push(report))
+  return reports
+}
+
 /** Runs programs side by side. Only an unguarded change may raise an alarm, and it has to. */
-async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number): Promise<[World, Ending][]> {
+async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number, onCheck?: (report: WorkflowReport) => void): Promise<[World, Ending][]> {
   const worlds = new Map<number, World>()
   const alarms: unknown[] = []
   const warn = (text: string, fields?: { contractName?: unknown }) => {
@@ -123,12 +130,17 @@ async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number):
     } else if (message.kind === 'cancel') await world.cancel()
     else world.effects.push(`sent ${name}`)
   }
+  const check = async () => {
+    const handlers = [newestOf('none', worldOf), newestOf('guarded', worldOf)]
+    const { findings, ...report } = await checkWorkflows(createBus({ storage: bus.storage, handlers, logger: silentLogger }))
+    onCheck?.({ ...report, findings: findings.filter(({ contract }) => contract !== 'unguarded') })
+  }
   await using data = await testStorage(kind)
   await using bus = await createTestBus({
     ...data.forTestBus(),
     logger: { ...silentLogger, warn },
     handlers: [
-      ...(['none', 'guarded', 'unguarded'] as const).map((change) => serviceOf(change, worldOf, send)),
+      ...(['none', 'guarded', 'unguarded'] as const).map((change) => serviceOf(change, worldOf, send, onCheck && change !== 'unguarded' ? check : undefined)),
       plainHandlerOf(worldOf),
       defineHandler({ contract: event, handle: onEvent }),
     ],
@@ -209,6 +221,7 @@ function serviceOf(
   change: Change,
   worldOf: (seed: number) => World,
   send: (message: Event, afterMs: number) => Promise<void>,
+  afterRun: (() => Promise<void>) | undefined,
 ) {
   const releaseOf = (isNew: boolean, onChange: World['onChange']) =>
     defineWorkflow({
@@ -240,10 +253,27 @@ function serviceOf(
       const run = newRun(state)
       state.id = context.messageId
       const running = Promise.resolve(release.handle(message, { ...context, stopping: run.stopping }))
-      return run.end(running as Promise<HandlerResult>)
+      const ending = run.end(running as Promise<HandlerResult>)
+      return afterRun ? ending.finally(afterRun) : ending
     },
   }
   return handler
+}
+
+/** The newest release of a workflow, without the bookkeeping that `serviceOf` does outside steps. */
+function newestOf(change: 'none' | 'guarded', worldOf: (seed: number) => World) {
+  return defineWorkflow({
+    contract: contracts[change],
+    onCancel: 'throw',
+    revision: 2,
+    handle({ seed, name }, context) {
+      const state = stateOf(worldOf(seed), name)
+      return evaluate(state.job.program, {
+        call: (call, scope) => makeCall(call, scope, context, worldOf(seed), state),
+        takesNewPath: () => context.revision >= 2,
+      })
+    },
+  })
 }
 
 function plainHandlerOf(worldOf: (seed: number) => World) {

@@ -11,6 +11,7 @@ import {
 } from '../../../support/packaging/installed-project.ts'
 import {
   checkContracts,
+  checkWorkflowsOf,
   listDeadLetters,
   node22,
   serveConsoleFrom,
@@ -44,6 +45,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
     expect(await runQuickStart(await readQuickStart(), project, services)).toEqual(['7'])
     expect(await readmeExample.run(project, services.postgres)).toContain(readmeExample.output)
     expect(await checkContracts(project)).toContain('Conflicts: 0')
+    expect(await checkWorkflowsOf(project)).toBe('Jobs: 1, with conflicts: 0, unchecked: 0.\n')
     expect(await listDeadLetters(project, services.postgres)).toBe('No dead letters.\n')
   })
 })

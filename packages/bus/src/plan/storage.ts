@@ -218,7 +218,6 @@ export function completeStorage<TTransaction>(
     },
     async openToRead() {
       await claim?.locate()
-      await inbox.probe()
       await claim?.verify?.()
     },
     schemaName: () => given.operations?.schemaName?.(),

@@ -66,6 +66,8 @@ export interface BusStorageCapabilities {
   readonly workflows?: boolean
   /** Those have `lifetime` and `closeSignals`, and apply `keepIfFailed`. @defaultValue false */
   readonly workflowLifetime?: boolean
+  /** That `lifetime` has `peek`. @defaultValue false */
+  readonly workflowPeek?: boolean
   /** The inbox has `sagas`. @defaultValue false */
   readonly sagas?: boolean
   /** The inbox has groups and `runGroupRetention`. @defaultValue false */

@@ -2,8 +2,8 @@
  * Reads the jobs for `checkWorkflows`, one page at a time. `judge.ts` decides on each job with the help of
  * `dry-run.ts`, and `tally.ts` sums up the verdicts.
  */
-import { InvalidOperationError } from '@litebus/core'
-import type { MessageState, ServiceInstance } from '@litebus/core/adapter'
+import { InvalidOperationError, OptionsError } from '@litebus/core'
+import type { MessageState, PartitionPlace, ServiceInstance } from '@litebus/core/adapter'
 import { valuesOf, type BusPlan } from '../../../plan/plan.ts'
 import { createJudge } from './judge.ts'
 import { Tally } from './tally.ts'
@@ -25,8 +25,9 @@ export async function checkStores<TTransaction>(
 ): Promise<WorkflowReport> {
   const stores = plans.map((plan) => ({ plan, peek: peekOf(plan) }))
   const instances: ServiceInstance[] = []
-  for (const { storage } of plans) {
+  for (const { storage, partition } of plans) {
     await storage.openToRead()
+    if (partition === undefined) expectOnlyStore(await storage.inbox.partition?.read())
     instances.push(...((await storage.given.operations?.instances()) ?? []))
   }
   const tally = new Tally()
@@ -60,6 +61,14 @@ function peekOf<TTransaction>({ storage }: BusPlan<TTransaction>) {
       'expected a storage with inbox.steps.workflows.lifetime.peek for checkWorkflows, found one without; update the package of the storage',
     )
   return lifetime.peek.bind(lifetime)
+}
+
+/** A bus on one of several partitions would miss the jobs of the others. */
+function expectOnlyStore(place: PartitionPlace | undefined): void {
+  if (place?.partitions.some((name) => name !== place.name && place.vacant?.includes(name) !== true) === true)
+    throw new OptionsError('bus', [
+      `expected the only store of a service, found its partition ${place.name}; list all partitions in partitionedStorage`,
+    ])
 }
 
 /** Like `Promise.all`, but rejects only after all have ended, so that no dry run outlasts the check. */

@@ -1,0 +1,149 @@
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { expect, it, jest } from '@jest/globals'
+import { checkWorkflows, createBus } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { createConsole } from '@litebus/console'
+import { silentLogger as logger } from '@litebus/core'
+import { postgresStorage } from '@litebus/storage-postgres'
+import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
+import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
+import { openInstallation, readGrants } from '../../../support/operations/installation.ts'
+import { onSources } from '../../../support/processes/on-sources.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { child, hour, note, parent, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+
+const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+const [main, release] = [pathOf('../../../../packages/cli/src/main.ts'), pathOf('../../../fixtures/workflow-release.ts')]
+const checkout =
+  (charge: string): Flow =>
+  async ({ step, sleep }) => {
+    await step(charge, () => undefined)
+    await sleep('packing', hour)
+  }
+const optionsOf = (connection: string, flow: Flow) => ({
+  service: 'billing',
+  storage: postgresStorage({ connection, logger }),
+  handlers: [workflow(flow, { onCancel: 'throw' })],
+  sends: [child, note],
+  logger,
+})
+
+/** A service whose jobs wait, and which is not running. */
+async function withJobs(flow: Flow, count: number) {
+  const installation = await openInstallation()
+  await using bus = await createTestBus(optionsOf(installation.url, flow))
+  const ids: string[] = []
+  for (let n = 0; n < count; n++) ids.push((await bus.deliver(parent, n)).id)
+  return { ...installation, ids }
+}
+
+it('changes no table and runs no step, even with a role that may write', async () => {
+  const work = jest.fn(() => undefined)
+  const calls: Flow[] = [
+    ({ step }) => step('new', work),
+    ({ transactionalStep }) => transactionalStep('new', work),
+    ({ sleep }) => sleep('new', 0),
+    ({ receive }) => receive('new', note, { timeoutMs: 0, last: true }),
+    ({ run }) => run('new', child, 1),
+    ({ runAll }) => runAll('new', child, [1, 2]),
+    ({ step }) => step('new', work, { signal: AbortSignal.abort() }),
+    ({ step }) => step('new', work, { mustFinish: true, storeAttemptFirst: true }),
+    () => Promise.resolve('ended'),
+  ]
+  await using service = await withJobs(({ sleep }) => sleep('packing', hour), calls.length + 1)
+  const options = optionsOf(service.url, async (context, n) => {
+    context.reportProgress(n)
+    await context.send(note, 'from the context')
+    await bus.send(note, 'from the bus')
+    void context.sleep('packing', hour)
+    return (calls[n] ?? calls[0])?.(context, n)
+  })
+  await using storage = options.storage
+  const bus = createBus({ ...options, storage })
+  await bus.prepare()
+  await bus.jobOf(parent, String(service.ids.at(-1))).cancel()
+  const dump = async () => {
+    const { rows } = await service.sql("select tablename from pg_tables where schemaname = 'litebus_billing' order by 1")
+    const tables = []
+    for (const { tablename } of rows as { tablename: string }[])
+      tables.push((await service.sql(`select xmin::text, xmax::text, t::text from ${tablename} t order by 3`)).rows)
+    return [tables, (await service.sql('select sequencename, last_value from pg_sequences order by 1')).rows]
+  }
+  const before = await dump()
+  expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs: calls.length + 1, unchecked: 0 })
+  expect(await dump()).toEqual(before)
+  expect(work).not.toHaveBeenCalled()
+  await bus.stop()
+})
+
+it('reads through the storage of an ORM', async () => {
+  await using service = await withJobs(checkout('charge'), 1)
+  const orm = service.scope.adopt(await drizzleOnPg(service.url), (one) => one.close().then(() => undefined))
+  const options = optionsOf(service.url, checkout('bill card'))
+  await using plain = options.storage
+  const bus = createBus({ ...options, storage: orm.storage(plain) })
+  expect(await checkWorkflows(bus)).toMatchObject({ jobs: 1, conflicts: 1 })
+})
+
+it('litebus check-workflows needs only the reading role, and passes only what it has checked', async () => {
+  await using service = await withJobs(checkout('charge'), 2)
+  await service.sql("insert into service (name) values ('billing')")
+  const { url } = await service.createRole(readGrants)
+  const check = (env: Record<string, string>, ...flags: string[]) =>
+    new Promise((resolve) => {
+      const args = [...onSources, main, 'check-workflows', release, ...flags]
+      execFile(process.execPath, args, { env: { ...process.env, DATABASE_URL: url, ...env } }, (error, out, err) => {
+        resolve([error?.code ?? 0, flags.includes('--json') ? JSON.parse(out) : out + err])
+      })
+    })
+  expect(await check({})).toEqual([0, 'Jobs: 2, with conflicts: 0, unchecked: 0.\n'])
+  expect(await check({ STEP: 'bill card' })).toEqual([
+    3,
+    `conflict: parent, jobs: 2, such as ${String(service.ids[0])}
+  They have stored "charge", but would now run "bill card" in its place or before it.
+  Raise revision, and keep the former path for jobs with an earlier context.revision.
+
+Jobs: 2, with conflicts: 2, unchecked: 0.
+`,
+  ])
+  expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([3, { unchecked: 2, uncheckedWorkflows: ['parent'] }])
+  expect(await check({ SERVICE: 'shop' })).toEqual([1, expect.stringContaining('litebus_shop')])
+  expect(await check({ SERVICE: 'shop', SCHEMA: 'litebus_billing' })).toEqual([2, expect.stringContaining('belongs to billing')])
+}, 300_000)
+
+it('litebus check-workflows shows its progress on a terminal, and refuses what it would ignore', async () => {
+  await using service = await withJobs(checkout('charge'), 2)
+  const env = jest.replaceProperty(process, 'env', { ...process.env, DATABASE_URL: service.url })
+  const { bus } = await import('../../../fixtures/workflow-release.ts').finally(() => {
+    env.restore()
+  })
+  service.scope.defer(async () => bus.storage[Symbol.asyncDispose]?.())
+  expect(await litebus(['check-workflows', release], { typed: '' })).toMatchObject({ code: 0, err: 'Jobs so far: 2' })
+  expect(await litebus(['check-workflows', release, '--service', 'shop'])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('expected no --service'),
+  })
+  expect(await litebus(['check-workflows', pathOf('../../../support/payloads/keys.ts')])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('to export bus'),
+  })
+})
+
+it('doctor and the console name a change that a running instance has met', async () => {
+  await using service = await withJobs(checkout('charge'), 2)
+  await service.sql('update inbox_queue set due_at = now()')
+  await service.start({ handlers: [workflow(checkout('bill card'))] })
+  await eventually(
+    async () => {
+      expect((await service.cli('doctor')).out).toMatch(/2 jobs, such as \S+, have gone on without the stored step "charge", and called "bill card"/u)
+    },
+    { expectation: 'the instance to announce the change', timeoutMs: 90_000 },
+  )
+  await using site = createConsole({
+    storage: service.storage,
+    authorize: () => ({ actor: 'on-call', permissions: ['view'] }),
+  })
+  const page = await site.fetch(new Request('http://localhost/admin/litebus/?page=stalls'))
+  expect(await page.text()).toContain('have gone on without the stored step')
+}, 120_000)
