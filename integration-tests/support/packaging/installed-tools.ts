@@ -62,5 +62,7 @@ export const bus = createBus({ storage: deployed.storage, handlers })
 /** Runs the command that loads the bus of the application. */
 export async function checkWorkflowsOf({ folder }: InstalledProject): Promise<string> {
   await writeFile(join(folder, 'release.mjs'), releaseModule)
-  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'check-workflows', 'release.mjs'], { cwd: folder })
+  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'check-workflows', 'release.mjs'], {
+    cwd: folder,
+  })
 }

@@ -85,22 +85,29 @@ export async function checkAfterEachWrite(seed: number) {
     const workflow = defineWorkflow({
       contract: job,
       onChange: seed % 2 === 0 ? 'wait' : 'warn',
-      handle: (_, context) => evaluate(world.program, (leaf) => runLeaf(leaf, renaming(context, renamed), world)),
+      handle: (_, context) =>
+        evaluate(world.program, (leaf) => runLeaf(leaf, renaming(context, renamed), world)),
     })
-    const { findings } = await checkWorkflows(createBus({ storage, handlers: [workflow], logger: silentLogger }))
+    const { findings } = await checkWorkflows(
+      createBus({ storage, handlers: [workflow], logger: silentLogger }),
+    )
     return findings.map(({ severity, problem }) => `${severity}: ${problem}`)
   }
   const unchanged: string[][] = []
   const renames: Promise<{ readonly step: string; readonly problems: string[] }>[] = []
-  injectFaults(storage.inbox, () => world, async (id) => {
-    unchanged.push(await check())
-    const stored = ((await storage.inbox.steps?.read(id)) ?? []).filter(({ name }) => !name.includes('#'))
-    const step = stored[(seed + world.writes) % stored.length]?.name
-    if (step === undefined) return
-    // The check reads the job at once, and may then wait for a second while the program goes on.
-    renames.push(check(step).then((problems) => ({ step, problems })))
-    await setImmediate()
-  })
+  injectFaults(
+    storage.inbox,
+    () => world,
+    async (id) => {
+      unchanged.push(await check())
+      const stored = ((await storage.inbox.steps?.read(id)) ?? []).filter(({ name }) => !name.includes('#'))
+      const step = stored[(seed + world.writes) % stored.length]?.name
+      if (step === undefined) return
+      // The check reads the job at once, and may then wait for a second while the program goes on.
+      renames.push(check(step).then((problems) => ({ step, problems })))
+      await setImmediate()
+    },
+  )
   const { id } = await bus.send(job, undefined)
   await sendEarlySignals(bus, id, world)
   await bus.advance(farMs / 2)
@@ -108,17 +115,20 @@ export async function checkAfterEachWrite(seed: number) {
 }
 
 function renaming(context: WorkflowContext, renamed: string | undefined): WorkflowContext {
-  const methods = (['step', 'transactionalStep', 'sleep', 'receive', 'run', 'runAll'] as const).map((method) => [
-    method,
-    (name: string, ...rest: unknown[]): unknown =>
-      Reflect.apply(context[method], undefined, [name === renamed ? 'renamed' : name, ...rest]),
-  ])
+  const methods = (['step', 'transactionalStep', 'sleep', 'receive', 'run', 'runAll'] as const).map(
+    (method) => [
+      method,
+      (name: string, ...rest: unknown[]): unknown =>
+        Reflect.apply(context[method], undefined, [name === renamed ? 'renamed' : name, ...rest]),
+    ],
+  )
   return { ...context, ...Object.fromEntries(methods) } as WorkflowContext
 }
 
 async function sendEarlySignals(bus: Parameters<typeof sendSignal>[0], id: string, { leaves }: World) {
   for (const { name } of leaves.filter((leaf) => leaf.kind === 'earlySignals'))
-    for (const key of ['first', 'first', 'second']) await sendSignal(bus, signalOf(name), key, { job, id, key })
+    for (const key of ['first', 'first', 'second'])
+      await sendSignal(bus, signalOf(name), key, { job, id, key })
 }
 
 function handlersOf(worldOf: (id: string) => World) {
@@ -227,7 +237,11 @@ async function attemptStep(
 }
 
 /** A crash takes the lease away and uses an attempt, so that nothing more of its run is stored. */
-function injectFaults(inbox: MessageStore, worldOf: (id: string) => World, afterWrite?: (id: string) => Promise<void>): void {
+function injectFaults(
+  inbox: MessageStore,
+  worldOf: (id: string) => World,
+  afterWrite?: (id: string) => Promise<void>,
+): void {
   const { steps = {} as StepStore } = inbox
   const plain = { ...steps }
   const write = async (

@@ -7,7 +7,8 @@ export async function loadExport(
   name: 'bus' | 'encryption' | 'storage' | 'transport',
   path: string,
 ): Promise<unknown> {
-  const [argument, what] = name === 'bus' ? ['the argument', 'the result of createBus'] : [`--${name}`, 'the option of the bus']
+  const [argument, what] =
+    name === 'bus' ? ['the argument', 'the result of createBus'] : [`--${name}`, 'the option of the bus']
   // The text of the error could quote a secret, and so could the path.
   const exports = (await import(pathToFileURL(path).href).catch((error: unknown) => {
     throw new UsageError(

@@ -16,7 +16,12 @@ import {
   type RegisteredHandler,
   type Span,
 } from '@litebus/core/adapter'
-import { inFreshContext, isTransactionEndedByHandler, type CompleteStore, type DecodedRow } from '@litebus/core/internal'
+import {
+  inFreshContext,
+  isTransactionEndedByHandler,
+  type CompleteStore,
+  type DecodedRow,
+} from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import type { Admit } from './admission.ts'
 import type { HandlerCall } from './handler-call.ts'

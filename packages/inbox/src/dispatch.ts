@@ -25,7 +25,16 @@ import {
   type HandlerRegistry,
   type LeasedEnvelope,
 } from '@litebus/core/adapter'
-import { decodeAccepted, decodeStored, isJob, missingKeyOf, timerCallsOf, type Cipher, type CompleteStore, type DecodedRow } from '@litebus/core/internal'
+import {
+  decodeAccepted,
+  decodeStored,
+  isJob,
+  missingKeyOf,
+  timerCallsOf,
+  type Cipher,
+  type CompleteStore,
+  type DecodedRow,
+} from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { createAdmission } from './admission.ts'
 import { createBatches } from './batches.ts'

@@ -71,7 +71,11 @@ function handlerWithSteps(
       ? defineWorkflow(withWiring(given, { busSendsAsStep: true }))
       : // eslint-disable-next-line @typescript-eslint/no-deprecated -- for `OnResumable`
         defineResumableHandler(given)
-  const wrapped = handlerOf({ options: rest, isBatch: false, call: handle as HandlerMethod['call'] }, scope, undefined)
+  const wrapped = handlerOf(
+    { options: rest, isBatch: false, call: handle as HandlerMethod['call'] },
+    scope,
+    undefined,
+  )
   // The wrapper only opens a scope, so `checkWorkflows` may call it like the workflow itself.
   const terms = workflowTerms.get(handle)
   if (terms !== undefined) workflowTerms.set(wrapped.handle, terms)

@@ -44,7 +44,10 @@ export class LiteBusModule {
         {
           provide: LiteBusService,
           inject: [BusRuntime],
-          useFactory: (runtime: BusRuntime) => Object.assign(new MessageBusService(() => runtime.bus()), { [checkWorkflowsKey]: runtime.checkWorkflows.bind(runtime) }),
+          useFactory: (runtime: BusRuntime) =>
+            Object.assign(new MessageBusService(() => runtime.bus()), {
+              [checkWorkflowsKey]: runtime.checkWorkflows.bind(runtime),
+            }),
         },
         { provide: MessageBusService, useExisting: LiteBusService },
         {

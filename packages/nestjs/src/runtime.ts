@@ -1,5 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { checkWorkflows, createBus, type BusOptions, type CheckWorkflowsOptions, type MessageBus, type WorkflowReport } from '@litebus/bus'
+import {
+  checkWorkflows,
+  createBus,
+  type BusOptions,
+  type CheckWorkflowsOptions,
+  type MessageBus,
+  type WorkflowReport,
+} from '@litebus/bus'
 import { InvalidOperationError, OptionsError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import type { ModulesContainer } from '@nestjs/core'

@@ -46,7 +46,13 @@ export function partitionStore(
   const { claim, inbox, subscriptions } = deferred
   const store = {
     ...deferred,
-    ...(claim && { claim: { locate: () => Promise.resolve(), record: () => claim.record(), verify: async () => claim.verify?.() } }),
+    ...(claim && {
+      claim: {
+        locate: () => Promise.resolve(),
+        record: () => claim.record(),
+        verify: async () => claim.verify?.(),
+      },
+    }),
     subscriptions: {
       ...subscriptions,
       // On another node, this read would abort the transaction before the write could say what is wrong.

@@ -51,7 +51,11 @@ function isHarmed(real: End, old: End, fresh: End): boolean {
 }
 
 /** Sets the jobs up with the old or the new release, and finishes them with the old or the new one. */
-async function play(change: string, beginsNew: boolean, endsNew: boolean): Promise<(position: string) => End> {
+async function play(
+  change: string,
+  beginsNew: boolean,
+  endsNew: boolean,
+): Promise<(position: string) => End> {
   const [world, storage, start] = [new World(), lastingStorage(), Date.now()]
   const [first, second] = [releaseOf(change, beginsNew, world), releaseOf(change, endsNew, world)]
   const ids = new Map<string, string>()
@@ -76,8 +80,12 @@ async function play(change: string, beginsNew: boolean, endsNew: boolean): Promi
   world.isSetUp = false
 
   const { calls } = world
-  const { findings = [] } = beginsNew === endsNew ? {} : await checkWorkflows(createBus({ storage, handlers: second.handlers, logger }))
-  if (world.calls !== calls) throw new Error('expected the check to run no step or handler, found that it has')
+  const { findings = [] } =
+    beginsNew === endsNew
+      ? {}
+      : await checkWorkflows(createBus({ storage, handlers: second.handlers, logger }))
+  if (world.calls !== calls)
+    throw new Error('expected the check to run no step or handler, found that it has')
   const flagged = findings.flatMap((finding) => (finding.severity === 'conflict' ? finding.ids : []))
 
   // A held job asks again every few seconds, so time has to pass in larger steps than that.
@@ -134,7 +142,8 @@ function crashAtCharge(inbox: MessageStore, { charging }: World): void {
   const plain = { ...steps }
   steps.save = async (lease, ...rest) => {
     const position = charging.get(lease.id)
-    const crash = () => inbox.settle([{ kind: 'retry', lease, delayMs: hour, category: 'UNKNOWN', code: 'CRASH' }])
+    const crash = () =>
+      inbox.settle([{ kind: 'retry', lease, delayMs: hour, category: 'UNKNOWN', code: 'CRASH' }])
     charging.delete(lease.id)
     if (position === 'in a first attempt') await crash()
     const result = await plain.save(lease, ...rest)

@@ -36,7 +36,8 @@ export class World {
   /** Like a payment provider, it ignores a key that it knows. */
   effect(order: string, text: string, key: string, at: Date): void {
     this.calls++
-    if (!this.#keys.has(key + text)) this.ledger.set(order, [...(this.ledger.get(order) ?? []), { text, at: Number(at) }])
+    if (!this.#keys.has(key + text))
+      this.ledger.set(order, [...(this.ledger.get(order) ?? []), { text, at: Number(at) }])
     this.#keys.add(key + text)
   }
 }
@@ -77,13 +78,17 @@ export function releaseOf(change: string, isNew: boolean, world: World) {
       world.effect(id, text, stepId, now())
     }
     const act = (name: string, text = name, options = {}) => step(name, effect.bind(undefined, text), options)
-    const isRenamed = is('rename charge', 'rename charge, onChange wait', 'drop a guard early') || guarded('guarded rename')
+    const isRenamed =
+      is('rename charge', 'rename charge, onChange wait', 'drop a guard early') || guarded('guarded rename')
     const charge = () =>
       step(isRenamed ? 'bill card' : 'charge', (own): Record<string, { id: string }> => {
         effect('charge', own)
         if (world.isSetUp) world.charging.set(context.messageId, id)
         if (world.isSetUp && id === 'retrying') throw new Error('the answer was lost')
-        const hasNewShape = is('new value shape, read in the function', 'new value shape, read in a later step')
+        const hasNewShape = is(
+          'new value shape, read in the function',
+          'new value shape, read in a later step',
+        )
         return { [hasNewShape ? 'receipt' : 'payment']: { id: 'r1' } }
       })
     const reserve = () =>
@@ -114,50 +119,74 @@ export function releaseOf(change: string, isNew: boolean, world: World) {
       if (is('turn a step into a child')) await run('confirm', mail, id)
       else if (!isRemoved && !guarded('guarded removal')) await act('confirm')
       if (!is('remove the sleep'))
-        await sleep(is('rename the sleep') ? 'cooling off' : 'cooling', id.startsWith('sleeping') ? 2 * day : 0)
+        await sleep(
+          is('rename the sleep') ? 'cooling off' : 'cooling',
+          id.startsWith('sleeping') ? 2 * day : 0,
+        )
       if (is('move a step past the sleep')) await act('confirm')
       if (is('insert after the sleep')) await act('check address')
       const label = () => act(is('rename a parallel step') ? 'print label' : 'label', 'label')
       if (is('make parallel steps sequential')) await act('invoice').then(label)
-      else await Promise.all([act('invoice'), label(), ...(is('add a parallel branch') ? [act('customs')] : [])])
+      else
+        await Promise.all([act('invoice'), label(), ...(is('add a parallel branch') ? [act('customs')] : [])])
     }
 
     if (is('await a lookup outside steps')) await setTimeout(5)
     try {
       const paid = await pay()
       const receipt = paid[is('new value shape, read in the function') ? 'receipt' : 'payment']
-      if (receipt === undefined && !is('new value shape, read in a later step')) throw new TypeError('no receipt')
+      if (receipt === undefined && !is('new value shape, read in a later step'))
+        throw new TypeError('no receipt')
       await act('book')
       await pack()
       await prepare()
-      const answer = await receive(is('rename the receive') ? 'confirmation' : 'approval', approved, { timeoutMs: 7 * day })
+      const answer = await receive(is('rename the receive') ? 'confirmation' : 'approval', approved, {
+        timeoutMs: 7 * day,
+      })
       if (answer.state !== 'received') return 'expired'
-      await run(is('rename the child step') ? 'shipment' : 'shipping', is('replace the child contract') ? dispatch : ship, id)
+      await run(
+        is('rename the child step') ? 'shipment' : 'shipping',
+        is('replace the child contract') ? dispatch : ship,
+        id,
+      )
       if (is('split a step')) await act('thank by mail', 'thank').then(() => act('ask for a rating'))
       else await act(is('rename a late step') ? 'say thanks' : 'thank', 'thank')
       await Promise.race([
         sleep(is('rename the sleep of a race') ? 'grace' : 'return period', 14 * day),
         receive('return', returned, { timeoutMs: 99 * day }),
       ])
-      await act('close', `close ${String((is('new value shape, read in a later step') ? paid['receipt'] : receipt)?.id)}`)
+      await act(
+        'close',
+        `close ${String((is('new value shape, read in a later step') ? paid['receipt'] : receipt)?.id)}`,
+      )
       if (is('append a step')) await act('archive')
       return 'done'
     } catch (error) {
       if (!isStepError(error, 'JOB_CANCELLED')) throw error
       await act(is('rename a cleanup step') ? 'pay back' : 'refund', 'refund', { mustFinish: true })
-      await step('release', (own) => (world.isSetUp ? postpone({ afterMs: hour }) : (effect('release', own), 'released')), { mustFinish: true })
+      await step(
+        'release',
+        (own) => (world.isSetUp ? postpone({ afterMs: hour }) : (effect('release', own), 'released')),
+        { mustFinish: true },
+      )
       throw error
     }
   }
 
   const isGuarded = change.startsWith('guarded')
-  const hasRevision = change === 'lower the revision' ? !isNew : isNew && (isGuarded || change === 'drop a guard early')
+  const hasRevision =
+    change === 'lower the revision' ? !isNew : isNew && (isGuarded || change === 'drop a guard early')
   const workflow = defineWorkflow({
     contract: order,
     handle,
     onCancel: 'throw',
     onChange: isGuarded || change.endsWith('onChange wait') ? 'wait' : 'warn',
-    backoff: { kind: 'fixed', initialDelayMs: is('change an option') ? 2 * hour : hour, maxDelayMs: 2 * hour, jitter: 'none' },
+    backoff: {
+      kind: 'fixed',
+      initialDelayMs: is('change an option') ? 2 * hour : hour,
+      maxDelayMs: 2 * hour,
+      jitter: 'none',
+    },
     ...(hasRevision && { revision: 2 }),
     ...(is('rename the handler') && { name: 'checkout' }),
   })
@@ -165,7 +194,8 @@ export function releaseOf(change: string, isNew: boolean, world: World) {
     defineHandler({
       contract,
       handle(id, { messageId, now }) {
-        if (world.isSetUp && id === 'waiting for a child' && contract !== mail) return postpone({ afterMs: 10 * hour })
+        if (world.isSetUp && id === 'waiting for a child' && contract !== mail)
+          return postpone({ afterMs: 10 * hour })
         world.effect(id, contract === mail ? 'confirm' : 'ship', messageId, now())
         return 'ok'
       },

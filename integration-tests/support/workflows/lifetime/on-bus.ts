@@ -3,7 +3,15 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { expect } from '@jest/globals'
-import { checkWorkflows, createBus, defineWorkflow, sendSignal, type WorkflowReport, type StepContext, type WorkflowContext } from '@litebus/bus'
+import {
+  checkWorkflows,
+  createBus,
+  defineWorkflow,
+  sendSignal,
+  type WorkflowReport,
+  type StepContext,
+  type WorkflowContext,
+} from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -111,7 +119,12 @@ export async function checkAfterEachRun(firstSeed: number, count: number): Promi
 }
 
 /** Runs programs side by side. Only an unguarded change may raise an alarm, and it has to. */
-async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number, onCheck?: (report: WorkflowReport) => void): Promise<[World, Ending][]> {
+async function runOnOneBus(
+  kind: StorageKind,
+  firstSeed: number,
+  count: number,
+  onCheck?: (report: WorkflowReport) => void,
+): Promise<[World, Ending][]> {
   const worlds = new Map<number, World>()
   const alarms: unknown[] = []
   const warn = (text: string, fields?: { contractName?: unknown }) => {
@@ -132,7 +145,9 @@ async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number, 
   }
   const check = async () => {
     const handlers = [newestOf('none', worldOf), newestOf('guarded', worldOf)]
-    const { findings, ...report } = await checkWorkflows(createBus({ storage: bus.storage, handlers, logger: silentLogger }))
+    const { findings, ...report } = await checkWorkflows(
+      createBus({ storage: bus.storage, handlers, logger: silentLogger }),
+    )
     onCheck?.({ ...report, findings: findings.filter(({ contract }) => contract !== 'unguarded') })
   }
   await using data = await testStorage(kind)
@@ -140,7 +155,9 @@ async function runOnOneBus(kind: StorageKind, firstSeed: number, count: number, 
     ...data.forTestBus(),
     logger: { ...silentLogger, warn },
     handlers: [
-      ...(['none', 'guarded', 'unguarded'] as const).map((change) => serviceOf(change, worldOf, send, onCheck && change !== 'unguarded' ? check : undefined)),
+      ...(['none', 'guarded', 'unguarded'] as const).map((change) =>
+        serviceOf(change, worldOf, send, onCheck && change !== 'unguarded' ? check : undefined),
+      ),
       plainHandlerOf(worldOf),
       defineHandler({ contract: event, handle: onEvent }),
     ],

@@ -11,10 +11,20 @@ import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
 import { openInstallation, readGrants } from '../../../support/operations/installation.ts'
 import { onSources } from '../../../support/processes/on-sources.ts'
 import { eventually } from '../../../support/services/index.ts'
-import { child, hour, note, parent, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+import {
+  child,
+  hour,
+  note,
+  parent,
+  workflow,
+  type Flow,
+} from '../../../support/storages/resumable-service.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
-const [main, release] = [pathOf('../../../../packages/cli/src/main.ts'), pathOf('../../../fixtures/workflow-release.ts')]
+const [main, release] = [
+  pathOf('../../../../packages/cli/src/main.ts'),
+  pathOf('../../../fixtures/workflow-release.ts'),
+]
 const checkout =
   (charge: string): Flow =>
   async ({ step, sleep }) => {
@@ -64,10 +74,14 @@ it('changes no table and runs no step, even with a role that may write', async (
   await bus.prepare()
   await bus.jobOf(parent, String(service.ids.at(-1))).cancel()
   const dump = async () => {
-    const { rows } = await service.sql("select tablename from pg_tables where schemaname = 'litebus_billing' order by 1")
+    const { rows } = await service.sql(
+      "select tablename from pg_tables where schemaname = 'litebus_billing' order by 1",
+    )
     const tables = []
     for (const { tablename } of rows as { tablename: string }[])
-      tables.push((await service.sql(`select xmin::text, xmax::text, t::text from ${tablename} t order by 3`)).rows)
+      tables.push(
+        (await service.sql(`select xmin::text, xmax::text, t::text from ${tablename} t order by 3`)).rows,
+      )
     return [tables, (await service.sql('select sequencename, last_value from pg_sequences order by 1')).rows]
   }
   const before = await dump()
@@ -93,9 +107,14 @@ it('litebus check-workflows needs only the reading role, and passes only what it
   const check = (env: Record<string, string>, ...flags: string[]) =>
     new Promise((resolve) => {
       const args = [...onSources, main, 'check-workflows', release, ...flags]
-      execFile(process.execPath, args, { env: { ...process.env, DATABASE_URL: url, ...env } }, (error, out, err) => {
-        resolve([error?.code ?? 0, flags.includes('--json') ? JSON.parse(out) : out + err])
-      })
+      execFile(
+        process.execPath,
+        args,
+        { env: { ...process.env, DATABASE_URL: url, ...env } },
+        (error, out, err) => {
+          resolve([error?.code ?? 0, flags.includes('--json') ? JSON.parse(out) : out + err])
+        },
+      )
     })
   expect(await check({})).toEqual([0, 'Jobs: 2, with conflicts: 0, unchecked: 0.\n'])
   expect(await check({ STEP: 'bill card' })).toEqual([
@@ -107,9 +126,15 @@ it('litebus check-workflows needs only the reading role, and passes only what it
 Jobs: 2, with conflicts: 2, unchecked: 0.
 `,
   ])
-  expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([3, { unchecked: 2, uncheckedWorkflows: ['parent'] }])
+  expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([
+    3,
+    { unchecked: 2, uncheckedWorkflows: ['parent'] },
+  ])
   expect(await check({ SERVICE: 'shop' })).toEqual([1, expect.stringContaining('litebus_shop')])
-  expect(await check({ SERVICE: 'shop', SCHEMA: 'litebus_billing' })).toEqual([2, expect.stringContaining('belongs to billing')])
+  expect(await check({ SERVICE: 'shop', SCHEMA: 'litebus_billing' })).toEqual([
+    2,
+    expect.stringContaining('belongs to billing'),
+  ])
 }, 300_000)
 
 it('litebus check-workflows shows its progress on a terminal, and refuses what it would ignore', async () => {
@@ -119,7 +144,10 @@ it('litebus check-workflows shows its progress on a terminal, and refuses what i
     env.restore()
   })
   service.scope.defer(async () => bus.storage[Symbol.asyncDispose]?.())
-  expect(await litebus(['check-workflows', release], { typed: '' })).toMatchObject({ code: 0, err: 'Jobs so far: 2' })
+  expect(await litebus(['check-workflows', release], { typed: '' })).toMatchObject({
+    code: 0,
+    err: 'Jobs so far: 2',
+  })
   expect(await litebus(['check-workflows', release, '--service', 'shop'])).toMatchObject({
     code: 2,
     err: expect.stringContaining('expected no --service'),
@@ -136,7 +164,9 @@ it('doctor and the console name a change that a running instance has met', async
   await service.start({ handlers: [workflow(checkout('bill card'))] })
   await eventually(
     async () => {
-      expect((await service.cli('doctor')).out).toMatch(/2 jobs, such as \S+, have gone on without the stored step "charge", and called "bill card"/u)
+      expect((await service.cli('doctor')).out).toMatch(
+        /2 jobs, such as \S+, have gone on without the stored step "charge", and called "bill card"/u,
+      )
     },
     { expectation: 'the instance to announce the change', timeoutMs: 90_000 },
   )

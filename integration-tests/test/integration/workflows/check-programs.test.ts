@@ -5,7 +5,9 @@ import { checkAfterEachWrite } from '../../../support/workflows/on-bus.ts'
 const seeds = (count: number, step = 1) => Array.from({ length: count }, (_, index) => 1 + index * step)
 
 it('after each write of generated workflows, unchanged code raises no alarm, and a renamed call is found', async () => {
-  const programs = await Promise.all(seeds(60).map(async (seed) => ({ seed, ...(await checkAfterEachWrite(seed)) })))
+  const programs = await Promise.all(
+    seeds(60).map(async (seed) => ({ seed, ...(await checkAfterEachWrite(seed)) })),
+  )
   const renames = programs.flatMap(({ seed, renamed }) => renamed.map((one) => ({ seed, ...one })))
   expect(programs.flatMap(({ seed, unchanged }) => unchanged.flat().map((text) => [seed, text]))).toEqual([])
   expect(renames.filter(({ problems }) => !problems.some((text) => text.startsWith('conflict')))).toEqual([])

@@ -1,5 +1,12 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { checkWorkflows, createBus, defineWorkflow, partitionedStorage, sendSignal, type BusStorage } from '@litebus/bus'
+import {
+  checkWorkflows,
+  createBus,
+  defineWorkflow,
+  partitionedStorage,
+  sendSignal,
+  type BusStorage,
+} from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, reject, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -49,7 +56,14 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
     const ids = [(await service.start(1)).id, (await service.start(2)).id, (await service.start(3)).id]
     await service.bus.send(parent, 4, { afterMs: hour })
     await service.bus.send(note, 'no job', { afterMs: hour })
-    const passed = { hasPassed: true, jobs: 4, conflicts: 0, unchecked: 0, uncheckedWorkflows: [], findings: [] }
+    const passed = {
+      hasPassed: true,
+      jobs: 4,
+      conflicts: 0,
+      unchecked: 0,
+      uncheckedWorkflows: [],
+      findings: [],
+    }
     expect(await check(service.bus, workflow(flow('charge')))).toEqual(passed)
     expect(await check(service.bus, workflow(flow('bill card')))).toEqual({
       ...passed,
@@ -76,7 +90,9 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
     expect([await problemsOf(service.bus, reading, { encryption }), seen]).toEqual([[], [7, secret]])
     await expect(check(service.bus, reading)).rejects.toThrow('expected the encryption key k1')
     const wrong = { ...encryption, keys: { ...keys, k1: keys.k2 } }
-    await expect(check(service.bus, reading, { encryption: wrong })).rejects.toThrow('another key under its id')
+    await expect(check(service.bus, reading, { encryption: wrong })).rejects.toThrow(
+      'another key under its id',
+    )
   })
 
   it('reads each partition, and refuses a storage that lacks or confuses one', async () => {
@@ -89,7 +105,11 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
         home: 'home',
         partitionOf: (tenantId) => tenantId,
       })
-    await using bus = await createTestBus({ storage: storageOf(east), handlers: [workflow(checkout())], logger })
+    await using bus = await createTestBus({
+      storage: storageOf(east),
+      handlers: [workflow(checkout())],
+      logger,
+    })
     for (const tenantId of ['home', 'east']) await bus.deliver(parent, 1, { tenantId })
     const checkOn = async (given: BusStorage<unknown>) => {
       await using scope = new AsyncDisposableStack()
@@ -108,22 +128,31 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
     await bus.start()
     await bus.send(parent, 1)
     const renamed = workflow(checkout(), { name: 'checkout' })
-    await eventually(async () => {
-      expect((await check(bus, renamed)).findings).toMatchObject([
-        { severity: 'conflict', remedy: "Set name: 'parent' on the workflow until these jobs have ended." },
-      ])
-    }, { expectation: 'the job to begin' })
+    await eventually(
+      async () => {
+        expect((await check(bus, renamed)).findings).toMatchObject([
+          { severity: 'conflict', remedy: "Set name: 'parent' on the workflow until these jobs have ended." },
+        ])
+      },
+      { expectation: 'the job to begin' },
+    )
     expect(await problemsOf(bus, workflow(checkout()))).toEqual([])
   })
 
   it('refuses a storage that the handlers have never used, but passes one whose jobs have ended', async () => {
     await using data = await testStorage(kind)
-    await using bus = createBus({ storage: data.open(), handlers: [workflow(() => Promise.resolve())], logger })
+    await using bus = createBus({
+      storage: data.open(),
+      handlers: [workflow(() => Promise.resolve())],
+      logger,
+    })
     await expect(checkWorkflows(bus)).rejects.toThrow('found no trace of the handlers of this bus')
     await bus.start()
     await bus.jobOf(parent, (await bus.send(parent, 1)).id).wait({ timeoutMs: 60_000 })
     expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs: 0 })
-    await expect(check(bus, defineHandler({ contract: note, handle: () => undefined }))).rejects.toThrow('no trace')
+    await expect(check(bus, defineHandler({ contract: note, handle: () => undefined }))).rejects.toThrow(
+      'no trace',
+    )
   })
 })
 
@@ -134,7 +163,9 @@ describe('checkWorkflows', () => {
     const moved = (charge: string) => workflow(checkout(charge), { group: 'orders' })
     const groups = { orders: { movedFrom: 'default' } }
     expect(await check(service.bus, moved('charge'), { groups })).toMatchObject({ hasPassed: true, jobs: 1 })
-    expect(await problemsOf(service.bus, moved('bill'), { groups })).toEqual([expect.stringContaining('"bill"')])
+    expect(await problemsOf(service.bus, moved('bill'), { groups })).toEqual([
+      expect.stringContaining('"bill"'),
+    ])
     expect(await problemsOf(service.bus, moved('charge'))).toEqual([expect.stringContaining('No workflow')])
   })
 
@@ -143,10 +174,15 @@ describe('checkWorkflows', () => {
     await service.start()
     await service.bus.send(parent, 2, { afterMs: hour })
     const handle = jest.fn(() => undefined)
-    for (const handler of [wrapped(workflow(checkout()), handle), defineHandler({ contract: parent, acceptsSteps: true, handle })])
+    for (const handler of [
+      wrapped(workflow(checkout()), handle),
+      defineHandler({ contract: parent, acceptsSteps: true, handle }),
+    ])
       expect(await check(service.bus, handler)).toMatchObject({
         ...{ hasPassed: false, jobs: 2, conflicts: 0, unchecked: 1, uncheckedWorkflows: ['parent'] },
-        findings: [{ severity: 'unchecked', problem: expect.stringContaining('directly from defineWorkflow') }],
+        findings: [
+          { severity: 'unchecked', problem: expect.stringContaining('directly from defineWorkflow') },
+        ],
       })
     expect(handle).not.toHaveBeenCalled()
   })
@@ -163,7 +199,10 @@ describe('checkWorkflows', () => {
   })
 
   it('does not pass the steps of a resumable handler, whose order the engine does not check', async () => {
-    await using service = await open('memory', resumable(({ sleep }) => sleep('packing', hour)))
+    await using service = await open(
+      'memory',
+      resumable(({ sleep }) => sleep('packing', hour)),
+    )
     await service.start()
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({
       hasPassed: false,
@@ -176,9 +215,15 @@ describe('checkWorkflows', () => {
     await service.start()
     jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick', 'queueMicrotask'] })
     try {
-      const checking = check(service.bus, workflow(() => new Promise(() => undefined)))
+      const checking = check(
+        service.bus,
+        workflow(() => new Promise(() => undefined)),
+      )
       await jest.advanceTimersByTimeAsync(10_000)
-      expect(await checking).toMatchObject({ hasPassed: false, findings: [{ problem: expect.stringContaining('too long') }] })
+      expect(await checking).toMatchObject({
+        hasPassed: false,
+        findings: [{ problem: expect.stringContaining('too long') }],
+      })
     } finally {
       jest.useRealTimers()
     }
@@ -202,20 +247,26 @@ describe('checkWorkflows', () => {
 
   it('reports a failure that a waiting job has had before, but has got past', async () => {
     let isBroken = true
-    const flaky = workflow((context, n) => (isBroken ? Promise.reject(new TypeError()) : checkout()(context, n)))
+    const flaky = workflow((context, n) =>
+      isBroken ? Promise.reject(new TypeError()) : checkout()(context, n),
+    )
     await using service = await open('memory', flaky)
     await service.start()
     isBroken = false
     await service.bus.advance(hour / 2)
     isBroken = true
-    expect(await problemsOf(service.bus, flaky)).toEqual(['conflict: The function throws TypeError at its start, outside a step.'])
+    expect(await problemsOf(service.bus, flaky)).toEqual([
+      'conflict: The function throws TypeError at its start, outside a step.',
+    ])
   })
 
   it('does not quote the reason of a rejection by the function', async () => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
     const refusing = workflow(() => Promise.resolve(reject({ code: 'REFUSED', reason: secret })))
-    expect(await problemsOf(service.bus, refusing)).toEqual(['conflict: They would fail with REFUSED at its start.'])
+    expect(await problemsOf(service.bus, refusing)).toEqual([
+      'conflict: They would fail with REFUSED at its start.',
+    ])
   })
 
   it('fails if only the values of steps need a key that is missing', async () => {
@@ -243,7 +294,11 @@ describe('checkWorkflows', () => {
       },
     })
     await using bus = await createTestBus({ handlers: [handler], logger })
-    await bus.deliver(order, {}, { tenantId: 'acme', orderingKey: 'a', correlationId: 'c', headers: { h: '1' } })
+    await bus.deliver(
+      order,
+      {},
+      { tenantId: 'acme', orderingKey: 'a', correlationId: 'c', headers: { h: '1' } },
+    )
     await check(bus, handler)
     expect(seen).toEqual([seen[0], seen[0]])
   })
@@ -271,12 +326,17 @@ describe('checkWorkflows', () => {
   it('reads all pages, and keeps the report small if step names contain ids', async () => {
     const flow = (verb: string) => workflow((context, n) => checkout(`${verb} ${String(n)}`)(context, n))
     await using service = await open('memory', flow('charge'))
-    await service.bus.sendBatch(parent, Array.from({ length: 260 }, (_, message) => ({ message })))
+    await service.bus.sendBatch(
+      parent,
+      Array.from({ length: 260 }, (_, message) => ({ message })),
+    )
     await service.bus.runUntilIdle()
     const onProgress = jest.fn()
     const next = createBus({ storage: service.bus.storage, handlers: [flow('bill')], logger })
     const { conflicts, findings } = await checkWorkflows(next, { onProgress })
-    expect([conflicts, findings.length, findings[0]?.count, findings[0]?.ids.length]).toEqual([260, 21, 240, 20])
+    expect([conflicts, findings.length, findings[0]?.count, findings[0]?.ids.length]).toEqual([
+      260, 21, 240, 20,
+    ])
     expect(onProgress.mock.calls).toEqual([[250], [260]])
   })
 

@@ -128,8 +128,7 @@ export function bindLayout<TTransaction>(
     const record = entryOf(records, name)
     const witness = [...places.values()].find(({ partitions }) => partitions.includes(name))
     // Another instance may have recorded it meanwhile.
-    if (witness !== undefined && (await record.read()) === undefined)
-      throw noPartition(name, witness)
+    if (witness !== undefined && (await record.read()) === undefined) throw noPartition(name, witness)
     const [model = home] = places.has(home) ? [] : places.keys()
     if (witness === undefined && model !== name && reachable.has(model))
       await copyControl(entryOf(stores, model).control, entryOf(stores, name).control)

@@ -65,7 +65,12 @@ export function planPartitions<TTransaction>(
     const isVacantAndDown = async (): Promise<boolean> =>
       layout.isVacant(name) && !(layout.isOpen(name) && (await answers()))
     const isVacantAndSilent = async (): Promise<boolean> => layout.isVacant(name) && !(await answers(true))
-    plans.set(name, { ...plan, isVacantAndDown, isVacantAndSilent, storage: { ...plan.storage, open, openToRead } })
+    plans.set(name, {
+      ...plan,
+      isVacantAndDown,
+      isVacantAndSilent,
+      storage: { ...plan.storage, open, openToRead },
+    })
   }
   const ofService = new Map([...plans].map(([name, { storage }]) => [name, storage.given]))
   const layout = bindLayout(ofService, directory, options.clock)

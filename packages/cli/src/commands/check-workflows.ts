@@ -8,7 +8,11 @@ import { UsageError } from '../usage-error.ts'
 const progressStep = 1000
 
 /** Adds the command that checks the jobs in flight against the workflows of a release. It reads no settings. */
-export function addCheckWorkflowsCommand(program: Command, terminal: Terminal, onFailedCheck: () => void): void {
+export function addCheckWorkflowsCommand(
+  program: Command,
+  terminal: Terminal,
+  onFailedCheck: () => void,
+): void {
   program
     .command('check-workflows <module>')
     .description('check that the workflows of the bus that a module exports fit the jobs in flight')
@@ -17,7 +21,9 @@ export function addCheckWorkflowsCommand(program: Command, terminal: Terminal, o
       // If such a flag were ignored, the command would pass for another database than the user has named.
       const flag = program.options.find((option) => option.attributeName() in others)?.long
       if (flag !== undefined)
-        throw new UsageError(`expected no ${flag}, found it: the bus of the module has its own storage, service and keys`)
+        throw new UsageError(
+          `expected no ${flag}, found it: the bus of the module has its own storage, service and keys`,
+        )
       const bus = (await loadExport('bus', module)) as MessageBus
       let nextLineAt = 1
       const report = await checkWorkflows(bus, {
@@ -40,10 +46,23 @@ function textOf({ jobs, conflicts, unchecked, uncheckedWorkflows, findings }: Wo
   return [...findings.map(paragraphOf), summary.join('\n')].join('\n\n')
 }
 
-function paragraphOf({ severity, contract, group, problem, remedy, count, deadLetters, ids }: WorkflowFinding): string {
+function paragraphOf({
+  severity,
+  contract,
+  group,
+  problem,
+  remedy,
+  count,
+  deadLetters,
+  ids,
+}: WorkflowFinding): string {
   const workflow = group === 'default' ? contract : `${contract} in group ${group}`
   const dead = deadLetters === 0 ? '' : ` (dead letters: ${String(deadLetters)})`
-  return [`${severity}: ${workflow}, jobs: ${String(count)}${dead}, such as ${String(ids[0])}`, `  ${problem}`, `  ${remedy}`]
+  return [
+    `${severity}: ${workflow}, jobs: ${String(count)}${dead}, such as ${String(ids[0])}`,
+    `  ${problem}`,
+    `  ${remedy}`,
+  ]
     .map((line) => plain(line))
     .join('\n')
 }

@@ -116,6 +116,7 @@ export interface WorkflowDefinition<T, TTransaction = unknown, TReturned = never
  *
  * const handler = defineWorkflow({
  *   contract: defineJob<string, boolean>({ name: 'watch', version: 1 }),
+ *   onChange: 'wait',
  *   async handle(url, { step, sleep }) {
  *     const status = async () => (await fetch(url, { method: 'HEAD' })).status
  *     const before = await step('before', status)

@@ -94,7 +94,11 @@ export function expectedSteps({ steps, isRepaired }: Pick<OpenedJob, 'steps' | '
 }
 
 /** Decrypts the values of steps. `wait` says how long to wait for the provider of a key. */
-export function decryptSteps(steps: readonly StepRecord[], cipher: Cipher, wait: 'brief' | 'full' = 'brief'): Promise<StepRecord[]> {
+export function decryptSteps(
+  steps: readonly StepRecord[],
+  cipher: Cipher,
+  wait: 'brief' | 'full' = 'brief',
+): Promise<StepRecord[]> {
   return Promise.all(
     steps.map(async (step) => ({
       ...step,

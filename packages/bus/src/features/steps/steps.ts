@@ -67,7 +67,8 @@ export function createSteps<TTransaction>(
   }: Pick<RunParts<TTransaction>, 'jobs' | 'holdsTimeout' | 'recordSender'>,
   methodsOf: (from: HandlerContext<TTransaction>) => MessageSender<TTransaction>,
   rulesOf: (parts: WorkflowParts<TTransaction>) => StepRules<TTransaction> = workflowRules,
-): Steps<TTransaction> & Pick<ChangeReports, 'findings'> & { readonly checkCancellations: () => Promise<void> } {
+): Steps<TTransaction> &
+  Pick<ChangeReports, 'findings'> & { readonly checkCancellations: () => Promise<void> } {
   const { storage, options, transactions } = plan
   const { clock } = options
   const cipher = cipherOf(options.encryption)

@@ -140,7 +140,11 @@ export const lifetimeCases: readonly BusCase[] = [
     'peek returns each asked row that exists, also without a workflow, and changes none',
     async ({ inbox, steps, lifetime, open, begin }) => {
       const peeking = having(lifetime, 'peek')
-      const [opened, resumable, plain] = [await begin({ terms: {} }), await aLease(inbox), await aLease(inbox)]
+      const [opened, resumable, plain] = [
+        await begin({ terms: {} }),
+        await aLease(inbox),
+        await aLease(inbox),
+      ]
       await begin({ terms: {} })
       await steps.save(resumable, { ...finished, writer: 'resumable' })
       const ids = [opened.id, resumable.id, plain.id]

@@ -88,9 +88,13 @@ async function expectTrace<TTransaction>(
   for (const { handled, storage } of plans) {
     const contracts = valuesOf(handled, 'name')
     const { subscriptions } = await storage.subscriptions.read()
-    const known = [...subscriptions.map(({ contract }) => contract), ...instances.flatMap(({ handles }) => handles)]
+    const known = [
+      ...subscriptions.map(({ contract }) => contract),
+      ...instances.flatMap(({ handles }) => handles),
+    ]
     if (known.some((name) => contracts.includes(name))) return
-    if (contracts.length > 0 && (await storage.inbox.query({ contracts, limit: 1 })).records.length > 0) return
+    if (contracts.length > 0 && (await storage.inbox.query({ contracts, limit: 1 })).records.length > 0)
+      return
   }
   const schema = plans[0]?.storage.schemaName()
   throw new InvalidOperationError(

@@ -56,7 +56,11 @@ export async function dryRun<TTransaction>(
       options: { ...plan.options, clock: systemClock, logger: silentLogger, telemetry: noTelemetry },
       storage: { ...plan.storage, steps: snapshotOf(job) },
     },
-    { jobs: { expectJob: refuse, read: refuse, statusOf: refuse }, holdsTimeout: refuse, recordSender: refuse },
+    {
+      jobs: { expectJob: refuse, read: refuse, statusOf: refuse },
+      holdsTimeout: refuse,
+      recordSender: refuse,
+    },
     () => inertSender,
     (parts) => (observed = observe(parts, checked)).rules,
   )
@@ -131,7 +135,10 @@ function observe<TTransaction>(
 
 function endOf(result: unknown, isByEngine: boolean): DryRun['end'] {
   if (!isRetryOrReject(result)) return { kind: 'continues' }
-  if (result.kind === 'reject') return { kind: 'fails', code: result.code, reason: isByEngine ? result.reason : undefined }
+  if (result.kind === 'reject')
+    return { kind: 'fails', code: result.code, reason: isByEngine ? result.reason : undefined }
   if (result.hold !== undefined) return { kind: 'held', hold: result.hold }
-  return result.isPostponed === true ? { kind: 'continues' } : { kind: 'fails', code: result.code, reason: undefined }
+  return result.isPostponed === true
+    ? { kind: 'continues' }
+    : { kind: 'fails', code: result.code, reason: undefined }
 }

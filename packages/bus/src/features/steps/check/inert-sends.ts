@@ -11,7 +11,8 @@ const dryRuns = processWide('dryRuns', () => new AsyncLocalStorage<true>())
 
 const receipt = (): SendReceipt => ({ id: uuidV7(), outcome: 'sent' })
 const sendOne = (): Promise<SendReceipt> => Promise.resolve(receipt())
-const sendAll = (_: unknown, entries: readonly unknown[]): Promise<SendReceipt[]> => Promise.resolve(entries.map(receipt))
+const sendAll = (_: unknown, entries: readonly unknown[]): Promise<SendReceipt[]> =>
+  Promise.resolve(entries.map(receipt))
 
 /** Send methods that succeed without storing anything. */
 export const inertSender: MessageSender<unknown> & { readonly [signalKey]: () => Promise<'sent'> } = {
@@ -35,7 +36,9 @@ export function inertInDryRuns<TTransaction>(real: MessageSender<TTransaction>):
   const methods = { ...real }
   for (const name of Reflect.ownKeys(inertSender))
     Reflect.set(methods, name, (...given: unknown[]): unknown => {
-      const method = Reflect.get(dryRuns.getStore() ? inertSender : real, name) as (...all: unknown[]) => unknown
+      const method = Reflect.get(dryRuns.getStore() ? inertSender : real, name) as (
+        ...all: unknown[]
+      ) => unknown
       return method(...given)
     })
   return methods

@@ -60,7 +60,8 @@ export function createJudge<TTransaction>(
     const { contractName: name, contractVersion: version, group: stored = defaultGroup } = message
     const group = groupOf(message, groups)
     const formerNames = deployed.get(`${stored} ${name}`)?.map((workflow) => workflow.name) ?? []
-    const hasBegun = job !== undefined && (job.isWorkflow || job.steps.some(({ kind }) => kind !== 'correction'))
+    const hasBegun =
+      job !== undefined && (job.isWorkflow || job.steps.some(({ kind }) => kind !== 'correction'))
     if (!hasBegun && !awaitsWorkflow(message, group, formerNames.length > 0)) return undefined
     if (job === undefined) return problems.gone
     if (group === undefined) return hasNoWorkflow(version)
@@ -73,7 +74,9 @@ export function createJudge<TTransaction>(
       if (hasFailedWith(record, classifyFailure(error, group.options.classifier).code))
         return hasBegun ? problems.failsAlready : 'notBegun'
       if (isContractUnknownHere(error)) return hasNoWorkflow(version)
-      return isLiteBusError(error, 'PAYLOAD_INVALID') ? problems.refusedPayload : cannotBeDecoded(errorType(error))
+      return isLiteBusError(error, 'PAYLOAD_INVALID')
+        ? problems.refusedPayload
+        : cannotBeDecoded(errorType(error))
     }
     // The function of such a job is not called, because its code outside steps has never run.
     if (!hasBegun) return 'notBegun'
@@ -81,10 +84,14 @@ export function createJudge<TTransaction>(
     const { contract } = opened.row
     const handler = group.registry.find(contract.name, contract.version)
     // A wrapper that has dropped `acceptsSteps` stores steps without a `writer`, and can still continue them.
-    if (handler.acceptsSteps !== true && (job.isWorkflow || job.steps.some(({ writer }) => writer !== undefined)))
+    if (
+      handler.acceptsSteps !== true &&
+      (job.isWorkflow || job.steps.some(({ writer }) => writer !== undefined))
+    )
       return hasNoWorkflow(version)
     const [formerName] = formerNames
-    if (formerName !== undefined && !formerNames.includes(handler.name)) return isRenamed(formerName, handler.name)
+    if (formerName !== undefined && !formerNames.includes(handler.name))
+      return isRenamed(formerName, handler.name)
     if (!workflowTerms.has(handler.handle)) return problems.wrapped
     const run = await dryRun(plan, { ...opened, record, handler })
     return run === undefined ? problems.hangs : verdictOf(run, record, job, group)
@@ -111,7 +118,9 @@ function groupOf<TTransaction>(
   groups: readonly Group<TTransaction>[],
 ): Group<TTransaction> | undefined {
   const { contractName, group: stored = defaultGroup } = message
-  const handling = groups.filter(({ handlers }) => handlers.some(({ contract }) => contract.name === contractName))
+  const handling = groups.filter(({ handlers }) =>
+    handlers.some(({ contract }) => contract.name === contractName),
+  )
   return (
     handling.find(({ name }) => name === stored) ??
     handling.find(({ movedFrom }) => movedFrom === stored) ??
@@ -132,7 +141,10 @@ async function decrypt<TTransaction>(
   // A worker waits only briefly for a key, because it can try again later. These calls wait for a slow key provider.
   await cipher.keyFor(message.tenantId)
   await cipher.decryptMessage(message)
-  const accepted = job.accepted && { ...job.accepted, value: await cipher.decryptText('step', job.accepted.value) }
+  const accepted = job.accepted && {
+    ...job.accepted,
+    value: await cipher.decryptText('step', job.accepted.value),
+  }
   const decrypted = { ...job, accepted, steps: await decryptSteps(job.steps, cipher, 'full') }
   try {
     return { row: await decodeStored(message, contracts, cipher), job: decrypted }
@@ -153,7 +165,9 @@ function verdictOf<TTransaction>(
   { options: { classifier } }: Group<TTransaction>,
 ): Verdict {
   if (end.kind === 'held')
-    return end.hold.kind === 'changedWorkflow' && change !== undefined ? omitsStep(change, true) : waits(end.hold)
+    return end.hold.kind === 'changedWorkflow' && change !== undefined
+      ? omitsStep(change, true)
+      : waits(end.hold)
   if (end.kind !== 'continues') {
     const code = end.kind === 'throws' ? classifyFailure(end.error, classifier).code : end.code
     // A failure that the job has already had is not the fault of the release. But only a dead letter is sure to have
@@ -164,7 +178,9 @@ function verdictOf<TTransaction>(
   }
   if (change !== undefined) return omitsStep(change, false)
   if (job.isRepaired) return problems.repaired
-  return job.steps.some(({ kind, writer }) => kind !== 'correction' && writer !== 'workflow') ? problems.resumable : 'fits'
+  return job.steps.some(({ kind, writer }) => kind !== 'correction' && writer !== 'workflow')
+    ? problems.resumable
+    : 'fits'
 }
 
 function hasFailedWith({ failures }: MessageRecord, code: string): boolean {

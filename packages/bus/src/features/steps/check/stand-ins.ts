@@ -1,6 +1,11 @@
 /* The store and the context that a workflow gets in a dry run. Neither can reach the real storage. */
 import { InvalidOperationError, type HandlerContext, type MessageRecord } from '@litebus/core'
-import { definedOptions, type OpenedJob, type RegisteredHandler, type WorkflowLifetime } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  type OpenedJob,
+  type RegisteredHandler,
+  type WorkflowLifetime,
+} from '@litebus/core/adapter'
 import { startExecution, type DecodedRow, type StepHost } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import type { CompleteSteps } from '../../../plan/storage.ts'
@@ -37,7 +42,13 @@ export function snapshotOf<TTransaction>(job: OpenedJob): CompleteSteps<TTransac
     isLost: refuse,
     closeSignals: refuse,
     forgetTimerCalls: refuse,
-    lifetime: { open, readAccepted: refuse, readCancellations: refuse, endAsCancelled: refuse, releaseKey: refuse },
+    lifetime: {
+      open,
+      readAccepted: refuse,
+      readCancellations: refuse,
+      endAsCancelled: refuse,
+      releaseKey: refuse,
+    },
     workflows: {
       wake: () => Promise.resolve(),
       signal: refuse,
@@ -58,7 +69,14 @@ export function contextOf<TTransaction>(
   { record: { message, state, attempts }, row, handler }: CheckedJob<TTransaction>,
   signal: AbortSignal,
 ): HandlerContext<TTransaction> {
-  const { id, originalId = id, contractName: name, contractVersion: version, headers = {}, createdAt } = message
+  const {
+    id,
+    originalId = id,
+    contractName: name,
+    contractVersion: version,
+    headers = {},
+    createdAt,
+  } = message
   const { sourceId, tenantId, orderingKey, correlationId, causationId, trace } = message
   const { replayId, rerunId, rerunPosition } = message
   const context = {

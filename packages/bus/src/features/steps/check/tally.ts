@@ -42,8 +42,16 @@ export class Tally {
     if (typeof verdict === 'string') return
     if (verdict.severity === 'conflict') workflow.isChecked = true
     const findings = workflow.findings[verdict.severity]
-    const listed = findings.has(verdict.problem) || findings.size < maxProblems ? verdict : furtherProblems(verdict)
-    const finding = findings.get(listed.problem) ?? { ...listed, contract, group, count: 0, deadLetters: 0, ids: [] }
+    const listed =
+      findings.has(verdict.problem) || findings.size < maxProblems ? verdict : furtherProblems(verdict)
+    const finding = findings.get(listed.problem) ?? {
+      ...listed,
+      contract,
+      group,
+      count: 0,
+      deadLetters: 0,
+      ids: [],
+    }
     findings.set(listed.problem, finding)
     finding.count++
     if (state === 'parked') finding.deadLetters++
@@ -54,7 +62,8 @@ export class Tally {
     const workflows = [...this.#workflows.values()]
     const findingsOf = (severity: WorkflowFinding['severity']): WorkflowFinding[] =>
       workflows.flatMap(({ findings }) => [...findings[severity].values()]).sort((a, b) => b.count - a.count)
-    const jobsOf = (findings: readonly WorkflowFinding[]): number => findings.reduce((sum, { count }) => sum + count, 0)
+    const jobsOf = (findings: readonly WorkflowFinding[]): number =>
+      findings.reduce((sum, { count }) => sum + count, 0)
     const [conflicts, unchecked] = [findingsOf('conflict'), findingsOf('unchecked')]
     const blind = workflows.filter(({ isChecked, findings }) => !isChecked && findings.unchecked.size > 0)
     return {

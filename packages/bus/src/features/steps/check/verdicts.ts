@@ -16,7 +16,8 @@ const guard = 'Raise revision, and keep the former path for jobs with an earlier
 const accept = 'Let the function and its schemas accept the stored shapes until these jobs have ended.'
 const review = 'Compare their stored steps with the function by hand.'
 
-const placeOf = (after: string | undefined): string => (after === undefined ? 'at its start' : `after "${after}"`)
+const placeOf = (after: string | undefined): string =>
+  after === undefined ? 'at its start' : `after "${after}"`
 
 /** The function does not call a stored step. With `isHeld`, the job would wait because of `onChange: 'wait'`. */
 export function omitsStep({ step, instead }: Change, isHeld: boolean): Problem {
@@ -46,7 +47,10 @@ export function throws(type: string, after: string | undefined): Problem {
 
 /** The function or the engine fails the attempt with a code. */
 export function fails(code: string, after: string | undefined, reason: string | undefined): Problem {
-  return conflict(`They would fail with ${code} ${placeOf(after)}${reason === undefined ? '' : `: ${reason}`}.`, guard)
+  return conflict(
+    `They would fail with ${code} ${placeOf(after)}${reason === undefined ? '' : `: ${reason}`}.`,
+    guard,
+  )
 }
 
 /** The release has no workflow for the job. */
@@ -76,7 +80,10 @@ export function furtherProblems({ severity }: Problem): Problem {
 
 /** The schema of the contract throws something other than a refusal. */
 export function cannotBeDecoded(type: string): Problem {
-  return unchecked(`Reading their payload or their steps has failed with ${type}.`, 'Remove the cause, and check again.')
+  return unchecked(
+    `Reading their payload or their steps has failed with ${type}.`,
+    'Remove the cause, and check again.',
+  )
 }
 
 /** The problems whose texts are the same for all jobs. */
@@ -88,9 +95,15 @@ export const problems: Readonly<
     'Their handler does not come directly from defineWorkflow, so calling it could do real work.',
     'Give the check a bus that has the workflow without its wrapper, or review the changes by hand.',
   ),
-  resumable: unchecked('A resumable handler has stored some of their steps, and their order is not checked.', review),
+  resumable: unchecked(
+    'A resumable handler has stored some of their steps, and their order is not checked.',
+    review,
+  ),
   repaired: unchecked('An operator has repaired them, so they may rightly take another path.', review),
-  failsAlready: unchecked('They fail as they have failed before, without getting to all of their stored steps.', review),
+  failsAlready: unchecked(
+    'They fail as they have failed before, without getting to all of their stored steps.',
+    review,
+  ),
   hangs: unchecked(
     'The function has waited too long for something outside a step.',
     'Move that work into a step, or make it available to the check.',
