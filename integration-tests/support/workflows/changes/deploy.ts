@@ -7,7 +7,7 @@ import { checkWorkflows, createBus, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { silentLogger as logger, systemClock, type MessageStore } from '@litebus/core'
 import type { StepStore } from '@litebus/core/adapter'
-import { memoryStorage } from '@litebus/storage-memory'
+import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { day, hour, positions, releaseOf, World } from './releases.ts'
 
 interface End {
@@ -61,7 +61,11 @@ async function play(
   const ids = new Map<string, string>()
   const idOf = (position: string) => String(ids.get(position))
   const approvedEarly = ['sleeping, signal stored', 'waiting for a child', 'in a race']
-  const approve = (bus: Parameters<typeof sendSignal>[0], release: typeof first, position: string) => {
+  const approve = (
+    bus: Parameters<typeof sendSignal<MemoryTransaction, unknown>>[0],
+    release: typeof first,
+    position: string,
+  ) => {
     const approval = { by: 'Ann', ...((release === first ? beginsNew : endsNew) && { role: 'clerk' }) }
     return sendSignal(bus, release.approved, approval, { job: release.order, id: idOf(position) })
   }

@@ -4,7 +4,7 @@ import { expect, it, jest } from '@jest/globals'
 import { checkWorkflows, createBus } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { createConsole } from '@litebus/console'
-import { silentLogger as logger } from '@litebus/core'
+import { silentLogger as logger, type MessageSender } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
@@ -64,7 +64,7 @@ it('changes no table and runs no step, even with a role that may write', async (
   await using service = await withJobs(({ sleep }) => sleep('packing', hour), calls.length + 1)
   const options = optionsOf(service.url, async (context, n) => {
     context.reportProgress(n)
-    await context.send(note, 'from the context')
+    await (context as unknown as MessageSender<unknown>).send(note, 'from the context')
     await bus.send(note, 'from the bus')
     void context.sleep('packing', hour)
     return (calls[n] ?? calls[0])?.(context, n)

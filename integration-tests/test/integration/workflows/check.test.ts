@@ -8,7 +8,14 @@ import {
   type BusStorage,
 } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, reject, silentLogger as logger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  reject,
+  silentLogger as logger,
+  type MessageSender,
+} from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { z } from 'zod'
 import { encryption, keys, secret } from '../../../support/payloads/keys.ts'
@@ -308,7 +315,7 @@ describe('checkWorkflows', () => {
     const { id } = await service.start()
     const approval = defineContract<string>({ name: 'approval', version: 1 })
     const sending = workflow(async (context, n) => {
-      for (const sender of [context, service.bus]) {
+      for (const sender of [context as unknown as MessageSender<unknown>, service.bus]) {
         await sender.send(note, 'a')
         await sender.sendBatch(note, [{ message: 'b' }])
         await sender.schedule(note, 'c', { key: 'c', afterMs: 1 })

@@ -17,6 +17,7 @@ import { timerTriggerCases } from './cases/timer-triggers.ts'
 import { timerCases } from './cases/timers.ts'
 import { transactionCases } from './cases/transactions.ts'
 import { lifetimeCases } from './cases/workflow-lifetime.ts'
+import { peekCases } from './cases/workflow-peek.ts'
 
 /** Options for running the suite against the storage of a bus. */
 export type BusStorageBinding = SuiteBinding<BusStorageFixture, BusStorageCapabilities>
@@ -29,6 +30,7 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...jobCases,
     ...stepCases,
     ...lifetimeCases,
+    ...peekCases,
     ...sagaCases,
     ...busServiceCases,
     ...choreCases,

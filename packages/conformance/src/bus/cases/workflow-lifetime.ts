@@ -114,54 +114,6 @@ export const lifetimeCases: readonly BusCase[] = [
       [2, undefined, 'unchosen'],
     )
   }),
-  aCase(
-    'peek reads a job as open does, while it runs, while it waits and as a dead letter',
-    async ({ inbox, steps, jobs, lifetime, open, begin, fail, signal }) => {
-      const accepted = { version: 1, value: 'payload' }
-      const leases = []
-      for (const revision of [2, 3, 4]) {
-        const lease = await begin({ terms: { revision, onCancel: 'throw' }, accepted })
-        await steps.save(lease, { ...finished, name: 'z', value: String(revision) })
-        await steps.save(lease, { ...finished, position: 2, follows: 'z', endedAt: undefined, dueAt: 9 })
-        await signal(lease)
-        leases.push(lease)
-      }
-      const [running, waiting, dead] = leases as [Lease, Lease, Lease]
-      await jobs.cancel(running.id)
-      const expected = new Map<string, OpenedJob>()
-      for (const lease of leases) expected.set(lease.id, await open(lease))
-      await inbox.release([waiting])
-      await fail(dead)
-      deepStrictEqual(new Map(await having(lifetime, 'peek').peek([...expected.keys()])), expected)
-    },
-    'workflowPeek',
-  ),
-  aCase(
-    'peek returns each asked row that exists, also without a workflow, and changes none',
-    async ({ inbox, steps, lifetime, open, begin }) => {
-      const peeking = having(lifetime, 'peek')
-      const [opened, resumable, plain] = [
-        await begin({ terms: {} }),
-        await aLease(inbox),
-        await aLease(inbox),
-      ]
-      await begin({ terms: {} })
-      await steps.save(resumable, { ...finished, writer: 'resumable' })
-      const ids = [opened.id, resumable.id, plain.id]
-      const found = await peeking.peek([...ids, randomUUID()])
-      deepStrictEqual([found.size, (await peeking.peek([])).size], [3, 0])
-      deepStrictEqual(
-        ids.map((id) => [found.get(id)?.isWorkflow, found.get(id)?.steps.length, found.get(id)?.revision]),
-        [
-          [true, 0, 1],
-          [false, 1, 1],
-          [false, 0, 1],
-        ],
-      )
-      deepStrictEqual((await open(plain, { terms: { revision: 2 } })).revision, 2)
-    },
-    'workflowPeek',
-  ),
   aCase('an accepted payload stays until its version changes, and ends with its message', async (parts) => {
     const { inbox, lifetime, open, begin } = parts
     const [first, upcast] = [

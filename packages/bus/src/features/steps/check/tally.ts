@@ -31,7 +31,7 @@ export class Tally {
     if (verdict === undefined) return
     const { id, contractName: contract, group = defaultGroup } = message
     const key = `${group} ${contract}`
-    const workflow = this.#workflows.get(key) ?? {
+    const workflow: Workflow = this.#workflows.get(key) ?? {
       contract,
       isChecked: false,
       findings: { conflict: new Map(), unchecked: new Map() },
