@@ -1,6 +1,5 @@
 import type { Priority, StoredMessage } from '@litebus/core'
 import type {
-  AcceptedPayload,
   CurrentStep,
   RerunTerms,
   Timing,
@@ -9,7 +8,7 @@ import type {
   RefundedRun,
   SignalRecord,
   StepRecord,
-  WorkflowTerms,
+  WorkflowRecord,
 } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 
@@ -48,7 +47,7 @@ export interface Row {
   /** Whether a step with a `writer` was saved. */
   hasWriter?: boolean | undefined
   /** Present once a workflow has opened it, or has written one of its steps. */
-  workflow?: WorkflowRecord | undefined
+  workflow?: Workflow | undefined
   /** Whether it has left the lane of its ordering key for good. */
   isKeyReleased?: boolean | undefined
   /** Whether the operator who has set it aside has chosen that its descendants do not clean up. */
@@ -81,11 +80,7 @@ export interface Row {
 }
 
 /** What is recorded for the job of a workflow. */
-interface WorkflowRecord {
-  terms: WorkflowTerms
-  cancelledAt?: number | undefined
-  isRepaired?: boolean
-  accepted?: AcceptedPayload | undefined
+interface Workflow extends WorkflowRecord {
   /** The names of the signals that it refuses, by the step that has closed them. */
   closedSignals?: Map<string, readonly string[]>
 }

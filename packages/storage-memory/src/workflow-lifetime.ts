@@ -1,4 +1,11 @@
-import type { Lease, OpenedJob, SettleResult, WorkflowLifetime, WorkflowOpening } from '@litebus/core/adapter'
+import {
+  openedJobOf,
+  withOpening,
+  type Lease,
+  type OpenedJob,
+  type SettleResult,
+  type WorkflowLifetime,
+} from '@litebus/core/adapter'
 import type { StoreParts } from './memory-store.ts'
 import { stepsOf, type Row } from './row.ts'
 import { fenced, fencedForSteps } from './settle.ts'
@@ -21,7 +28,7 @@ export function createMemoryLifetime({
     open(lease, opening) {
       const row = fencedForSteps(state, lease)
       if (row === undefined) return Promise.resolve('leaseLost')
-      if (opening !== undefined) record(row, opening)
+      if (opening !== undefined) row.workflow = withOpening(row.workflow, stepsOf(row), opening)
       return Promise.resolve(jobOf(row))
     },
     peek(ids) {
@@ -50,22 +57,5 @@ export function createMemoryLifetime({
 }
 
 function jobOf(row: Row): OpenedJob {
-  const { terms, cancelledAt, isRepaired = false, accepted } = row.workflow ?? {}
-  return {
-    steps: stepsOf(row),
-    isWorkflow: row.workflow !== undefined,
-    revision: terms?.revision ?? 1,
-    cancelledAt,
-    isRepaired,
-    accepted,
-  }
-}
-
-function record(row: Row, { terms, accepted }: WorkflowOpening): void {
-  const hasBegun = row.workflow !== undefined || stepsOf(row).some(({ kind }) => kind !== 'correction')
-  const revision = hasBegun ? row.workflow?.terms.revision : terms.revision
-  if ((terms.revision ?? 1) < (revision ?? 1)) return
-  row.workflow = { ...row.workflow, terms: { ...terms, revision } }
-  if (accepted !== undefined && accepted.version !== row.workflow.accepted?.version)
-    row.workflow.accepted = accepted
+  return openedJobOf(row.workflow, stepsOf(row))
 }

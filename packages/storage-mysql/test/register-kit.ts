@@ -49,7 +49,7 @@ const ofBus: BusStorageCapabilities = {
   ...{ subscriptions: true, lineages: true, streamNotes: true },
   ...{ jobs: true, steps: true, workflows: true, workflowLifetime: true, sagas: true, advanceTime: true },
   ...{ timers: true, startTimers: true, timerCalls: true, countTimers: true, pruneTimers: true },
-  ...{ timerRules: true, timerTriggers: true },
+  ...{ workflowPeek: true, timerRules: true, timerTriggers: true },
 }
 
 /** Registers the suites of the conformance kit for one server. */

@@ -4,15 +4,12 @@
  */
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
-import { executionOf, hasSqlState, isRetryOrReject, isUnfinished, missingKeyOf } from '@litebus/core/internal'
+import { executionOf, isRetryOrReject, isUnfinished, missingKeyOf } from '@litebus/core/internal'
 import { RunEnd, StepResult } from '../features/steps/run-end.ts'
 import type { RunParts, StepRules } from '../features/steps/run-parts.ts'
 import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from '../features/steps/step-error.ts'
 import type { NewStep, StepLog } from '../features/steps/step-log.ts'
 import { tryWork } from '../features/steps/step-work.ts'
-
-/** A serialization failure and a deadlock: the database asks to repeat the transaction. */
-const conflicts = ['40001', '40P01']
 
 /** Creates the rules for one run. */
 export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): StepRules<TTransaction> {
@@ -38,9 +35,12 @@ export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): Ste
         if (error instanceof StepResult) returned.push(step.name)
         if (error instanceof RunEnd || run.isInterrupted || connection.isLost || isOfStorage(error))
           throw error
+        // After a serialization failure or a deadlock, the database asks to repeat the transaction.
+        if (parts.hasCondition(error, 'conflict', 'deadlock')) throw error
         // The origin of this error is unknown: the step may have queried the storage's pool directly, or another database.
         // So the storage is asked whether it is the one that is down.
-        if (isDatabaseOutage(error) && (await parts.isStorageDown())) throw error
+        const mayBeOutage = isDatabaseOutage(error) || parts.hasCondition(error, 'outage')
+        if (mayBeOutage && (await parts.isStorageDown())) throw error
         return failures.note(step, error)
       })
     },
@@ -80,8 +80,7 @@ function isOfStorage(error: unknown): boolean {
   return (
     isLiteBusError(error, 'STORE_UNAVAILABLE') ||
     isLiteBusError(error, 'DUPLICATE_IN_FLIGHT') ||
-    missingKeyOf(error) !== undefined ||
-    hasSqlState(error, conflicts)
+    missingKeyOf(error) !== undefined
   )
 }
 

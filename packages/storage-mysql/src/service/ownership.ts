@@ -29,6 +29,14 @@ export function createServiceClaim(
   const ownerOf = async ({ inbox }: Names): Promise<string | undefined> =>
     (await rowsOf(`SELECT name FROM ${inbox.service}`)).map(({ name }) => text(name))[0]
 
+  async function verify(): Promise<void> {
+    const owner = await ownerOf(names)
+    if (owner === undefined || owner === service) return
+    throw new OptionsError('bus', [
+      `expected the tables ${names.prefix}* to belong to service ${service}, found that they belong to ${owner}; omit tablePrefix, or choose another one. If the service was renamed, delete the row of ${names.inbox.service}`,
+    ])
+  }
+
   return {
     async locate() {
       await schema.refuseUnsafe()
@@ -46,18 +54,13 @@ export function createServiceClaim(
     },
     async record() {
       await schema.ready()
-      let owner = await ownerOf(names)
-      if (owner === undefined) {
+      if ((await ownerOf(names)) === undefined)
         await database.write(
           doing,
           `INSERT IGNORE INTO ${names.inbox.service} VALUES (1, ${literal(service)})`,
         )
-        owner = await ownerOf(names)
-      }
-      if (owner === service) return
-      throw new OptionsError('bus', [
-        `expected the tables ${names.prefix}* to belong to service ${service}, found that they belong to ${String(owner)}; omit tablePrefix, or choose another one. If the service was renamed, delete the row of ${names.inbox.service}`,
-      ])
+      await verify()
     },
+    verify,
   }
 }

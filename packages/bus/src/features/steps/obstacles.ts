@@ -4,7 +4,7 @@
  */
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
-import { createLogThrottle, missingKeyOf, withWiring } from '@litebus/core/internal'
+import { createLogThrottle, hasCondition, missingKeyOf, withWiring } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { ChangeReports } from './change-reports.ts'
 import type { Change } from './replay.ts'
@@ -21,7 +21,7 @@ const maxLateMessages = 10_000
  */
 export interface Obstacles extends Pick<
   RunParts<unknown>,
-  'reach' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
+  'reach' | 'hasCondition' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
 > {
   /**
    * Logs an error that is not the fault of the message, and returns a `RunEnd` that postpones the message.
@@ -89,6 +89,7 @@ export function createObstacles<TTransaction>(
         isolateLogger(logger).warn(text, { contractName, messageId: id, ...fields })
       },
       unavailable,
+      hasCondition: (error, ...conditions) => hasCondition(storage.inbox, error, ...conditions),
       reach: (call) => Promise.resolve(call).catch((error: unknown) => Promise.reject(unavailable(error))),
       needsVersion: (name, version) =>
         untilDeployment({

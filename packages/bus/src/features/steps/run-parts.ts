@@ -1,5 +1,12 @@
 import type { Clock, HandlerContext, LogFields, MessageBusContext, MessageContract } from '@litebus/core'
-import type { CurrentStep, JobRecord, StepRecord, WorkflowStore, WorkflowTerms } from '@litebus/core/adapter'
+import type {
+  CurrentStep,
+  DatabaseCondition,
+  JobRecord,
+  StepRecord,
+  WorkflowStore,
+  WorkflowTerms,
+} from '@litebus/core/adapter'
 import type { Cipher, StepAttempts, StepHost } from '@litebus/core/internal'
 import type { Call, StepOutcome } from './call.ts'
 import type { ErrorClass } from './error-classes.ts'
@@ -92,6 +99,8 @@ export interface RunParts<TTransaction> {
   readonly cancelChildren: (step?: string, options?: { readonly waits: boolean }) => Promise<void>
   /** Runs `work`, and calls `onLost` if a `bus.transaction` within it loses its connection. */
   readonly watchConnections: <T>(onLost: () => void, work: () => T) => T
+  /** Whether the storage takes an error for one of these conditions of its database. */
+  readonly hasCondition: (error: unknown, ...conditions: readonly DatabaseCondition[]) => boolean
   /** Probes the storage, and resolves with true if the probe fails. */
   readonly isStorageDown: () => Promise<boolean>
   /**

@@ -2,18 +2,13 @@ import { InvalidOperationError, isLiteBusError, type Clock, type HandlerContext 
 import {
   classifyFailure,
   sleep,
+  type DatabaseCondition,
   type Lease,
   type RepeatedStep,
   type SettleResult,
   type StepRecord,
 } from '@litebus/core/adapter'
-import {
-  announceCommit,
-  hasSqlState,
-  idleTransactionError,
-  isIdleTransaction,
-  type DataKey,
-} from '@litebus/core/internal'
+import { announceCommit, idleTransactionError, isIdleTransaction, type DataKey } from '@litebus/core/internal'
 import type { CompleteSteps } from '../../plan/storage.ts'
 import { withoutAccepted } from './child-results.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
@@ -46,6 +41,7 @@ export interface TransactionTerms {
 
 interface LogParts<TTransaction> {
   readonly store: CompleteSteps<TTransaction>
+  readonly hasCondition: (error: unknown, condition: DatabaseCondition) => boolean
   readonly lease: Lease
   readonly clock: Clock
   readonly group: string
@@ -237,7 +233,7 @@ export class StepLog<TTransaction> {
       // not do, because an ORM may have replaced it with its own.
       if (error instanceof RunEnd || reached.hasFailed === true) throw error
       if (failsWithCommit && isIdleTransaction(error)) throw error
-      if (failsWithCommit && hasSqlState(error, ['25P03'])) throw idleTransactionError()
+      if (failsWithCommit && this.#parts.hasCondition(error, 'idleTransaction')) throw idleTransactionError()
       if (failsWithCommit && reached.record !== undefined && classifyFailure(error).category !== 'DEPENDENCY')
         throw error
       throw reached.isOpen ? RunEnd.failed(error) : unavailable(error)

@@ -166,6 +166,7 @@ export function createSteps<TTransaction>(
         key: job.key,
         open,
         unavailable,
+        hasCondition: obstacles.hasCondition,
         lendsTransactions: storage.supports.lentTransactions,
         // The field `writer` marks a step with the kind of handler that stored it. A message with a marked step can
         // be leased only by handlers with the option `acceptsSteps`. If a wrapper around this handler has dropped
