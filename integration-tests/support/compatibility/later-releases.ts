@@ -19,6 +19,7 @@ const entryPointCounts: Readonly<Record<LaterRelease, number>> = {
   sixth: 38,
   seventh: 38,
   eighth: 39,
+  ninth: 39,
 }
 
 /** Oldest first. */

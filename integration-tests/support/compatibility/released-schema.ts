@@ -3,8 +3,8 @@ import { onSources } from '../processes/on-sources.ts'
 import { runCommand } from '../services/run-command.ts'
 import { checkOutRelease, releases } from './release-checkout.ts'
 
-/** The released versions of the schema. Each release has brought one. */
-export const releasedVersions: readonly number[] = Object.keys(releases).map((_, index) => index + 1)
+/** The released versions of the schema. Each of the first eight releases has brought one, and the later ones none. */
+export const releasedVersions: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8]
 
 /** An installation, and a pool with the connection string and role for it. */
 interface Installation {

@@ -69,6 +69,7 @@ it.each([
   ['sixth', 'unkeyed paid'],
   ['seventh', 'unkeyed paid'],
   ['eighth', 'unkeyed paid'],
+  ['ninth', 'unkeyed paid'],
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {
