@@ -27,6 +27,8 @@ export interface TcpProxy extends AsyncDisposable {
   /** Resets every new connection at once, until `accept`. Open ones stay. */
   refuse(): void
   accept(): void
+  /** Leads new connections to another port, as an address does after a failover. */
+  redirect(port: number): void
 }
 
 export interface TcpProxyTarget {
@@ -43,12 +45,13 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
   let stalled = false
   let refusing = false
   let lostAnswers = 0
+  let targetPort = port
   const listener = createServer({ pauseOnConnect: true }, (client) => {
     if (refusing) {
       client.on('error', () => undefined).resetAndDestroy()
       return
     }
-    const server = connect({ host, port })
+    const server = connect({ host, port: targetPort })
     const pair = [client, server] as const
     pairs.add(pair)
     if (tap !== undefined) client.on('data', tap())
@@ -88,6 +91,9 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
       return own.href
     },
     cut,
+    redirect(other) {
+      targetPort = other
+    },
     cutClients() {
       for (const [client] of pairs) client.removeAllListeners('close').destroy()
     },

@@ -27,10 +27,11 @@ import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { ownContext } from './append/append.ts'
 import { writeBatch } from './append/write-batch.ts'
+import { createCommitCheck } from './database/commit-check.ts'
 import { createDatabase } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { createCommitCheck } from './database/commit-check.ts'
+import { createObserver } from './database/observer.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -172,8 +173,11 @@ function openStorage(
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
   ignoreIdleErrors(pool)
-  const database = createDatabase({ ...source, isCommitUnderWay: () => isCommitUnderWay() })
-  const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
+  const observer = createObserver(source, (text, values) => listener?.run(text, values))
+  const observe: Run = (text, values) => housekeeping.apart(() => observer(text, values))
+  const observed = { ...source, observe, isCommitUnderWay: createCommitCheck(observe) }
+  const database = createDatabase(observed)
+  const longTimeout = { ...observed, statementTimeoutMs: resolved.maintenanceTimeoutMs }
   const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
@@ -241,7 +245,6 @@ function openStorage(
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
-  const isCommitUnderWay = createCommitCheck(lifeline)
   const binding = createPartitionBinding(names)
   const watch = createPartitionWatch(names, clock)
   let checked = false

@@ -1,4 +1,4 @@
-import { chmod, chown, mkdir } from 'node:fs/promises'
+import { chmod, chown, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Client } from 'pg'
 import { freePort } from '../free-port.ts'
@@ -19,6 +19,8 @@ export interface PostgresNodeOptions {
   readonly settings?: Readonly<Record<string, string>>
   /** An older version than the one that is installed. */
   readonly version?: OlderVersion
+  /** Makes the server a standby, whose data is a copy of this server's. Set `primary_conninfo` in `settings`. */
+  readonly standbyOf?: ServiceNode
 }
 
 const throwAwaySettings = { listen_addresses: '127.0.0.1', unix_socket_directories: '', fsync: 'off' }
@@ -27,6 +29,7 @@ const throwAwaySettings = { listen_addresses: '127.0.0.1', unix_socket_directori
 export async function startPostgresNode({
   settings = {},
   version,
+  standbyOf,
 }: PostgresNodeOptions = {}): Promise<ServiceNode> {
   const home = await createOwnedHome('litebus-postgres-')
   try {
@@ -39,7 +42,7 @@ export async function startPostgresNode({
     const account = postgresAccount()
     await chmod(home.path, 0o755)
     const bin = await reachableBinaries(found, account, home.path)
-    const data = await initializeData(home, bin, account)
+    const data = await (standbyOf === undefined ? initializeData(home, bin, account) : copyData(home, standbyOf))
     const port = await freePort()
     return await startNode({
       home,
@@ -109,6 +112,19 @@ async function initializeData(
   if (account !== undefined) await chown(data, account.uid, account.gid)
   const shape = ['-U', 'postgres', '--auth=trust', '-E', 'UTF8', '--locale=C', '--no-sync']
   await runCommand(join(bin, 'initdb'), ['-D', data, ...shape], { ...account, cwd: home.path })
+  return data
+}
+
+/** The npm package has no `pg_basebackup`, so the primary is stopped while its files are copied. */
+async function copyData(home: OwnedHome, primary: ServiceNode): Promise<string> {
+  const client = new Client({ connectionString: primary.url })
+  await client.connect()
+  const { rows } = await client.query<{ data_directory: string }>('show data_directory').finally(() => client.end())
+  const data = join(home.path, 'data')
+  await primary.stop()
+  await runCommand('cp', ['-pR', String(rows[0]?.data_directory), data])
+  await primary.start()
+  await writeFile(join(data, 'standby.signal'), '')
   return data
 }
 

@@ -1,4 +1,5 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
+import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -26,7 +27,10 @@ export function keyScopeOf(tenantId: string | undefined, key: string): string {
   return `${tenantId ?? ''}\0${key}`
 }
 
-/** Reads what is stored under the ids and keys of the messages, with a snapshot of its own. */
+/**
+ * Reads what is stored under the ids and keys of the messages, with a snapshot of its own. The caller may confirm what is
+ * found as a duplicate, so the commit is made to wait for a synchronous standby.
+ */
 export async function readKnown(
   run: Run,
   names: AxisNames,
@@ -35,7 +39,7 @@ export async function readKnown(
   const columns = `m.id::text, m.contract_name, m.contract_version::text,
     (date_part('epoch', m.created_at) * 1000)::bigint::text as created, m.tenant, m.idempotency_key, m.trace,
     encode(${storedDigest}, 'hex') as digest,
-    case when m.body is not null then coalesce(m.metadata, '{}') end as metadata`
+    case when m.body is not null then coalesce(m.metadata, '{}') end as metadata, ${hasStandbyColumn}`
   const keyed = messages.filter((message) => message.idempotency !== undefined)
   const rows = await run(
     `select ${columns} from ${names.message} m where m.id = any ($1::uuid[])
@@ -48,6 +52,7 @@ export async function readKnown(
       keyed.map((message) => message.idempotency?.key),
     ],
   )
+  await awaitStandby(run, rows[0]?.at(-1))
   const byId = new Map<string, Known>()
   const byKey = new Map<string, Known>()
   for (const [id, contractName, version, created, tenant, key, traceText, digest, metadata] of rows) {

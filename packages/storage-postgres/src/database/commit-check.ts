@@ -1,22 +1,26 @@
-import { systemClock } from '@litebus/core'
-import { coalesce, withTimeoutOr } from '@litebus/core/internal'
+import { coalesce } from '@litebus/core/internal'
+import type { Abandonment } from '../pool/abandon-statement.ts'
+import type { Run } from '../sql/statement.ts'
 import { activityAsLogin, commitIsUnderWay } from '../transaction/abandoned-transactions.ts'
-import type { Lifeline } from './lifeline.ts'
 
-const limitMs = 5000
-
-/** It considers all sessions that the login can see, because a pooler does not reveal which of them serves a client. */
-const commitsSql = `select exists (select from ${activityAsLogin('null::integer')}
-  where ${commitIsUnderWay} and query_start < clock_timestamp() - interval '1 second')::text`
+const sessionsSql = `select pid::text, coalesce(${commitIsUnderWay}, false)::text,
+    (query_start < clock_timestamp() - interval '1 second')::text
+  from ${activityAsLogin('null::integer')}
+  where state is not null and datid = (select oid from pg_catalog.pg_database where datname = current_database())`
 
 /**
- * Returns a function that asks the server whether a slow commit is still under way. It resolves with undefined if it gets no
- * answer. Slow commits may occupy the whole pool, so the question can also use the listening connection.
+ * Returns a function that asks the server whether the statement of a session is committing. It resolves with undefined if
+ * it gets no answer.
+ *
+ * A pooler makes up the process id of its client, and does not reveal which session serves that client. For an unknown
+ * process id, the answer is therefore true if any slow statement of the database is committing.
  */
-export function createCommitCheck(lifeline: Lifeline): () => Promise<boolean | undefined> {
-  return coalesce(() => {
-    const rows = lifeline.within(limitMs)('look for slow commits', commitsSql, [])
-    const exists = rows.then(([row]) => row?.[0] === 'true')
-    return withTimeoutOr(exists, { clock: systemClock, limitMs }, undefined)
-  })
+export function createCommitCheck(observe: Run): NonNullable<Abandonment['isCommitUnderWay']> {
+  const readSessions = coalesce(() => observe(sessionsSql, []).catch(() => undefined))
+  return async (processId) => {
+    const sessions = await readSessions()
+    const own = sessions?.find(([pid]) => Number(pid) === processId)
+    if (own !== undefined) return own[1] === 'true'
+    return sessions?.some(([, isCommitting, isSlow]) => isCommitting === 'true' && isSlow === 'true')
+  }
 }

@@ -148,7 +148,7 @@ export function createDatabase(source: ConnectionSource): Database {
   const ownGroups = randomUUID()
   const shareOf = (group: string = defaultGroup): string =>
     group === requestsGroup ? group : ownGroups + group
-  const locks = createLockMonitor(source.clock, (text, values) => read('read lock waits', text, values))
+  const locks = createLockMonitor(source.clock, source.observe ?? ((...query) => read('read lock waits', ...query)))
   const permitWaitLimit = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
   const watched: ConnectionSource = {
     ...source,
@@ -249,14 +249,12 @@ export function createDatabase(source: ConnectionSource): Database {
             link.onBegun()
             return inTransaction(
               connection,
-              async (run) => {
+              (run) => {
                 const runInWork: Run = (text, values) => {
                   if (isCommitSent) connection.expectCommit()
                   return run(text, values)
                 }
-                const result = await work(runInWork, lent, commitSql)
-                if (!isCommitSent) connection.expectCommit()
-                return result
+                return work(runInWork, lent, commitSql)
               },
               () => isCommitSent,
             )
@@ -276,9 +274,9 @@ export function createDatabase(source: ConnectionSource): Database {
         const permit = await budget.forTransaction(shareOf(group), { ...permitWaitLimit, limitMs })
         if (permit === undefined) {
           const { limitMs: waitedMs } = permitWaitLimit
-          const { remedy, ...options } = shortageOf(source.pool)
+          const { remedy, ...options } = shortageOf(source.pool, locks.describe(waitedMs))
           throw new StoreUnavailableError(
-            `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${locks.describe(waitedMs) || remedy}`,
+            `expected to ${doing}, found that other transactions kept the connections of the pool for ${String(waitedMs)} ms${remedy}`,
             options,
           )
         }
@@ -350,6 +348,7 @@ async function inTransaction<T>(
 
 /** Commits and checks that it was a commit: an aborted transaction answers ROLLBACK without an error. */
 async function commit(connection: OwnConnection): Promise<void> {
+  connection.expectCommit()
   const { command } = await connection.run('commit')
   if (command === 'COMMIT') return
   throw new InvalidOperationError(

@@ -5,6 +5,7 @@ import {
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
+import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
@@ -43,7 +44,10 @@ export function createDedupStore(parts: DedupParts): DedupStore<PostgresTransact
     async claim(key, leaseMs) {
       assertDedupClaim(key, leaseMs)
       await ready()
-      const [row] = await database.run('claim a key', sql.claim, [key, leaseMs])
+      const run: Run = (text, values) => database.run('claim a key', text, values)
+      const [row] = await run(sql.claim, [key, leaseMs])
+      // The consumer acks a delivery whose key is completed.
+      if (row?.[0] === 'completed') await awaitStandby(run, row[2])
       return { state: stateOf(row?.[0]), generation: row?.[1] ?? '0' }
     },
     async complete(key, generation, { transaction } = {}) {
@@ -116,9 +120,9 @@ function claimSql(names: Names, isAwaited: string): string {
   on conflict (key) do nothing
   returning generation
 )
-select 'claimed', t.generation::text from taken t where ${isAwaited}
-union all select 'claimed', m.generation::text from made m where ${isAwaited}
-union all select case when d.ended_at is null then 'inProgress' else 'completed' end, d.generation::text
+select 'claimed', t.generation::text, null from taken t where ${isAwaited}
+union all select 'claimed', m.generation::text, null from made m where ${isAwaited}
+union all select case when d.ended_at is null then 'inProgress' else 'completed' end, d.generation::text, ${hasStandbyColumn}
   from ${names.dedup} d where d.key = $1::text and not exists (select from taken) and not exists (select from made)`
 }
 

@@ -1,4 +1,5 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
+import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'
@@ -140,7 +141,11 @@ async function sendSignal(
   const alone = async (): Promise<string> => {
     const values = signalValues(await signal)
     await ready()
-    const [[answer] = []] = await database.transaction(doing, (run) => run(`select ${call}`, values))
+    const answer = await database.transaction(doing, async (run) => {
+      const [[outcome, hasStandby] = []] = await run(`select ${call}, ${hasStandbyColumn}`, values)
+      if (outcome !== 'sent') await awaitStandby(run, hasStandby)
+      return outcome
+    })
     wake()
     return String(answer)
   }

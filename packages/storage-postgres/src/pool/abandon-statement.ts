@@ -5,9 +5,11 @@
  * connection slot, and would commit its statement when the lock ends. We therefore proceed in this order:
  *
  * 1. Hold back everything that the client still writes, so that no queued statement follows the cancelled one.
- * 2. Send a cancel request. The connection stays open meanwhile, because a pooler forwards the request only for a client
+ * 2. If the statement can commit, ask the server whether it is committing, and wait for as long as it is. Cancelling a
+ *    commit that waits for a synchronous standby would not undo it, but make its rows visible before the standby has them.
+ * 3. Send a cancel request. The connection stays open meanwhile, because a pooler forwards the request only for a client
  *    that is still connected. The request is repeated, since the server ignores one that overtakes its statement.
- * 3. When the statement has ended, close the connection, and wait until the server has closed its side too.
+ * 4. When the statement has ended, close the connection, and wait until the server has closed its side too.
  *
  * The connection is never used again, so a request that arrives late cannot cancel another statement. A connection that
  * the network has lost gives no answer at all, which is why the whole procedure has a time limit.
@@ -23,16 +25,21 @@ export interface Abandonment {
   /** The option `stream` with which the client was created. */
   readonly createStream?: unknown
   /**
-   * Set if the statement commits a transaction of the application. Such a commit is not cancelled while it is working, or is
-   * waiting for a synchronous standby. The connection is kept for as long as this function resolves with true. After false,
-   * the commit is cancelled. After undefined, which means unknown, the connection is closed without a cancel request.
+   * Set if the statement can commit, because it is a `COMMIT` or runs outside a transaction. Asks the server whether the
+   * session is working on a `COMMIT`, or is waiting for a synchronous standby. Resolves with undefined if it gets no answer.
    */
-  readonly isCommitUnderWay?: (() => Promise<boolean | undefined>) | undefined
+  readonly isCommitUnderWay?: ((processId: number) => Promise<boolean | undefined>) | undefined
+  /** Whether the statement is a `COMMIT`, and so is taken to be committing unless the server says otherwise. */
+  readonly isCommit?: boolean
+  /** Called when the statement is left to finish its commit, which can take any length of time. */
+  readonly onCommitting?: () => void
 }
 
 /** The limit of two seconds is counted in rounds, so that a blocked event loop does not use it up. It is in real time. */
 const roundMs = 250
 const rounds = 8
+/** The rounds that remain for the cancel request if the server does not say what the statement is doing. */
+const roundsToCancel = 2
 /** How often the server is asked whether a commit is still under way. */
 const commitCheckMs = 1000
 
@@ -54,7 +61,7 @@ export function abandonStatement(
 
 async function cancelAndClose(
   client: CancellableClient & PostgresTransaction,
-  { createStream, isCommitUnderWay }: Abandonment,
+  { createStream, isCommitUnderWay, isCommit = false, onCommitting }: Abandonment,
 ): Promise<void> {
   const { connection } = client
   const { stream } = connection
@@ -63,12 +70,30 @@ async function cancelAndClose(
     if (stream.destroyed) resolve(undefined)
   })
   let roundsLeft = rounds
-  const awaitRounds = async (event: Promise<unknown>): Promise<void> => {
-    while (roundsLeft > 0 && !(await happensWithin(event, roundMs))) roundsLeft -= 1
+  const awaitRounds = async (event: Promise<unknown>, roundsToKeep = 0): Promise<boolean> => {
+    while (roundsLeft > roundsToKeep) {
+      if (await happensWithin(event, roundMs)) return true
+      roundsLeft -= 1
+    }
+    return false
+  }
+  /**
+   * If the server cannot be asked, the statement is taken to be doing what it was last known to do. So a statement without
+   * a `COMMIT` is then cancelled, since it most likely waits for a lock. `await-standby.ts` covers the case that it did not.
+   */
+  const mayCancel = async (): Promise<boolean> => {
+    if (isCommitUnderWay === undefined) return true
+    const ask = (): Promise<boolean | undefined> => isCommitUnderWay(client.processID)
+    if (!isCommit) {
+      const answer = ask()
+      if (!(await awaitRounds(answer, roundsToCancel)) || (await answer) !== true) return true
+    }
+    onCommitting?.()
+    return awaitCommit(answered, ask)
   }
   try {
     stream.cork()
-    if (isCommitUnderWay === undefined || (await mayCancelCommit(answered, isCommitUnderWay))) {
+    if (await mayCancel()) {
       do await awaitRounds(requestCancel(client, createStream))
       while (roundsLeft > 0 && !(await happensWithin(answered, roundMs)) && --roundsLeft > 0)
     }
@@ -82,8 +107,8 @@ async function cancelAndClose(
   }
 }
 
-/** Waits while a commit is under way. Resolves with true if the commit is known to be stuck, as on a lock. */
-async function mayCancelCommit(
+/** Waits while a commit is under way. Resolves with true if the statement is known to be stuck instead, as on a lock. */
+async function awaitCommit(
   answered: Promise<unknown>,
   isCommitUnderWay: () => Promise<boolean | undefined>,
 ): Promise<boolean> {

@@ -50,6 +50,12 @@ export function trackedStatusOf(client: PostgresTransaction): string | null | un
   return statusOf(client) ?? lastStatuses.get(client)?.status
 }
 
+/** Whether the server has last reported an open transaction. A statement that is running now began in that transaction. */
+export function wasInTransaction(client: PostgresTransaction): boolean {
+  const status = client.getTransactionStatus?.() ?? lastStatuses.get(client)?.status
+  return status === 'T' || status === 'E'
+}
+
 /** Whether a client of `pg` is running a statement; undefined for other clients. */
 export function isBusy(client: PostgresTransaction): boolean | undefined {
   const { readyForQuery } = client as { readonly readyForQuery?: unknown }

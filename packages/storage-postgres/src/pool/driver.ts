@@ -9,51 +9,67 @@ import { clientConfig, type PostgresConnection } from './connection-config.ts'
 import { readConnectionString } from './connection-string.ts'
 import { watchLogin } from './failed-logins.ts'
 
-/** A client that leaves no session on the server when its login fails, or when it is ended during a statement. */
-export class TidyClient extends pg.Client {
-  readonly #createStream: unknown
-  #hasConnected = false
+/**
+ * A client of `pg` that leaves no session on the server when its login fails, or when it is ended during a statement. The
+ * constructor takes a result of {@link clientConfig}, and does not connect yet.
+ *
+ * It returns an instance of `pg.Client`, instead of extending that class. An application may replace `pg` with a mock that
+ * has no such class, so this module must not use `pg` while it is imported.
+ *
+ * @throws StoreUnavailableError if the connection string cannot be used.
+ */
+export const TidyClient = function (config: pg.ClientConfig = {}): pg.Client {
+  const { connectionString: text } = config
+  const fault = typeof text === 'string' ? readConnectionString(text).fault : undefined
+  if (fault !== undefined) throw new StoreUnavailableError(fault)
+  const client = new pg.Client(config)
+  if (hasSocket(client)) keepTidy(client, config.stream)
+  return client
+} as unknown as new (config?: pg.ClientConfig) => TidyClient
+/** An instance of {@link TidyClient}. */
+export type TidyClient = pg.Client
 
-  /**
-   * Does not connect yet. `config` is a result of {@link clientConfig}.
-   *
-   * @throws StoreUnavailableError if the connection string cannot be used.
-   */
-  constructor(config: pg.ClientConfig = {}) {
-    const { connectionString: text } = config
-    const fault = typeof text === 'string' ? readConnectionString(text).fault : undefined
-    if (fault !== undefined) throw new StoreUnavailableError(fault)
-    super(config)
-    this.#createStream = config.stream
-    watchLogin(this)
-    this.once('connect', () => {
-      this.#hasConnected = true
-      // The driver waits for the server to close a connection, without a limit.
-      limitHalfClose(this.connection.stream)
-    })
-  }
+/** False for the client of `pg-native`, and for mocks. */
+function hasSocket(client: Partial<pg.Client>): boolean {
+  return client.connection?.stream !== undefined
+}
 
-  /** Cancels the running statement first. A login that is in progress is broken off. */
-  override end(): Promise<void>
-  /** The same, with a callback. */
-  override end(callback: (error: Error) => void): void
-  override end(callback?: (error: Error) => void): Promise<void> | undefined {
-    const ended = abandonStatement(this, { createStream: this.#createStream }) ?? super.end()
-    if (!this.#hasConnected) this.connection.stream.destroy()
+/** Makes `end` cancel the running statement first, and break off a login that is in progress. */
+function keepTidy(client: pg.Client, createStream: unknown): void {
+  let hasConnected = false
+  watchLogin(client)
+  client.once('connect', () => {
+    hasConnected = true
+    limitClose(client)
+  })
+  const end = client.end.bind(client)
+  client.end = ((callback?: () => void) => {
+    const ended = abandonStatement(client, { createStream }) ?? end()
+    if (!hasConnected) client.connection.stream.destroy()
     if (callback === undefined) return ended
-    void ended.then(callback as () => void)
+    void ended.then(callback)
     return undefined
-  }
+  }) as pg.Client['end']
+}
+
+/** The driver waits for the server to close a connection, without a limit. */
+function limitClose(client: pg.Client): void {
+  if (hasSocket(client)) limitHalfClose(client.connection.stream)
 }
 
 /** Creates a pool of {@link TidyClient}, unless `connection` names another class. Its settings override `defaults`. */
 export function createPool(connection: PostgresConnection, defaults: pg.PoolConfig): pg.Pool {
-  const config = clientConfig(connection)
-  const pool = new pg.Pool({ ...defaults, ...config, Client: (config as pg.PoolConfig).Client ?? TidyClient })
-  return pool.on('connect', (client: Partial<pg.Client>) => {
-    // A native client has no socket.
-    if (!(client instanceof TidyClient) && client.connection) limitHalfClose(client.connection.stream)
-  })
+  const config: pg.PoolConfig = { ...defaults, ...clientConfig(connection) }
+  const isTidy = config.Client === undefined && typeof pg.Client === 'function'
+  if (!isTidy) return new pg.Pool(config).on('connect', limitClose as (client: unknown) => void)
+  return new pg.Pool({ ...config, Client: TidyClient })
+}
+
+/** Creates the client that a pool with these settings would create. */
+export function createClient(connection: PostgresConnection): pg.Client {
+  const config: pg.PoolConfig = clientConfig(connection)
+  const Client = (config.Client ?? TidyClient) as typeof TidyClient
+  return new Client(config)
 }
 
 /** The application's pool, or a new one that the storage has to end. */

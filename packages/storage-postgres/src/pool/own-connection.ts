@@ -14,9 +14,9 @@ import {
   translateError,
 } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
-import { statement, type StatementResult } from '../sql/statement.ts'
+import { statement, type Run, type StatementResult } from '../sql/statement.ts'
 import { abandonStatement, type Abandonment } from './abandon-statement.ts'
-import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf } from './client-state.ts'
+import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf, wasInTransaction } from './client-state.ts'
 import { connectionOf } from './connection-config.ts'
 import { isWaitingForPassword } from './failed-logins.ts'
 import type { LockMonitor } from './lock-monitor.ts'
@@ -51,7 +51,9 @@ export interface ConnectionSource {
   readonly onReadOnly?: () => void
   /** Called with the cause when a login fails on a pool that has connected before. */
   readonly onFailedLogin?: (fault: string) => void
-  /** See {@link Abandonment.isCommitUnderWay}. */
+  /** Reads the activity of the server, without waiting for the pool. By default, the pool is used. */
+  readonly observe?: Run
+  /** See {@link Abandonment.isCommitUnderWay}. By default, the server is not asked. */
   readonly isCommitUnderWay?: Abandonment['isCommitUnderWay']
 }
 
@@ -63,11 +65,7 @@ export interface OwnConnection {
   readonly run: (text: string, values?: readonly unknown[]) => Promise<StatementResult>
   /** Cancels whatever runs on the connection, and closes it; the server rolls back what was open. */
   breakOff(reason: Error): void
-  /**
-   * Declares that the next statement of `run` commits a transaction of the application. When `withConnection` has to
-   * close a connection, it normally cancels the running statement and waits for that cancellation. For this commit it
-   * skips the wait, because a commit can be stuck on a synchronous standby indefinitely.
-   */
+  /** Declares that the next statement of `run` has a `COMMIT`; see {@link Abandonment.isCommit}. */
   expectCommit(): void
   /** Whether the connection was lost or closed. */
   isBroken(): boolean
@@ -82,7 +80,8 @@ const readOnly = 'the connection is read-only'
  *
  * A connection that broke or did not answer in time is closed instead, since its next statement would
  * probably be lost too. Its running statement is cancelled, and the call rejects only after that
- * cancellation. So the statement cannot commit later, even if the process exits on the error.
+ * cancellation. So the statement cannot commit later, even if the process exits on the error. The exception is a
+ * statement that is already committing: it is left to finish, and the call rejects without waiting for it.
  */
 export async function withConnection<T>(
   source: ConnectionSource,
@@ -117,12 +116,7 @@ export async function withConnection<T>(
     if (reason === undefined) {
       client.off('error', onError)
       PoolGate.of(pool).giveBack(client)
-    } else if (isCommitting) {
-      // Closes the connection in the background, without making the caller wait. The commit may be waiting
-      // for a synchronous standby, which can be absent for any length of time.
-      const { isCommitUnderWay = () => Promise.resolve(undefined) } = source
-      void discard(client, { pool, reason, onError, isCommitUnderWay })
-    } else closing = discard(client, { pool, reason, onError })
+    } else closing = discard(client, source, { reason, onError, isCommit: isCommitting })
   }
   const breakOff = (reason: Error): void => {
     broken ??= reason
@@ -185,35 +179,40 @@ export async function withConnection<T>(
   }
 }
 
-interface Discarding extends Pick<Abandonment, 'isCommitUnderWay'> {
-  readonly pool: PostgresPool
+interface Discarding {
   readonly reason: Error
   /** The error listener that was attached at the check-out. */
   readonly onError: (error: Error) => void
+  /** See {@link Abandonment.isCommit}. */
+  readonly isCommit: boolean
 }
 
 /**
  * Closes a client of a pool. If the client is running a statement, the client stays checked out until the
- * statement has been cancelled. If the client were released sooner, the pool would open another session while
- * the server still has this client's session.
+ * statement has been cancelled or has committed. If the client were released sooner, the pool would open another
+ * session while the server still has this client's session.
+ *
+ * Resolves when the client is closed, or as soon as its statement is left to finish a commit.
  */
 function discard(
   client: PostgresPoolClient,
-  { pool, reason, onError, isCommitUnderWay }: Discarding,
-): Promise<void> | undefined {
-  const release = (): void => {
-    client.off('error', onError)
-    PoolGate.of(pool).giveBack(client, reason)
-  }
-  const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
-  // `abandonStatement` cancels the running statement. It is skipped if `reason` is an error from the server,
-  // because the statement has then already ended.
-  const abandoning =
-    sqlStateOf(reason) === undefined
-      ? abandonStatement(client, { createStream, isCommitUnderWay })
-      : undefined
-  if (abandoning === undefined) release()
-  return abandoning?.then(release)
+  { pool, isCommitUnderWay = () => Promise.resolve(undefined) }: ConnectionSource,
+  { reason, onError, isCommit }: Discarding,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const release = (): void => {
+      client.off('error', onError)
+      PoolGate.of(pool).giveBack(client, reason)
+      resolve()
+    }
+    const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
+    const canCommit = isCommit || !wasInTransaction(client)
+    const abandonment = { createStream, ...(canCommit && { isCommitUnderWay, isCommit, onCommitting: resolve }) }
+    // If `reason` is an error from the server, the statement has already ended, and there is nothing to cancel.
+    const abandoning = sqlStateOf(reason) === undefined ? abandonStatement(client, abandonment) : undefined
+    if (abandoning === undefined) release()
+    else void abandoning.then(release)
+  })
 }
 
 /**
@@ -270,7 +269,7 @@ async function checkOutIdle(
  * @throws StoreUnavailableError on timeout, or if the pool ends; a client that arrives later is released at once.
  */
 function checkOut(
-  { pool, clock, logger, connectTimeoutMs: limitMs, handlesRefusal = false }: ConnectionSource,
+  { pool, clock, logger, locks, connectTimeoutMs: limitMs, handlesRefusal = false }: ConnectionSource,
   doing: string,
   onError: (error: Error) => void,
 ): Promise<PostgresPoolClient> {
@@ -279,7 +278,7 @@ function checkOut(
     const gate = PoolGate.of(pool)
     const waits = waitsFor(pool)
     const endWait = (): void => {
-      timer.cancel()
+      cancelTimeout()
       silence?.cancel()
       waits.delete(giveUp)
       gate.cancel(onAnswer)
@@ -289,8 +288,10 @@ function checkOut(
       endWait()
       reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
     }
-    const timer = clock.schedule(limitMs, () => {
-      const { remedy, ...options } = shortageOf(pool)
+    // A pool that has never connected has no connection that could be waiting for a lock.
+    const onSlow = connected.has(pool) ? locks?.sample : undefined
+    const cancelTimeout = startTimeout({ clock, limitMs, onSlow }, () => {
+      const { remedy, ...options } = shortageOf(pool, locks?.describe(limitMs))
       giveUp(`no connection of the pool within ${String(limitMs)} ms${remedy}`, options)
     })
     const silence = connected.has(pool)
@@ -316,20 +317,22 @@ function checkOut(
   })
 }
 
-/** Explains a wait for a connection that has timed out. */
-export function shortageOf(pool: PostgresPool): ErrorOptions & { readonly remedy: string } {
+/**
+ * Explains a wait for a connection that has timed out. `lockWaits` describes the locks that connections are waiting for.
+ * It replaces the advice to enlarge the pool, because further connections would only wait for those locks too.
+ */
+export function shortageOf(pool: PostgresPool, lockWaits = ''): ErrorOptions & { readonly remedy: string } {
   const { limit, refusal, loginFailure } = PoolGate.of(pool)
   if (isWaitingForPassword(pool))
     return { remedy: '; the password function of the connection has not returned' }
   if (loginFailure !== undefined) return { remedy: `; ${loginFault(loginFailure)}`, cause: loginFailure }
-  if (limit === Infinity)
-    return {
-      remedy: connected.has(pool)
-        ? '; if all its connections are in use, raise max of the pool; behind a pooler, raise its pool size first'
-        : '',
-    }
+  if (limit === Infinity) {
+    const advice =
+      '; if all its connections are in use, raise max of the pool; behind a pooler, raise its pool size first'
+    return { remedy: lockWaits || (connected.has(pool) ? advice : '') }
+  }
   return {
-    remedy: `; the server allows no more connections (SQLSTATE ${String(sqlStateOf(refusal?.error))}): ${fullServerRemedy}`,
+    remedy: `; the server allows no more connections (SQLSTATE ${String(sqlStateOf(refusal?.error))})${lockWaits || `: ${fullServerRemedy}`}`,
     cause: refusal?.error,
   }
 }

@@ -1,6 +1,7 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
+import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
@@ -44,6 +45,8 @@ interface TimerParts extends SchemaCheck {
 }
 
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
+/** The answers of calls that have certainly written. A call that repeats an earlier one may have written nothing. */
+const written = new Set<unknown>(['scheduled', 'rescheduled', 'cancelled'])
 const pruneBatch = 2000
 const setCall = (timer: NewTimer): Call => ({ values: setValues(timer), rows: [timer.message] })
 const triggerCall = (timers: readonly NewTimer[]): Call => ({
@@ -101,9 +104,12 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
       held.release()
     }
   }
-  const writeAlone = (run: Run, statement: GuardedText, given: Call): ReturnType<Run> => {
+  const writeAlone = async (run: Run, statement: GuardedText, given: Call): ReturnType<Run> => {
     const [textOf, values] = binding.guard([statement, given.values], given.rows, 'own')
-    return run(textOf('true', ''), values)
+    const rows = await run(textOf('true', `, ${hasStandbyColumn}`), values)
+    const [[answer, hasStandby] = []] = rows
+    if (!written.has(answer)) await awaitStandby(run, hasStandby)
+    return rows
   }
   const change = (
     textOf: GuardedText,

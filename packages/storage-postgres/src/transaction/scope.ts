@@ -69,9 +69,24 @@ export function setScope(handle: object, scope: Scope): void {
   Object.defineProperty(handle, scopeKey, { value: scope, configurable: true })
 }
 
-/** Returns a view of a client that has the given scope. The client itself serves many transactions, so it cannot have one. */
+/**
+ * Returns a view of a client that has the given scope. The client itself serves many transactions, so it cannot have one.
+ * Its methods and accessors run on the client, and not on the view, because a subclass may use private fields.
+ */
 export function withScope<TClient extends object>(client: TClient, scope: Scope): TClient {
-  return new Proxy(client, {
-    get: (target, name) => (name === scopeKey ? scope : (Reflect.get(target, name) as unknown)),
+  const onClient: ProxyHandler<(...values: unknown[]) => unknown> = {
+    apply(method, receiver, values) {
+      const result: unknown = Reflect.apply(method, receiver === view ? client : receiver, values)
+      // A method such as `on` returns its receiver, which must not lose the scope.
+      return result === client ? view : result
+    },
+  }
+  const view = new Proxy(client, {
+    get(_, name) {
+      const value: unknown = name === scopeKey ? scope : Reflect.get(client, name)
+      return typeof value === 'function' && name !== 'constructor' ? new Proxy(value, onClient) : value
+    },
+    set: (_, name, value) => Reflect.set(client, name, value),
   })
+  return view
 }
