@@ -6,6 +6,7 @@ import { planPartitions } from './partitions/partition-plan.ts'
 import { assemblePartitions } from './partitions/partition-runtimes.ts'
 import type { BusPlan } from './plan/plan.ts'
 import { createRuntime, planStore, type Assembly, type Environment } from './runtime/runtime.ts'
+import { handOverLogger } from './plan/hand-over-logger.ts'
 
 /** The validated options of a bus, from which it can be assembled more than once. */
 export interface Blueprint<TTransaction> {
@@ -22,6 +23,7 @@ export interface Blueprint<TTransaction> {
  */
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprint<TTransaction> {
   const options = readBusOptions(given, earlierNestFaults)
+  handOverLogger(options)
   const { partitions } = options.storage
   if (partitions !== undefined) {
     const planned = planPartitions(options, partitions)

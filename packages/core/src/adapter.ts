@@ -198,6 +198,7 @@ export {
 } from './util/logging/given-up-log.ts'
 export { absenceOf, shareAbsence, type Absence, type AbsenceRetry } from './util/logging/startup-outage.ts'
 export { reportMissingBroker, type MissingBrokerOptions } from './util/logging/report-missing-broker.ts'
+export { adoptableLogger, adoptLogger } from './util/logging/adoptable-logger.ts'
 export { isolateLogger, isolateTelemetry } from './util/logging/isolate.ts'
 export { isolateSubscriber, type SubscriberEvents } from './util/logging/isolate-subscriber.ts'
 export { type SchemaInfo } from './ports/message-query.ts'

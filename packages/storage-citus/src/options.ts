@@ -1,7 +1,7 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
-import { isolateLogger, optional, required, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { adoptableLogger, optional, required, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { postgresStorageDefaults as defaults, type PostgresConnection } from '@litebus/storage-postgres'
-import { connectionFault } from '@litebus/storage-postgres/internal'
+import { connectionFault, warnOfIgnoredSettings } from '@litebus/storage-postgres/internal'
 
 /** The address of a node of the cluster. */
 export interface NodeAddress {
@@ -45,7 +45,7 @@ export interface CitusStorageOptions {
   readonly statementTimeoutMs?: number
   /** As in `postgresStorage`. @defaultValue 600 000 */
   readonly maintenanceTimeoutMs?: number
-  /** Logs moves and unreachable workers, and what `postgresStorage` logs. @defaultValue warnings and errors go to the console */
+  /** Logs moves and unreachable workers, and what `postgresStorage` logs. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** As in `postgresStorage`. @defaultValue the telemetry of the first processor that has one */
   readonly telemetry?: Telemetry
@@ -87,5 +87,7 @@ export function resolveCitusOptions(given: CitusStorageOptions): ResolvedOptions
   const fault = connectionFault('connection', options.connection)
   if (fault !== undefined) checks.faults.push(fault)
   if (checks.faults.length > 0) throw new OptionsError('citusStorage', checks.faults)
-  return { ...options, logger: isolateLogger(options.logger) }
+  const logger = adoptableLogger(given.logger)
+  warnOfIgnoredSettings(options.connection, logger)
+  return { ...options, logger }
 }

@@ -1,6 +1,6 @@
 import type { BusStorage } from '@litebus/bus'
-import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { definedOptions, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
+import { InvalidOperationError, StoreUnavailableError, type Logger } from '@litebus/core'
+import { definedOptions, adoptLogger, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
 import type { PostgresStorage, PostgresStorageOptions, PostgresTransaction } from '@litebus/storage-postgres'
 import { movableStorage, schemaOfService, type Relocations } from '@litebus/storage-postgres/internal'
 import type { Cluster } from './cluster/cluster.ts'
@@ -72,6 +72,9 @@ export function partitionStore(
         installed: await cluster.versionOf(name),
         expected: schemaVersion,
       }),
+    },
+    adoptLogger(logger: Logger) {
+      adoptLogger(options.logger, logger)
     },
     forService(service: ServiceProfile) {
       const own = partitionStore(options, clusterOf, name, service)

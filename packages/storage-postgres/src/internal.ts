@@ -2,6 +2,7 @@
 export { clientConfig, connectionFault } from './pool/connection-config.ts'
 export { readConnectionString } from './pool/connection-string.ts'
 export { createPool, TidyClient } from './pool/driver.ts'
+export { warnOfIgnoredSettings } from './pool/ignored-settings.ts'
 export { statement, type Row, type Run, type StatementResult } from './sql/statement.ts'
 export { sqlStateOf, translateError } from './errors/translate-error.ts'
 export { owningTenant } from './partition/row-owners.ts'

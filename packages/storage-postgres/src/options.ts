@@ -1,7 +1,7 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
+  adoptableLogger,
   defaultsOf,
-  isolateLogger,
   isolateTelemetry,
   optional,
   resolveOptions,
@@ -9,7 +9,8 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, isConnection, type PostgresConnection } from './pool/connection-config.ts'
+import { connectionFault, connectionOf, isConnection, type PostgresConnection } from './pool/connection-config.ts'
+import { warnOfIgnoredSettings } from './pool/ignored-settings.ts'
 import { identifierFault } from './sql/names.ts'
 import type { PostgresPool } from './sql/postgres-client.ts'
 
@@ -73,7 +74,7 @@ export interface PostgresStorageOptions {
   readonly maintenanceTimeoutMs?: number
   /**
    * Logs state changes of the notification listener, and dropped messages.
-   * @defaultValue warnings and errors go to the console
+   * @defaultValue the logger of the bus, or else the console
    */
   readonly logger?: Logger
   /** Counts dropped messages. @defaultValue the telemetry of the first processor that has one */
@@ -137,7 +138,7 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
   )
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
-  const logger = isolateLogger(resolved.logger)
+  const logger = adoptableLogger(given.logger)
   for (const name of ['connection', 'listen'] as const) {
     const reason = isConnection(resolved[name]) ? connectionFault(name, resolved[name]) : undefined
     if (reason !== undefined) {
@@ -146,6 +147,8 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
       })
     }
   }
+  const { pool, connection = pool && connectionOf(pool), listen } = resolved
+  for (const one of new Set([connection, listen])) if (one !== false) warnOfIgnoredSettings(one, logger)
   return {
     ...resolved,
     logger,

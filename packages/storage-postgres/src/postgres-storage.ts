@@ -2,11 +2,13 @@ import {
   OptionsError,
   StoreUnavailableError,
   systemClock,
+  type Logger,
   type MessageStore,
   type Telemetry,
 } from '@litebus/core'
 import {
   absenceOf,
+  adoptLogger,
   createGivenUpLog,
   shareAbsence,
   SuspectGate,
@@ -109,12 +111,13 @@ export interface PostgresStorage extends AsyncDisposable {
 }
 
 /**
- * `BusStorage.savepoint` has its own interface. If it were in {@link PostgresStorage}, even as an optional member,
- * the factory's return type `Required<PostgresStorage>` would make it mandatory. Applications' test doubles of that
+ * These members of `BusStorage` have their own interface. If they were in {@link PostgresStorage}, even as optional members,
+ * the factory's return type `Required<PostgresStorage>` would make them mandatory. Applications' test doubles of that
  * type would then no longer compile.
  */
-interface Savepoints {
+export interface BusMembers {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
+  adoptLogger(logger: Logger): void
 }
 
 /**
@@ -430,11 +433,14 @@ function openStorage(
     }
     return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }
-  const storage: Required<PostgresStorage> & Savepoints = {
+  const storage: Required<PostgresStorage> & BusMembers = {
     ...stores,
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),
     savepoint: (transaction, work) => database.lentAs(transaction)?.savepoint(work),
+    adoptLogger(ofBus) {
+      adoptLogger(logger, ofBus)
+    },
     forService,
     timers: createTimerStore({
       database: housekeeping.database,

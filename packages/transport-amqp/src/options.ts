@@ -2,7 +2,7 @@ import { OptionsError, type BackoffOptions, type Clock, type Logger, type Teleme
 import {
   backoffRule,
   defaultsOf,
-  isolateLogger,
+  adoptableLogger,
   isolateTelemetry,
   optional,
   reconnectDefaults,
@@ -81,7 +81,7 @@ export interface AmqpTransportOptions {
   readonly pausedHoldMs?: number
   /** Timeout for gracefully closing a channel or connection. @defaultValue 5000 */
   readonly closeTimeoutMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
@@ -154,7 +154,7 @@ export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOpt
     topology: withNamedQueueArguments(resolved.topology),
     limitsInArguments: limitsInArguments(resolved.topology),
     services: { queues: new Map(), streams: new Set() },
-    logger: isolateLogger(resolved.logger),
+    logger: adoptableLogger(given.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
     reconnect: resolveReconnect(resolved.reconnect),
   }

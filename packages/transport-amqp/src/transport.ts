@@ -1,6 +1,6 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
 import {
-  brokerUnavailable,
+  adoptLogger, brokerUnavailable,
   createTransportConsumer,
   shareAbsence,
   transportInstruments,
@@ -138,6 +138,9 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     },
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
   shareAbsence(options, [transport])
   return transport

@@ -8,7 +8,7 @@ import { OptionsError, type BackoffOptions, type Clock, type Logger } from '@lit
 import {
   backoffRule,
   defaultsOf,
-  isolateLogger,
+  adoptableLogger,
   optional,
   reconnectDefaults,
   resolveGroup,
@@ -111,7 +111,7 @@ export interface AzureServiceBusTransportOptions {
    * @defaultValue 30 000
    */
   readonly watchMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
@@ -197,7 +197,7 @@ export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions)
     ...options,
     ...(options.connectionString !== undefined && { connectionString: unquoted(options.connectionString) }),
     reconnect: resolveReconnect(options.reconnect),
-    logger: isolateLogger(options.logger),
+    logger: adoptableLogger(given.logger),
   }
 }
 

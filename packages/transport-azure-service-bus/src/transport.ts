@@ -1,6 +1,6 @@
 import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { createTransportConsumer, type Delivery, type SettlementResult } from '@litebus/core/adapter'
+import { adoptLogger, createTransportConsumer, type Delivery, type SettlementResult } from '@litebus/core/adapter'
 import { maxBatchBytes, serviceBusCapabilities } from './capabilities.ts'
 import { createServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'
@@ -123,6 +123,9 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
     },
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(resolved.logger, logger)
+    },
   }
 }
 

@@ -2,7 +2,7 @@ import { OptionsError, type BackoffOptions, type Clock, type Logger, type Teleme
 import {
   backoffRule,
   defaultsOf,
-  isolateLogger,
+  adoptableLogger,
   isolateTelemetry,
   optional,
   reconnectDefaults,
@@ -86,7 +86,7 @@ export interface KafkaTransportOptions {
   readonly missingSourceGraceMs?: number
   /** Timeout for a graceful close. @defaultValue 5000 */
   readonly closeTimeoutMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** Receives metrics and spans. @defaultValue none */
   readonly telemetry?: Telemetry
@@ -170,7 +170,7 @@ export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKaf
   if (faults.length > 0) throw new OptionsError('kafkaTransport', faults)
   return {
     ...resolved,
-    logger: isolateLogger(resolved.logger),
+    logger: adoptableLogger(options.logger),
     telemetry: isolateTelemetry(resolved.telemetry),
   }
 }

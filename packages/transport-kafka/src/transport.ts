@@ -1,5 +1,5 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { brokerUnavailable, transportClosed, withTimeoutOr } from '@litebus/core/adapter'
+import { adoptLogger, brokerUnavailable, transportClosed, withTimeoutOr } from '@litebus/core/adapter'
 import { boundDriver } from './bounded-driver.ts'
 import { kafkaCapabilities } from './capabilities.ts'
 import { configuredGroup, createKafkaConsumer } from './consuming/consumer.ts'
@@ -123,6 +123,9 @@ export function kafkaTransport(given: KafkaTransportOptions): Transport {
     probe,
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
 }
 

@@ -1,5 +1,5 @@
 import { OptionsError, type Logger } from '@litebus/core'
-import { defaultsOf, isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { MemoryBroker } from './broker/memory-broker.ts'
 
 /** Options of {@link memoryTransport}. */
@@ -14,7 +14,7 @@ export interface MemoryTransportOptions {
   readonly reconnectDelayMs?: number
   /** How long a cancelled subscription waits for its queue to reappear before it fails. @defaultValue 1000 */
   readonly missingSourceGraceMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
 }
 
@@ -42,5 +42,5 @@ export function resolveMemoryOptions(given: MemoryTransportOptions): ResolvedMem
     shape,
   })
   if (checks.faults.length > 0) throw new OptionsError('memoryTransport', checks.faults)
-  return { ...options, logger: isolateLogger(options.logger) }
+  return { ...options, logger: adoptableLogger(given.logger) }
 }

@@ -1,5 +1,5 @@
 import type { Transport } from '@litebus/core'
-import { createTransportConsumer, transportClosed } from '@litebus/core/adapter'
+import { adoptLogger, createTransportConsumer, transportClosed } from '@litebus/core/adapter'
 import { memoryCapabilities } from './capabilities.ts'
 import { createMemoryConnection } from './connection.ts'
 import { missingQueue, unreachable } from './errors.ts'
@@ -41,6 +41,9 @@ export function memoryTransport(given: MemoryTransportOptions): Transport {
     },
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
   return transport
 }

@@ -1,5 +1,5 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
-import { defaultsOf, isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { defaultsOf, adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { PostgresConnection, PostgresPool } from '@litebus/storage-postgres'
 
 /** Options of {@link postgresTransport}. All services must name the same database and schema. */
@@ -28,7 +28,7 @@ export interface PostgresTransportOptions {
   readonly maxMessageBytes?: number
   /** How long a message may wait in a queue without a reader before its senders warn, in milliseconds. @defaultValue 900 000 */
   readonly unreadWarningMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** That of the bus, so that an instrumentation of `pg` records no polls. @defaultValue none */
   readonly telemetry?: Telemetry
@@ -87,5 +87,5 @@ export function resolveTransportOptions(given: PostgresTransportOptions): Resolv
     `expected either pool or connection, found ${options.pool === undefined ? 'neither' : 'both'}`,
   )
   if (checks.faults.length > 0) throw new OptionsError('postgresTransport', checks.faults)
-  return { ...options, logger: isolateLogger(options.logger) }
+  return { ...options, logger: adoptableLogger(given.logger) }
 }

@@ -1,5 +1,5 @@
 import type { Transport } from '@litebus/core'
-import { createTransportConsumer, transportClosed } from '@litebus/core/adapter'
+import { adoptLogger, createTransportConsumer, transportClosed } from '@litebus/core/adapter'
 import type { SchemaManager } from '@litebus/storage-postgres'
 import { readBindings } from './bindings.ts'
 import { capabilitiesOf } from './capabilities.ts'
@@ -75,5 +75,8 @@ export function postgresTransport(given: PostgresTransportOptions): PostgresTran
       }),
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
 }

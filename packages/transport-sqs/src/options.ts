@@ -3,7 +3,7 @@ import { OptionsError, type BackoffOptions, type Clock, type Headers, type Logge
 import {
   backoffRule,
   defaultsOf,
-  isolateLogger,
+  adoptableLogger,
   optional,
   readLenientText,
   reconnectDefaults,
@@ -84,7 +84,7 @@ export interface SqsTransportOptions {
    * @defaultValue 1000
    */
   readonly closeTimeoutMs?: number
-  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  /** Where log lines go. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
   /** Time source. @defaultValue the system clock */
   readonly clock?: Clock
@@ -147,7 +147,7 @@ export function resolveSqsOptions(given: SqsTransportOptions): ResolvedSqsOption
     ...options,
     maxTopicBytes: given.maxMessageBytes,
     reconnect: resolveReconnect(options.reconnect),
-    logger: isolateLogger(options.logger),
+    logger: adoptableLogger(given.logger),
   }
 }
 

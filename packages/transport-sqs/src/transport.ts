@@ -1,5 +1,5 @@
 import { isLiteBusError, TransportClosedError, type Transport } from '@litebus/core'
-import { createTransportConsumer, withTimeoutOr } from '@litebus/core/adapter'
+import { adoptLogger, createTransportConsumer, withTimeoutOr } from '@litebus/core/adapter'
 import { createSqsCalls } from './calls.ts'
 import { sqsCapabilities } from './capabilities.ts'
 import { readFault, unavailable } from './errors.ts'
@@ -89,6 +89,9 @@ export function sqsTransport(given: SqsTransportOptions = {}): Transport {
     },
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
 }
 

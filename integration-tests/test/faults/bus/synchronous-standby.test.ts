@@ -119,25 +119,25 @@ await describeWithServices(
           await client.on('error', () => undefined).connect()
           try {
             await client.query('begin')
-            await shop.send(work, name, { idempotencyKey: name, transaction: client })
+            await shop.send(work, name, { idempotency: { key: name }, transaction: client })
             await client.query('commit')
           } finally {
             await client.end()
           }
         }
         const calls: Record<string, (name: string) => Promise<unknown>> = {
-          send: (name) => shop.send(work, name, { idempotencyKey: name }),
-          'send on a full pool': (name) => script.send(work, name, { idempotencyKey: name }),
-          'bus.transaction': (name) => shop.transaction(() => shop.send(work, name, { idempotencyKey: name })),
+          send: (name) => shop.send(work, name, { idempotency: { key: name } }),
+          'send on a full pool': (name) => script.send(work, name, { idempotency: { key: name } }),
+          'bus.transaction': (name) => shop.transaction(() => shop.send(work, name, { idempotency: { key: name } })),
           'own transaction': inOwnTransaction,
           timer: (name) => shop.schedule(work, name, { key: name, afterMs: 0 }),
-          signal: (name) => sendSignal(shop, approval, name, { job: order, idempotencyKey: name, id: name }),
-          relay: (name) => shop.publish(relayed, name, { idempotencyKey: name }),
+          signal: (name) => sendSignal(shop, approval, name, { job: order, idempotencyKey: name, key: name }),
+          relay: (name) => shop.publish(relayed, name, { idempotency: { key: name } }),
           ingress: (name) => partner.publish(received, name),
           transport: (name) => sender.publish(queued, name),
         }
         const namesOf = (phase: string) => Object.keys(calls).map((kind) => `${kind} ${phase}`)
-        for (const name of ['signal before', 'signal during']) await shop.send(order, name, { idempotencyKey: name })
+        for (const name of ['signal before', 'signal during']) await shop.send(order, name, { idempotency: { key: name } })
         const { generation } = await keys.claim('key', 600_000)
 
         /** For each call that has not been confirmed yet, the number of its failures. */

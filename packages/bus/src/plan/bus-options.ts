@@ -78,6 +78,11 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    * undefined and runs nothing.
    */
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
+  /**
+   * Receives the logger of the bus when the bus is created, unless that is the default logger. A storage that has no logger
+   * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
+   */
+  adoptLogger?(logger: Logger): void
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
   /**

@@ -107,7 +107,10 @@ export interface OperationsStore {
     search: {
       readonly text: string
       readonly by: readonly SearchField[]
-      /** Also finds the messages of any tenant that are stored with one of these keys. A store may ignore it. @defaultValue none */
+      /**
+       * Also finds the messages of any tenant that are stored with one of these keys. If the text matches a field, a store may
+       * look only in the tenants of those matches. It may also ignore the keys. @defaultValue none
+       */
       readonly idempotencyKeys?: readonly string[] | undefined
     },
     range: ListRange,

@@ -2,6 +2,7 @@ import type { ServiceDescription, ServiceTopology } from './service-topology.ts'
 import type { Failure } from '../engine-kit/policies/failure.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutboundMessage } from './transport-message.ts'
+import type { Logger } from './logger.ts'
 
 /** The capabilities of a destination. Tests, documentation and validation rely on this data alone. */
 export interface TransportCapabilities {
@@ -232,6 +233,11 @@ export interface Transport extends AsyncDisposable {
    * @throws OptionsError if it is not installed.
    */
   loadClient?(): Promise<void>
+  /**
+   * Receives the logger of the bus when the bus is created, unless that is the default logger. A transport that has no logger
+   * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
+   */
+  adoptLogger?(logger: Logger): void
   /** Publishes with confirmation. */
   readonly publisher: TransportPublisher
   /** Consumes with settlement. */

@@ -1,4 +1,4 @@
-import { InvalidOperationError, TransactionEndedByHandlerError, type MessageStore } from '@litebus/core'
+import { InvalidOperationError, TransactionEndedByHandlerError, type Logger, type MessageStore } from '@litebus/core'
 import {
   shareAbsence,
   type AppendOptions,
@@ -8,7 +8,7 @@ import {
   type StepStore,
   type TimerStore,
 } from '@litebus/core/adapter'
-import type { PostgresStorage } from '../postgres-storage.ts'
+import type { BusMembers, PostgresStorage } from '../postgres-storage.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import {
   lentBehind,
@@ -76,6 +76,8 @@ export interface LibraryStorage<TTransaction>
   readonly timers?: TimerStore<TTransaction>
   /** Whether transactional handlers can run. */
   readonly lendsTransactions?: boolean
+  /** Passes the logger of the bus on to the underlying storage. */
+  adoptLogger?(logger: Logger): void
   /** Schema of the underlying storage. */
   readonly schema: PostgresStorage['schema']
 }
@@ -237,6 +239,7 @@ export function storageFor<TTransaction extends object>(
       },
     }),
     advanceTime: async (ms) => storage.advanceTime?.(ms),
+    adoptLogger: (logger) => (storage as Partial<BusMembers>).adoptLogger?.(logger),
     forService(profile) {
       const own = storage.forService?.(profile)
       return own === undefined ? wrapped : { ...storageFor(own, library), claim: own.claim }

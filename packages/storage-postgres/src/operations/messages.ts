@@ -1,5 +1,6 @@
 import {
   isUuid,
+  type Axis,
   type BlockedKey,
   type Listed,
   type ListRange,
@@ -11,7 +12,7 @@ import { summaryOf } from '@litebus/core/internal'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
 import { hasId } from '../schema/current/message-columns.ts'
-import type { AxisNames } from '../sql/names.ts'
+import type { AxisNames, Names } from '../sql/names.ts'
 import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { readOutcomes } from './outcomes.ts'
 
@@ -23,27 +24,37 @@ export function listedOf({ axis }: AxisNames, [bytes, ...record]: Row): Listed<M
   return { item: summaryOf(axis, recordOf(record), Number(bytes)), position: [String(record[0])] }
 }
 
+type Search = Parameters<OperationsStore['find']>[1]
+/** Adds a value to those of a statement, and returns its placeholder. */
+type Parameter = (value: string | null) => string
+
+/** The condition that a field of the message `s` equals the text. */
+function conditionOf({ axis }: AxisNames, field: SearchField, text: string, parameter: Parameter): string {
+  if (field === 'id') return isUuid(text) ? `s.id = ${parameter(text)}::uuid` : 'false'
+  if (field === 'orderingKey') return `s.ordering_key = ${parameter(text)}::text`
+  if (field === 'sourceId' && axis === 'outbox') return 'false'
+  return hasId('s', field, text, (value) => `${parameter(value)}::text`)
+}
+
 /** Finds messages, newest first. Each field is read from its own index, which yields one page in order. */
 export async function findMessages(
   read: Run,
-  axis: AxisNames,
-  { text, by, idempotencyKeys = [], limit, after }: ListRange & Parameters<OperationsStore['find']>[1],
+  names: Names,
+  side: Axis,
+  { text, by, idempotencyKeys = [], limit, after }: ListRange & Search,
 ): Promise<readonly Listed<MessageSummary>[]> {
+  const axis = names[side]
   const values: unknown[] = [after?.[0] ?? null, limit]
-  const parameter = (value: string | null): string => `$${String(values.push(value))}`
-  const conditionOf = (field: SearchField): string => {
-    if (field === 'id') return isUuid(text) ? `s.id = ${parameter(text)}::uuid` : 'false'
-    if (field === 'orderingKey') return `s.ordering_key = ${parameter(text)}::text`
-    if (field === 'sourceId' && axis.axis === 'outbox') return 'false'
-    return hasId('s', field, text, (value) => `${parameter(value)}::text`)
-  }
+  const parameter: Parameter = (value) => `$${String(values.push(value))}`
   const pageOf = (source: string, condition: string): string => `(select s.seq from ${source} s
       where ${condition} and ($1::bigint is null or s.seq < $1::bigint) order by s.seq desc limit $2::integer)`
-  const searches = by.map((field) => pageOf(axis.message, conditionOf(field)))
-  if (idempotencyKeys.length > 0)
-    searches.push(
-      pageOf(rowsWithKeys(axis, `${parameter(textArray(idempotencyKeys))}::text::text[]`), 'true'),
-    )
+  const searches = by.map((field) => pageOf(axis.message, conditionOf(axis, field, text, parameter)))
+  if (idempotencyKeys.length > 0) {
+    const list = (texts: readonly string[]): string => `unnest(${parameter(textArray(texts))}::text::text[])`
+    const matched = await tenantsOfMatches(read, names, { text, by })
+    const tenants = matched.length === 0 ? allTenants(axis) : list([...new Set(['', ...matched])])
+    searches.push(pageOf(rowsWithKeys(axis, tenants, list(idempotencyKeys)), 'true'))
+  }
   const rows = await read(
     `select ${summaryColumns} from ${joinsOf(axis)} where m.seq = any (array(${searches.join(' union ')}))
     order by m.seq desc limit $2::integer`,
@@ -58,17 +69,41 @@ export async function findMessages(
   return found.map(({ item, position }) => ({ item: withOutcome(item), position }))
 }
 
+/** How many of the newest matches of a field determine the tenants in which idempotency keys are looked up. */
+const sampledMatches = 1000
+
 /**
- * The sequences of the messages with one of some idempotency keys, in any tenant.
- *
- * The unique index on those keys begins with the tenant. So the query steps through that index from one tenant to the next, and
- * looks the keys up in each. Its cost grows with the number of tenants, and not with the number of messages.
+ * The tenants of the messages in inbox and outbox of which a field equals the text. The result does not depend on the page
+ * or the side that is being read, so all pages of a search agree.
  */
-function rowsWithKeys({ message }: AxisNames, keys: string): string {
+async function tenantsOfMatches(read: Run, names: Names, { text, by }: Search): Promise<string[]> {
+  const values: unknown[] = []
+  const parameter: Parameter = (value) => `$${String(values.push(value))}`
+  const searches = [names.inbox, names.outbox].flatMap((axis) =>
+    by.map(
+      (field) => `(select s.tenant from ${axis.message} s where ${conditionOf(axis, field, text, parameter)}
+        order by s.seq desc limit ${String(sampledMatches)})`,
+    ),
+  )
+  if (searches.length === 0) return []
+  const rows = await read(`select distinct tenant from (${searches.join(' union all ')}) found`, values)
+  return rows.map(([tenant]) => String(tenant))
+}
+
+/** All tenants that have an idempotency key. The query steps through the index of those keys from one tenant to the next. */
+function allTenants({ message }: AxisNames): string {
   const firstTenant = (condition: string): string => `(select k.tenant from ${message} k
     where k.idempotency_key is not null and ${condition} order by k.tenant limit 1)`
   return `(with recursive t as (${firstTenant('true')} union all select n.tenant from t, lateral ${firstTenant('k.tenant > t.tenant')} n)
-    select f.seq from t, unnest(${keys}) u(key),
+    select tenant from t)`
+}
+
+/**
+ * The sequences of the messages with one of some idempotency keys. The unique index on those keys begins with the tenant, so
+ * the keys are looked up in each of `tenants`. That is why all tenants are searched only for a text that matches nothing else.
+ */
+function rowsWithKeys({ message }: AxisNames, tenants: string, keys: string): string {
+  return `(select f.seq from ${tenants} t(tenant), ${keys} u(key),
       lateral (select k.seq from ${message} k where k.tenant = t.tenant and k.idempotency_key = u.key offset 0) f)`
 }
 

@@ -78,7 +78,7 @@ export function createOperationsStore(
     listsByEncryptionKey: true,
     listsByOutcome: true,
     schemaName: () => names.schemaName,
-    find: (axis, search, range) => findMessages(read, names[axis], { ...search, ...range }),
+    find: (axis, search, range) => findMessages(read, names, axis, { ...search, ...range }),
     waitsFor: (axis, id) => waitsFor(read, names[axis], id),
     blockedKeys: (axis, range) => blockedKeys(read, names[axis], range),
     activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),

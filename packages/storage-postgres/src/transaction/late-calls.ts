@@ -14,6 +14,7 @@ import {
   type HoldOptions,
 } from './callers-transaction.ts'
 import { scopeOf } from './scope.ts'
+import { warnOfUntrackable } from './track-transactions.ts'
 
 /** A call whose transaction has ended before the call could write. */
 interface LateCall<T> {
@@ -65,6 +66,7 @@ export function createLateCalls({ database, clock, logger, givenUp, epoch }: Lat
   }
   return {
     hold(transaction, options) {
+      warnOfUntrackable(logger)
       scopeOf(transaction)?.warn?.(logger)
       return holdTransaction(transaction, options)
     },

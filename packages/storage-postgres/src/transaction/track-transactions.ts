@@ -1,6 +1,7 @@
 /* `trackTransactions`: wraps the methods with which a library begins transactions, so that each handle gets a scope. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { ArgumentError } from '@litebus/core'
+import { ArgumentError, type Logger } from '@litebus/core'
+import { processWide } from '@litebus/core/internal'
 import { describeHandle, has, isDrizzle, isPostgresJs, type Handle } from './foreign-handles.ts'
 import { hasContextEnded, type KyselyState } from './query-builders.ts'
 import { openScope, scopeKey, scopeOf, setScope, TrackedScope, withScope, type Scope } from './scope.ts'
@@ -14,7 +15,8 @@ const trackedKey = Symbol.for('litebus.tracksTransactions')
  * Lets LiteBus see where the transactions and savepoints of a library end. A write that comes after that end is then
  * rejected, even if its connection is in another transaction by then.
  *
- * Call it once, before the first transaction. It changes the given object and no class, and returns that object.
+ * Call it once, before the first transaction. It changes the given object and no class, and returns that object. If the
+ * object cannot be tracked, as with some proxies, the storage logs a warning when it is first given a transaction.
  *
  * @param database - A database of Drizzle, the `sql` of postgres.js, a `DataSource` of TypeORM, the `orm` or `orm.em` of
  * MikroORM, or a pool of `pg` on whose clients you run `BEGIN` yourself. Kysely, Knex, Prisma and Sequelize need no tracking.
@@ -29,15 +31,41 @@ const trackedKey = Symbol.for('litebus.tracksTransactions')
  * ```
  */
 export function trackTransactions<TDatabase extends object>(database: TDatabase): TDatabase {
-  const given = Object(database) as Handle
-  if (isDrizzle(given) && has(given, 'transaction') && !has(given, 'rollback'))
-    // The result of `withReplicas` begins its transactions through its primary.
-    once((given.$primary ?? given) as Handle, trackCallbacks)
-  else if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint')) once(given, trackCallbacks)
-  else if (given['@instanceof'] === Symbol.for('DataSource')) once(given, trackTypeOrm)
-  else if (has(given, 'connect') && typeof given.totalCount === 'number') once(given, trackPool)
-  else once(connectionOfMikroOrm(given) ?? refuse(database), trackMikroOrm)
+  if (!track(database)) untrackable.count += 1
   return database
+}
+
+/** Returns false if the object did not take the wrappers. */
+function track(found: unknown): boolean {
+  const given = Object(found) as Handle
+  if (isDrizzle(given) && has(given, 'transaction') && !has(given, 'rollback')) {
+    // The result of `withReplicas` begins its transactions through its primary.
+    const database = (given.$primary ?? given) as Handle
+    // A proxy may forward only reads. It then still reveals the session, through which the database begins transactions.
+    const session = Object(database.session) as Handle
+    return once(database, trackCallbacks) || (has(session, 'transaction') && once(session, trackCallbacks))
+  }
+  if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint')) return once(given, trackCallbacks)
+  if (given['@instanceof'] === Symbol.for('DataSource')) {
+    // TypeORM creates its managers through the data source itself, and not through a proxy around it.
+    const manager = Object(given.manager) as Handle
+    return once((manager.dataSource ?? manager.connection ?? given) as Handle, trackTypeOrm)
+  }
+  if (has(given, 'connect') && typeof given.totalCount === 'number') return once(given, trackPool)
+  return once(connectionOfMikroOrm(given) ?? refuse(found), trackMikroOrm)
+}
+
+/** The calls of `trackTransactions` that have had no effect, and have not been logged yet. That function has no logger. */
+const untrackable = processWide('untrackableDatabases', () => ({ count: 0 }))
+
+/** Logs if `trackTransactions` has had no effect on some object. A storage calls this whenever it is given a transaction. */
+export function warnOfUntrackable(logger: Logger): void {
+  if (untrackable.count === 0) return
+  untrackable.count = 0
+  logger.warn(
+    'trackTransactions cannot track a proxy that forwards only reads, or a frozen object, so a write that outlives its transaction ' +
+      'can join another one: pass it the pool or sql itself, where you create that object',
+  )
 }
 
 function refuse(found: unknown): never {
@@ -48,10 +76,13 @@ function refuse(found: unknown): never {
   )
 }
 
-function once(target: Handle, track: (target: Handle) => void): void {
-  if (target[trackedKey] === true) return
-  track(target)
-  Reflect.set(target, trackedKey, true)
+/** Wraps the methods of an object, unless they are wrapped already. Returns false if assignments to the object have no effect. */
+function once(target: Handle, wrapAll: (target: Handle) => void): boolean {
+  if (target[trackedKey] !== true) {
+    wrapAll(target)
+    Reflect.set(target, trackedKey, true)
+  }
+  return target[trackedKey] === true
 }
 
 /** Replaces a method on this object only. An assignment, unlike a definition, passes through the proxies of `nestjs-cls`. */

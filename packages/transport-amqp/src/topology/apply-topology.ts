@@ -10,12 +10,19 @@ import {
   queueArguments,
   queueDefaults,
   type AmqpBinding,
+  type AmqpExchange,
   type AmqpQueue,
   type AmqpTopology,
 } from './topology.ts'
 
 /** Declarations that the broker refused, by queue or exchange. */
 export type TopologyProblems = ReadonlyMap<string, TopologyMismatchError>
+
+/**
+ * Marks a queue or exchange that belongs to another service. It is declared so that the services can start in any order. If
+ * the user may not configure it, it only has to exist.
+ */
+export const ofOtherService: unique symbol = Symbol('ofOtherService')
 
 /** Selects the part of a topology to apply. */
 export interface TopologyPart {
@@ -41,7 +48,18 @@ export async function applyTopology(
   const isSelected = (name: string): boolean => (only === undefined || only.has(name)) && !without.has(name)
   const isForeign = (name: string | undefined): boolean =>
     withoutExclusive && topology.queues?.find((queue) => queue.name === name)?.exclusive === true
-  const attempt = async (name: string, work: (channel: AmqpDriverChannel) => Promise<unknown>) => {
+  type Work = (channel: AmqpDriverChannel) => Promise<unknown>
+  /** If the broker refuses even the check, a missing object shows when it is bound or published to. */
+  const mayExist = (check: Work): Promise<boolean> =>
+    onScratchChannel(driver, check).then(
+      () => true,
+      (error: unknown) => {
+        const close = readServerClose(error)
+        if (close.code === undefined) throw error
+        return mayNotLook(close)
+      },
+    )
+  const attempt = async (name: string, work: Work, checkIfForbidden?: Work) => {
     try {
       await onScratchChannel(driver, work)
     } catch (error) {
@@ -51,29 +69,26 @@ export async function applyTopology(
       // Without a reply code it is the connection that failed, not the declaration.
       if (close.code === undefined) throw error
       if (topology.mode === 'verify' && mayNotLook(close)) return
+      if (close.isForbidden && checkIfForbidden !== undefined && (await mayExist(checkIfForbidden))) return
       if (!problems.has(name)) problems.set(name, explainRefusal(name, close, error))
     }
   }
+  const provide = (object: { readonly name: string }, declare: Work, check: Work): Promise<void> =>
+    topology.mode === 'verify'
+      ? attempt(object.name, check)
+      : attempt(object.name, declare, ofOtherService in object ? check : undefined)
   for (const exchange of (topology.exchanges ?? []).filter(({ name }) => isSelected(name))) {
-    await attempt(exchange.name, (channel) =>
-      topology.mode === 'verify'
-        ? channel.checkExchange(exchange.name)
-        : channel.assertExchange(exchange.name, exchange.type ?? exchangeDefaults.type, {
-            durable: exchange.durable ?? exchangeDefaults.durable,
-            autoDelete: exchange.autoDelete ?? exchangeDefaults.autoDelete,
-            internal: exchange.internal ?? exchangeDefaults.internal,
-            arguments: {
-              ...exchange.arguments,
-              ...(exchange.alternateExchange === undefined
-                ? {}
-                : { 'alternate-exchange': exchange.alternateExchange }),
-            },
-          }),
+    await provide(
+      exchange,
+      (channel) => assertExchange(channel, exchange),
+      (channel) => channel.checkExchange(exchange.name),
     )
   }
   for (const queue of allQueues(topology).filter(({ name }) => isSelected(name) && !isForeign(name))) {
-    await attempt(queue.name, (channel) =>
-      topology.mode === 'verify' ? channel.checkQueue(queue.name) : assertQueue(channel, queue),
+    await provide(
+      queue,
+      (channel) => assertQueue(channel, queue),
+      (channel) => channel.checkQueue(queue.name),
     )
   }
   if (topology.mode === 'verify') return problems
@@ -99,6 +114,18 @@ export function waysTo({ exchanges = [], bindings = [] }: AmqpTopology, queue: s
     }
   }
   return { exchanges: exchanges.filter(({ name }) => passed.has(name)), bindings: [...ways] }
+}
+
+function assertExchange(channel: AmqpDriverChannel, exchange: AmqpExchange): Promise<unknown> {
+  return channel.assertExchange(exchange.name, exchange.type ?? exchangeDefaults.type, {
+    durable: exchange.durable ?? exchangeDefaults.durable,
+    autoDelete: exchange.autoDelete ?? exchangeDefaults.autoDelete,
+    internal: exchange.internal ?? exchangeDefaults.internal,
+    arguments: {
+      ...exchange.arguments,
+      ...(exchange.alternateExchange === undefined ? {} : { 'alternate-exchange': exchange.alternateExchange }),
+    },
+  })
 }
 
 /** Declares one queue. */

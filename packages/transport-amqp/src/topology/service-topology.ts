@@ -19,7 +19,7 @@ import type { ResolvedAmqpOptions } from '../options.ts'
 import { readServerClose } from '../server-close.ts'
 import { addressOf } from '../socket.ts'
 import { secretsOf } from '../socket.ts'
-import { applyTopology } from './apply-topology.ts'
+import { applyTopology, ofOtherService } from './apply-topology.ts'
 import { createQueueCheck } from './queue-check.ts'
 import { createReaderCount } from './reader-count.ts'
 import { removeResource } from './remove-resource.ts'
@@ -36,6 +36,7 @@ interface ServiceTopologySetup {
 }
 
 const maxRoutingKeyLength = 255
+const foreign = { [ofOtherService]: true }
 
 /** A topic exchange per stream, and an ordered quorum queue with a dead-letter queue per source. */
 export function amqpServiceTopology(
@@ -51,12 +52,10 @@ export function amqpServiceTopology(
     ])
   for (const queue of declarations.queues) options.services.queues.set(queue.name, queue)
 
-  const ofOthers = layout.commandQueues
-    .filter((name) => name !== layout.paths.commandSource)
-    .flatMap((name) => [name, `${name}.dead`])
+  const ofOthers = declarations.queues.filter((queue) => ofOtherService in queue).map(({ name }) => name)
   // The bus restores the rest, after it has recorded the loss.
   const ofSources = {
-    exchanges: layout.subscriptions.map(({ stream }) => ({ name: stream })),
+    exchanges: layout.subscriptions.map(({ stream }) => ({ name: stream, ...foreign })),
     queues: declarations.queues.filter(({ name }) => !ofOthers.includes(name)),
     bindings: declarations.bindings,
   }
@@ -133,18 +132,25 @@ export function amqpServiceTopology(
 }
 
 function declarationsOf({ streams, subscriptions, commandQueues, paths }: ServiceLayout): Declarations {
+  const isSubscribed = (name: string): boolean => subscriptions.some(({ stream }) => stream === name)
+  const queuesOf = (name: string): AmqpQueue[] => [
+    // With the default limit of RabbitMQ 4, listing the dead letters twenty times would delete them.
+    { name: `${name}.dead`, deliveryLimit: unreachedLimit },
+    {
+      name,
+      ordered: true,
+      overflow: 'reject-publish',
+      deadLetter: { routingKey: `${name}.dead`, strategy: 'at-least-once' },
+    },
+  ]
   return {
-    exchanges: streams.map((name) => ({ name })),
-    queues: [...paths.eventSources, ...commandQueues].flatMap((name): AmqpQueue[] => [
-      // With the default limit of RabbitMQ 4, listing the dead letters twenty times would delete them.
-      { name: `${name}.dead`, deliveryLimit: unreachedLimit },
-      {
-        name,
-        ordered: true,
-        overflow: 'reject-publish',
-        deadLetter: { routingKey: `${name}.dead`, strategy: 'at-least-once' },
-      },
-    ]),
+    exchanges: streams.map((name) => ({ name, ...(isSubscribed(name) && foreign) })),
+    queues: [
+      ...paths.eventSources.flatMap(queuesOf),
+      ...commandQueues.flatMap((name) =>
+        queuesOf(name).map((queue) => ({ ...queue, ...(name !== paths.commandSource && foreign) })),
+      ),
+    ],
     bindings: subscriptions.map(({ name, stream }) => ({ exchange: stream, queue: name, routingKey: '#' })),
   }
 }

@@ -54,6 +54,34 @@ await describeWithServices(
       ])
     }, 90_000)
 
+    test('needs no configure permission on the objects of other services, once they exist', async () => {
+      await node.ctl(['add_user', 'mail', 'mail'])
+      await node.ctl(['set_permissions', 'mail', '^mail', '.*', '.*'])
+      const errors: string[] = []
+      await using owner = amqpTransport({ url: node.url })
+      await using app = amqpTransport({
+        url: Object.assign(new URL(node.url), { username: 'mail', password: 'mail' }).href,
+        logger: { ...silentLogger, error: (text) => errors.push(text) },
+      })
+      const topology = topologyOf(app, { service: 'mail', subscribes: [{ stream: 'users', contracts: ['placed'] }], sendsTo: ['accounts'] })
+      await expect(topology.apply()).rejects.toThrow(/configure.*users.events/u)
+      await topologyOf(owner, { service: 'crm', publishes: [{ stream: 'users', contracts: ['placed'] }] }).apply()
+      await expect(topology.apply()).rejects.toThrow(/configure.*accounts.commands/u)
+      await topologyOf(owner, { service: 'accounts', receivesCommands: true }).apply()
+      await topology.apply()
+
+      // A new connection repeats the declarations.
+      const connection = topology.connection?.()
+      await node.ctl(['close_all_user_connections', 'mail', 'test'])
+      await eventually(async () => {
+        await app.probe()
+        expect(topology.connection?.()).not.toBe(connection)
+      })
+      await publish(owner, 'signed-up', 'users')
+      expect(await receiveMessages(app, 'mail.from.users', 1)).toMatchObject([{ messageId: 'signed-up' }])
+      expect(errors).toEqual([])
+    }, 90_000)
+
     test('reports its dead letters, and commands that have had no reader for 15 minutes', async () => {
       let skippedMs = 0
       const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + skippedMs }

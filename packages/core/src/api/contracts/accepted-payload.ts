@@ -5,6 +5,7 @@
 import { createContractRegistry } from './contract-registry.ts'
 import { findGenerated, isContainer, withMembers, type FullMember, type Member } from './generated-members.ts'
 import type { MessageContract } from './message-contract.ts'
+import { isDate } from '../../util/time/is-date.ts'
 
 /** A payload as its sender has stored it. */
 export interface EncodedPayload {
@@ -109,7 +110,7 @@ function tag(value: unknown, depth: number): Tagged {
     for (const item of value) list.push(tag(item, depth + 1))
     return list
   }
-  if (value instanceof Date) return ['date', tag(value.getTime(), depth + 1)]
+  if (isDate(value)) return ['date', tag(value.getTime(), depth + 1)]
   if (value instanceof Uint8Array) return ['bytes', Buffer.from(value).toString('base64')]
   if (value instanceof Set) return ['set', tag([...value], depth + 1)]
   if (value instanceof Map) return ['map', tag([...value], depth + 1)]

@@ -1,6 +1,7 @@
 /* The default serializer, and the values that it changes or refuses. */
 import type { PayloadSerializer } from './message-contract.ts'
 import { pathPart } from './path-part.ts'
+import { isValidDate } from '../../util/time/is-date.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true })
@@ -155,6 +156,7 @@ function lossOf(value: unknown, inList: boolean): string | undefined {
 
 function lossOfObject(value: object): string | undefined {
   if (Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype) return undefined
+  // A `Date` of another realm is not reported, because a strict bus would begin to refuse messages that it has accepted.
   if (value instanceof Date)
     return isValidDate(value) ? 'a Date becomes text' : 'an invalid Date becomes null'
   if (value instanceof Map) return 'a Map becomes {}'
@@ -164,8 +166,4 @@ function lossOfObject(value: object): string | undefined {
   if (value instanceof Error) return 'an Error becomes {}'
   // This includes a Buffer. It has `toJSON`, but the receiver still gets an object instead of bytes.
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer ? 'bytes become an object' : undefined
-}
-
-function isValidDate(value: unknown): boolean {
-  return value instanceof Date && !Number.isNaN(value.getTime())
 }

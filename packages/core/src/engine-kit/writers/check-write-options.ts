@@ -11,6 +11,7 @@ import { isStorableText } from '../../api/messages/storable.ts'
 import { checkHeaderBounds } from '../../transport-kit/wire/header-bounds.ts'
 import { isReservedHeader } from '../../transport-kit/wire/header-names.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
+import { isValidDate } from '../../util/time/is-date.ts'
 
 /** The names of a set of options; the compiler checks that none is missing. */
 type Names<T> = Readonly<Record<keyof Required<T>, true>>
@@ -199,7 +200,7 @@ function visibilityFaults(visibility: Visibility): readonly string[] {
     return ['expected visibility with either at or afterMs']
   }
   if ('at' in visibility) {
-    const valid = visibility.at instanceof Date && !Number.isNaN(visibility.at.getTime())
+    const valid = isValidDate(visibility.at)
     return valid ? [] : ['expected at (visibility.at) to be a valid Date']
   }
   const valid = visibility.afterMs >= 0 && visibility.afterMs <= maxDelayMs

@@ -8,6 +8,7 @@ import { warnOfUndefinedFilters } from '../../util/options/undefined-filters.ts'
 import type { Logger } from '../../ports/logger.ts'
 import type { MessageFilter, MessageQuery, RetentionRequest } from '../../ports/message-query.ts'
 import { isStorableText, storeLimits } from '../../api/messages/storable.ts'
+import { isValidDate } from '../../util/time/is-date.ts'
 
 const day = 86_400_000
 
@@ -186,7 +187,7 @@ function storable(kind: 'list?' | 'text?'): DefaultedRule {
 function validDate(): DefaultedRule {
   return optional.that(
     optional.kind('object?', undefined),
-    (time: unknown) => time instanceof Date && !Number.isNaN(time.getTime()),
+    isValidDate,
     'to be a valid Date',
   )
 }

@@ -1,6 +1,7 @@
 import { InboxIngressError } from '../../api/errors/errors.ts'
 import type { Headers, HeaderValue } from '../../ports/transport-message.ts'
 import { isBrokerHeader, isListedHeader } from './header-names.ts'
+import { isDate } from '../../util/time/is-date.ts'
 
 /** Bounds of the headers of one delivery, checked before anything reads them. */
 export interface HeaderBounds {
@@ -76,7 +77,7 @@ function sizeOf(value: HeaderValue | undefined, bounds: HeaderBounds, depth: num
   if (depth > bounds.maxDepth) throw exceeded(`headers nested at most ${String(bounds.maxDepth)} deep`, depth)
   if (typeof value === 'string') return Buffer.byteLength(value)
   if (value instanceof Uint8Array) return value.byteLength
-  if (typeof value !== 'object' || value === null || value instanceof Date) return 8
+  if (typeof value !== 'object' || value === null || isDate(value)) return 8
   let size = 0
   for (const [name, inner] of Object.entries(value as Record<string, HeaderValue>)) {
     size += (Array.isArray(value) ? 0 : Buffer.byteLength(name)) + sizeOf(inner, bounds, depth + 1)

@@ -1,5 +1,6 @@
 import { FormatError } from '../../api/errors/errors.ts'
 import type { Headers, HeaderValue } from '../../ports/transport-message.ts'
+import { isDate } from '../../util/time/is-date.ts'
 
 const decoder = new TextDecoder('utf-8', { fatal: true })
 
@@ -69,7 +70,7 @@ export function textOf(value: HeaderValue): string | undefined {
   if (typeof value === 'string') return value
   if (value === null) return undefined
   if (value instanceof Uint8Array) return textOfBytes(value)
-  if (value instanceof Date) return Number.isNaN(value.getTime()) ? undefined : value.toISOString()
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? undefined : value.toISOString()
   return typeof value === 'object' ? undefined : String(value)
 }
 
@@ -117,5 +118,5 @@ function sizeOf(value: HeaderValue): number | undefined {
 function typeName(value: HeaderValue): string {
   if (value instanceof Uint8Array) return 'bytes that are not UTF-8'
   if (Array.isArray(value)) return 'a list'
-  return value instanceof Date ? 'an invalid date' : 'a table'
+  return isDate(value) ? 'an invalid date' : 'a table'
 }

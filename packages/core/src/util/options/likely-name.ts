@@ -1,5 +1,5 @@
 /** The closest name in `known`, or undefined if none is close. */
-function likelyName(found: string, known: readonly string[]): string | undefined {
+export function likelyName(found: string, known: readonly string[]): string | undefined {
   const wanted = plain(found)
   const near = known
     .map((name) => ({ name, edits: editsBetween(wanted, plain(name)) }))

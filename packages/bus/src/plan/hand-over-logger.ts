@@ -1,0 +1,17 @@
+import { consoleLogger } from '@litebus/core'
+import { isolateLogger } from '@litebus/core/adapter'
+import type { ResolvedBusOptions } from './bus-options.ts'
+
+/**
+ * Offers the logger of a bus to its storages and its transport. The default logger is not offered, so that a part which
+ * several buses share gets the first logger that the application has chosen.
+ */
+export function handOverLogger<TTransaction>({
+  storage,
+  transport,
+  logger,
+}: ResolvedBusOptions<TTransaction>): void {
+  if (logger === consoleLogger) return
+  for (const part of [storage, ...(storage.partitions?.stores.values() ?? []), transport])
+    part?.adoptLogger?.(isolateLogger(logger))
+}

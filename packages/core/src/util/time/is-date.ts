@@ -1,0 +1,11 @@
+import { types } from 'node:util'
+
+/** Whether a value is a `Date`, also one of another realm. Under Jest, `structuredClone` and Node's modules return such dates. */
+export function isDate(value: unknown): value is Date {
+  return value instanceof Date || types.isDate(value)
+}
+
+/** Whether a value is a `Date` of any realm that stands for a time. */
+export function isValidDate(value: unknown): value is Date {
+  return isDate(value) && !Number.isNaN(value.getTime())
+}
