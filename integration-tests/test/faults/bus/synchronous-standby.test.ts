@@ -91,8 +91,8 @@ await describeWithServices(
         const queues = () => postgresTransport({ connection: cluster.url, timeoutMs, logger })
         const workflow = defineWorkflow({
           contract: order,
-          async handle(_name, context) {
-            effects.push(String(await context.receive('approval', approval)))
+          async handle(name, context) {
+            if ((await context.receive('approval', approval, { timeoutMs: 600_000 })) !== undefined) effects.push(name)
           },
         })
         const shop = await start('shop', {

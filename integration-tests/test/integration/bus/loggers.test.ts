@@ -6,7 +6,7 @@ import { citusStorage } from '@litebus/storage-citus'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
-import { memoryTransport } from '@litebus/transport-memory'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { postgresTransport } from '@litebus/transport-postgres'
 import { NestFactory } from '@nestjs/core'
 import { postgres } from '../../../support/services/index.ts'
@@ -67,7 +67,7 @@ it('offers its logger to the storages and transports of other authors', () => {
     given.warn('adopted')
   }
   const storage: BusStorage<never> = { ...(memoryStorage() as BusStorage<never>), adoptLogger }
-  createBus({ service: 'shop', storage, transport: { ...memoryTransport(), adoptLogger }, sends: [ship], logger })
+  createBus({ service: 'shop', storage, transport: { ...memoryTransport({ broker: memoryBroker() }), adoptLogger }, sends: [ship], logger })
   expect(lines).toEqual(['adopted', 'adopted'])
 })
 

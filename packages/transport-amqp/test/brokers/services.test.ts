@@ -65,7 +65,7 @@ await describeWithServices(
       })
       const topology = topologyOf(app, { service: 'mail', subscribes: [{ stream: 'users', contracts: ['placed'] }], sendsTo: ['accounts'] })
       await expect(topology.apply()).rejects.toThrow(/configure.*users.events/u)
-      await topologyOf(owner, { service: 'crm', publishes: [{ stream: 'users', contracts: ['placed'] }] }).apply()
+      await topologyOf(owner, { service: 'crm', publishes: ['users'] }).apply()
       await expect(topology.apply()).rejects.toThrow(/configure.*accounts.commands/u)
       await topologyOf(owner, { service: 'accounts', receivesCommands: true }).apply()
       await topology.apply()
