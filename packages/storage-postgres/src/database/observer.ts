@@ -9,6 +9,7 @@ import { systemClock } from '@litebus/core'
 import { withTimeout } from '@litebus/core/internal'
 import { connectionOf } from '../pool/connection-config.ts'
 import { createClient } from '../pool/driver.ts'
+import { isWaitingForPassword } from '../pool/failed-logins.ts'
 import { withConnection, type ConnectionSource } from '../pool/own-connection.ts'
 import { PoolGate } from '../pool/pool-gate.ts'
 import type { PostgresPool } from '../sql/postgres-client.ts'
@@ -59,9 +60,16 @@ function hasRoom(pool: PostgresPool): boolean {
   return PoolGate.of(pool).isUncontended && (idleCount > 0 || totalCount < Number(options?.max))
 }
 
+/** False while the pool itself has to refrain from logins, because it has ended, its logins fail, or the server is full. */
+function mayLogIn(pool: PostgresPool): boolean {
+  const { limit, loginFailure } = PoolGate.of(pool)
+  const hasEnded = (pool as Partial<pg.Pool>).ending === true
+  return !hasEnded && limit === Infinity && loginFailure === undefined && !isWaitingForPassword(pool)
+}
+
 /** Runs a query on a new connection with the settings of the pool, and closes that connection. */
 async function visit(pool: PostgresPool, ...query: Parameters<Run>): Promise<readonly Row[]> {
-  if ((pool as Partial<pg.Pool>).ending === true) throw new Error('the pool was closed')
+  if (!mayLogIn(pool)) throw new Error('no further connection may be opened')
   const client = createClient(connectionOf(pool) ?? {})
   client.on('error', () => undefined)
   const timeout = { clock: systemClock, limitMs }

@@ -206,7 +206,7 @@ function discard(
       resolve()
     }
     const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
-    const canCommit = isCommit || !wasInTransaction(client)
+    const canCommit = !serverErrorsOf(client).isReadOnly && (isCommit || !wasInTransaction(client))
     const abandonment = { createStream, ...(canCommit && { isCommitUnderWay, isCommit, onCommitting: resolve }) }
     // If `reason` is an error from the server, the statement has already ended, and there is nothing to cancel.
     const abandoning = sqlStateOf(reason) === undefined ? abandonStatement(client, abandonment) : undefined
@@ -261,6 +261,9 @@ async function checkOutIdle(
   }
 }
 
+/** The error of a pool of `pg` whose connections have all stayed in use for its `connectionTimeoutMillis`. It has no code. */
+const poolTimeout = 'timeout exceeded when trying to connect'
+
 /**
  * Checks a client out of the pool, with a timeout. The error listener is attached in the pool's callback. If
  * it were attached only after a promise had resolved, a connection that was lost in between would emit an
@@ -278,7 +281,8 @@ function checkOut(
     const gate = PoolGate.of(pool)
     const waits = waitsFor(pool)
     const endWait = (): void => {
-      cancelTimeout()
+      timer.cancel()
+      slow?.cancel()
       silence?.cancel()
       waits.delete(giveUp)
       gate.cancel(onAnswer)
@@ -288,9 +292,11 @@ function checkOut(
       endWait()
       reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
     }
-    // A pool that has never connected has no connection that could be waiting for a lock.
-    const onSlow = connected.has(pool) ? locks?.sample : undefined
-    const cancelTimeout = startTimeout({ clock, limitMs, onSlow }, () => {
+    // A pool of the application may give up sooner than the store.
+    const waitMs = Math.min(limitMs, Number((pool as Partial<pg.Pool>).options?.connectionTimeoutMillis) || limitMs)
+    const slow = locks && connected.has(pool) ? clock.schedule(waitMs / 2, locks.sample) : undefined
+    // A single timer, unlike the two of `startTimeout`, expires before an equal timeout of the pool, whose error explains nothing.
+    const timer = clock.schedule(limitMs, () => {
       const { remedy, ...options } = shortageOf(pool, locks?.describe(limitMs))
       giveUp(`no connection of the pool within ${String(limitMs)} ms${remedy}`, options)
     })
@@ -305,7 +311,9 @@ function checkOut(
       }
       endWait()
       if (client !== undefined) connected.add(pool)
-      if (client === undefined) reject(error ?? new Error('the pool returned no client'))
+      const lockWaits = error?.message === poolTimeout ? locks?.describe(waitMs) : undefined
+      if (lockWaits) giveUp(`no connection of the pool within ${String(waitMs)} ms${lockWaits}`, { cause: error })
+      else if (client === undefined) reject(error ?? new Error('the pool returned no client'))
       else if (late) gate.giveBack(client)
       else {
         client.on('error', onError)

@@ -79,6 +79,40 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
     expect(await timeOut({ ...place(), host: socketDirectory })).toBe(0)
   })
 
+  it.each([
+    ['the storage', {}],
+    ['the pool', { connectionTimeoutMillis: 4000 }],
+  ])('names the lock that keeps the pool full, if the timeout of %s expires', async (_, settings) => {
+    await using scope = new AsyncDisposableStack()
+    const pool = scope.adopt(new pg.Pool({ ...place(), max: 2, ...settings }), (one) => one.end())
+    const timeouts = { connectTimeoutMs: 6000, statementTimeoutMs: 8000 }
+    const storage = scope.use(postgresStorage({ pool, logger: silentLogger, ...timeouts }))
+    await storage.inbox.append([message()])
+    const stored = await count('litebus.inbox_message')
+    {
+      await using locked = new AsyncDisposableStack()
+      locked.use(await lock('litebus.inbox_queue'))
+      const errors = Promise.all([1, 2, 3, 4].map(() => storage.inbox.append([message()]).catch(String)))
+      let [most, hasFailed] = [0, false]
+      void errors.then(() => (hasFailed = true))
+      await until(
+        async () => {
+          most = Math.max(most, Number(await sessions()))
+          return hasFailed
+        },
+        { timeoutMs: 60_000 },
+      )
+      expect(most).toBeLessThanOrEqual(3)
+      expect(await errors).toEqual(
+        ['no response', 'no response', 'no connection', 'no connection'].map((found) =>
+          expect.stringMatching(`found ${found} [^;]*;.* waited for a lock on litebus.inbox_queue, held by [^;]*$`),
+        ),
+      )
+    }
+    await until(async () => (await sessions("state = 'active'")) === 0)
+    expect(await count('litebus.inbox_message')).toBe(stored)
+  })
+
   it('is cancelled through the tunnel of the option stream', async () => {
     const stream = jest.fn(() => {
       const socket = new Socket()
