@@ -1,6 +1,12 @@
 import type { BusStorage } from '@litebus/bus'
 import { InvalidOperationError, StoreUnavailableError, type Logger } from '@litebus/core'
-import { definedOptions, adoptLogger, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
+import {
+  definedOptions,
+  adoptLogger,
+  shareAbsence,
+  type ServiceClaim,
+  type ServiceProfile,
+} from '@litebus/core/adapter'
 import type { PostgresStorage, PostgresStorageOptions, PostgresTransaction } from '@litebus/storage-postgres'
 import { movableStorage, schemaOfService, type Relocations } from '@litebus/storage-postgres/internal'
 import type { Cluster } from './cluster/cluster.ts'

@@ -9,7 +9,12 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionFault, connectionOf, isConnection, type PostgresConnection } from './pool/connection-config.ts'
+import {
+  connectionFault,
+  connectionOf,
+  isConnection,
+  type PostgresConnection,
+} from './pool/connection-config.ts'
 import { warnOfIgnoredSettings } from './pool/ignored-settings.ts'
 import { identifierFault } from './sql/names.ts'
 import type { PostgresPool } from './sql/postgres-client.ts'

@@ -1,6 +1,7 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
 import {
-  adoptLogger, brokerUnavailable,
+  adoptLogger,
+  brokerUnavailable,
   createTransportConsumer,
   shareAbsence,
   transportInstruments,

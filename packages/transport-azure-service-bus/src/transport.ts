@@ -1,6 +1,11 @@
 import type { ServiceBusReceivedMessage } from '@azure/service-bus'
 import { isLiteBusError, type Transport } from '@litebus/core'
-import { adoptLogger, createTransportConsumer, type Delivery, type SettlementResult } from '@litebus/core/adapter'
+import {
+  adoptLogger,
+  createTransportConsumer,
+  type Delivery,
+  type SettlementResult,
+} from '@litebus/core/adapter'
 import { maxBatchBytes, serviceBusCapabilities } from './capabilities.ts'
 import { createServiceBusConnection } from './connection.ts'
 import { readDelivery } from './delivery-facts.ts'

@@ -1,5 +1,11 @@
 import { OptionsError, type Logger } from '@litebus/core'
-import { defaultsOf, adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import {
+  defaultsOf,
+  adoptableLogger,
+  optional,
+  resolveOptions,
+  type OptionShape,
+} from '@litebus/core/adapter'
 import type { MemoryBroker } from './broker/memory-broker.ts'
 
 /** Options of {@link memoryTransport}. */

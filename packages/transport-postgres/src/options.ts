@@ -1,5 +1,11 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
-import { defaultsOf, adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import {
+  defaultsOf,
+  adoptableLogger,
+  optional,
+  resolveOptions,
+  type OptionShape,
+} from '@litebus/core/adapter'
 import type { PostgresConnection, PostgresPool } from '@litebus/storage-postgres'
 
 /** Options of {@link postgresTransport}. All services must name the same database and schema. */

@@ -42,7 +42,9 @@ export async function startPostgresNode({
     const account = postgresAccount()
     await chmod(home.path, 0o755)
     const bin = await reachableBinaries(found, account, home.path)
-    const data = await (standbyOf === undefined ? initializeData(home, bin, account) : copyData(home, standbyOf))
+    const data = await (standbyOf === undefined
+      ? initializeData(home, bin, account)
+      : copyData(home, standbyOf))
     const port = await freePort()
     return await startNode({
       home,
@@ -119,7 +121,9 @@ async function initializeData(
 async function copyData(home: OwnedHome, primary: ServiceNode): Promise<string> {
   const client = new Client({ connectionString: primary.url })
   await client.connect()
-  const { rows } = await client.query<{ data_directory: string }>('show data_directory').finally(() => client.end())
+  const { rows } = await client
+    .query<{ data_directory: string }>('show data_directory')
+    .finally(() => client.end())
   const data = join(home.path, 'data')
   await primary.stop()
   await runCommand('cp', ['-pR', String(rows[0]?.data_directory), data])

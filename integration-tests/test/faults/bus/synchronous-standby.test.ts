@@ -81,7 +81,14 @@ await describeWithServices(
           })
         const start = async (service: string, options: object) => {
           const leaseMs = 3 * timeoutMs
-          const given = { service, logger, storage: storage(), worker: { leaseMs }, relay: { leaseMs }, ...options }
+          const given = {
+            service,
+            logger,
+            storage: storage(),
+            worker: { leaseMs },
+            relay: { leaseMs },
+            ...options,
+          }
           const bus = createBus(given)
           scope.defer(() => bus.stop().catch(() => undefined))
           await bus.start()
@@ -92,7 +99,8 @@ await describeWithServices(
         const workflow = defineWorkflow({
           contract: order,
           async handle(name, context) {
-            if ((await context.receive('approval', approval, { timeoutMs: 600_000 })) !== undefined) effects.push(name)
+            if ((await context.receive('approval', approval, { timeoutMs: 600_000 })) !== undefined)
+              effects.push(name)
           },
         })
         const shop = await start('shop', {
@@ -109,7 +117,11 @@ await describeWithServices(
         // These services keep their rows in memory, so they outlive the primary.
         const inMemory = (service: string, options: object) =>
           start(service, { storage: memoryStorage(), ...options })
-        const partner = await inMemory('partner', { transport: amqp(), publishes: [received], handlers: [record(relayed)] })
+        const partner = await inMemory('partner', {
+          transport: amqp(),
+          publishes: [received],
+          handlers: [record(relayed)],
+        })
         const sender = await inMemory('sender', { transport: queues(), publishes: [queued] })
         await inMemory('reader', { transport: queues(), handlers: [record(queued)] })
         const keys = scope.use(storage({ schema: 'litebus_shop' })).dedup
@@ -128,7 +140,8 @@ await describeWithServices(
         const calls: Record<string, (name: string) => Promise<unknown>> = {
           send: (name) => shop.send(work, name, { idempotency: { key: name } }),
           'send on a full pool': (name) => script.send(work, name, { idempotency: { key: name } }),
-          'bus.transaction': (name) => shop.transaction(() => shop.send(work, name, { idempotency: { key: name } })),
+          'bus.transaction': (name) =>
+            shop.transaction(() => shop.send(work, name, { idempotency: { key: name } })),
           'own transaction': inOwnTransaction,
           timer: (name) => shop.schedule(work, name, { key: name, afterMs: 0 }),
           signal: (name) => sendSignal(shop, approval, name, { job: order, idempotencyKey: name, key: name }),
@@ -137,7 +150,8 @@ await describeWithServices(
           transport: (name) => sender.publish(queued, name),
         }
         const namesOf = (phase: string) => Object.keys(calls).map((kind) => `${kind} ${phase}`)
-        for (const name of ['signal before', 'signal during']) await shop.send(order, name, { idempotency: { key: name } })
+        for (const name of ['signal before', 'signal during'])
+          await shop.send(order, name, { idempotency: { key: name } })
         const { generation } = await keys.claim('key', 600_000)
 
         /** For each call that has not been confirmed yet, the number of its failures. */
@@ -147,12 +161,20 @@ await describeWithServices(
         const repeat = async (name: string, call: () => Promise<unknown>) => {
           for (let count = 0; !isOver; count += 1, await delay(timeoutMs / 2)) {
             failures.set(name, count)
-            if (await call().then(() => true, () => false)) break
+            if (
+              await call().then(
+                () => true,
+                () => false,
+              )
+            )
+              break
           }
           failures.delete(name)
         }
         const repeatAll = (phase: string) =>
-          Object.entries(calls).map(([kind, call]) => repeat(`${kind} ${phase}`, () => call(`${kind} ${phase}`)))
+          Object.entries(calls).map(([kind, call]) =>
+            repeat(`${kind} ${phase}`, () => call(`${kind} ${phase}`)),
+          )
         const untilEachFails = (times: number) => {
           const earlier = new Map(failures)
           return until(

@@ -24,7 +24,9 @@ it('accepts a Date of another realm as the time of a send or timer', async () =>
 
 it('accepts a Date of another realm in the filter of a query', async () => {
   const { inbox } = memoryStorage()
-  await inbox.append([{ id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') }])
+  await inbox.append([
+    { id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') },
+  ])
   const createdBefore = async (ms: number) => (await inbox.query({ createdBefore: foreignDate(ms) })).records
   expect(await createdBefore(0)).toHaveLength(0)
   expect(await createdBefore(Date.now() + 3_600_000)).toHaveLength(1)

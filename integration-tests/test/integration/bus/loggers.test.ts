@@ -31,7 +31,10 @@ it.each<readonly [string, () => object]>([
     'a partition',
     () => ({
       storage: partitionedStorage({
-        partitions: { eu: postgresStorage({ connection: 'postgres://127.0.0.1:1/eu' }), us: postgresStorage({ connection }) },
+        partitions: {
+          eu: postgresStorage({ connection: 'postgres://127.0.0.1:1/eu' }),
+          us: postgresStorage({ connection }),
+        },
         home: 'eu',
         partitionOf: () => 'us',
       }),
@@ -50,7 +53,11 @@ it.each<readonly [string, () => object]>([
 
 it('leaves a storage its own logger', () => {
   const [own, ofBus] = [recording(), recording()]
-  createBus({ storage: postgresStorage({ connection, logger: own.logger }), sends: [ship], logger: ofBus.logger })
+  createBus({
+    storage: postgresStorage({ connection, logger: own.logger }),
+    sends: [ship],
+    logger: ofBus.logger,
+  })
   expect([own.lines, ofBus.lines]).toEqual([[warning], []])
 })
 
@@ -67,7 +74,13 @@ it('offers its logger to the storages and transports of other authors', () => {
     given.warn('adopted')
   }
   const storage: BusStorage<never> = { ...(memoryStorage() as BusStorage<never>), adoptLogger }
-  createBus({ service: 'shop', storage, transport: { ...memoryTransport({ broker: memoryBroker() }), adoptLogger }, sends: [ship], logger })
+  createBus({
+    service: 'shop',
+    storage,
+    transport: { ...memoryTransport({ broker: memoryBroker() }), adoptLogger },
+    sends: [ship],
+    logger,
+  })
   expect(lines).toEqual(['adopted', 'adopted'])
 })
 
@@ -80,7 +93,12 @@ it("sends the later lines of a storage to Nest's logger", async () => {
     { logger: { ...logger, log: () => undefined } },
   )
   const ended = await storage.transaction((transaction) => Promise.resolve(transaction))
-  const message = { id: crypto.randomUUID(), contractName: 'ship', contractVersion: 1, body: Buffer.from('1') }
+  const message = {
+    id: crypto.randomUUID(),
+    contractName: 'ship',
+    contractVersion: 1,
+    body: Buffer.from('1'),
+  }
   await storage.inbox.append([message], { transaction: ended }).catch(() => undefined)
   await app.close()
   expect(lines).toEqual([expect.stringMatching(/message dropped|written after its transaction/u)])

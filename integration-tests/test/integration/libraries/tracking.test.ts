@@ -156,7 +156,9 @@ describe('trackTransactions', () => {
     await using app = await start((plain) => plain)
     trackTransactions(create())
     for (const id of ['a', 'b']) await app.bus.transaction((transaction) => app.send(id, transaction))
-    expect(app.warnings).toEqual([expect.stringMatching(/cannot track a proxy.*pass it the pool or sql itself/u)])
+    expect(app.warnings).toEqual([
+      expect.stringMatching(/cannot track a proxy.*pass it the pool or sql itself/u),
+    ])
   })
 
   it('works with clients that have private fields, whether their pool is tracked or not', async () => {

@@ -148,7 +148,10 @@ export function createDatabase(source: ConnectionSource): Database {
   const ownGroups = randomUUID()
   const shareOf = (group: string = defaultGroup): string =>
     group === requestsGroup ? group : ownGroups + group
-  const locks = createLockMonitor(source.clock, source.observe ?? ((...query) => read('read lock waits', ...query)))
+  const locks = createLockMonitor(
+    source.clock,
+    source.observe ?? ((...query) => read('read lock waits', ...query)),
+  )
   const permitWaitLimit = { clock: source.clock, limitMs: source.connectTimeoutMs, onSlow: locks.sample }
   const watched: ConnectionSource = {
     ...source,

@@ -34,7 +34,11 @@ export function createObserver(
 ): Run {
   const { pool } = source
   const onPool: Run = (text, values) =>
-    withConnection(source, 'read the activity of the server', async ({ run }) => (await run(text, values)).rows)
+    withConnection(
+      source,
+      'read the activity of the server',
+      async ({ run }) => (await run(text, values)).rows,
+    )
   let lastVisit: Promise<unknown> = Promise.resolve()
   const onOwnConnection: Run = (text, values) => {
     // One at a time, so that different questions do not add a session each.

@@ -1,4 +1,9 @@
-import { InvalidOperationError, TransactionEndedByHandlerError, type Logger, type MessageStore } from '@litebus/core'
+import {
+  InvalidOperationError,
+  TransactionEndedByHandlerError,
+  type Logger,
+  type MessageStore,
+} from '@litebus/core'
 import {
   shareAbsence,
   type AppendOptions,

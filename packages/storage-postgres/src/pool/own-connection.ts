@@ -16,7 +16,13 @@ import {
 import type { PostgresPool, PostgresPoolClient, PostgresTransaction } from '../sql/postgres-client.ts'
 import { statement, type Run, type StatementResult } from '../sql/statement.ts'
 import { abandonStatement, type Abandonment } from './abandon-statement.ts'
-import { isBusy, serverErrorsOf, startTrackingStatus, trackedStatusOf, wasInTransaction } from './client-state.ts'
+import {
+  isBusy,
+  serverErrorsOf,
+  startTrackingStatus,
+  trackedStatusOf,
+  wasInTransaction,
+} from './client-state.ts'
 import { connectionOf } from './connection-config.ts'
 import { isWaitingForPassword } from './failed-logins.ts'
 import type { LockMonitor } from './lock-monitor.ts'
@@ -207,7 +213,10 @@ function discard(
     }
     const { stream: createStream } = Object(connectionOf(pool)) as pg.PoolConfig
     const canCommit = !serverErrorsOf(client).isReadOnly && (isCommit || !wasInTransaction(client))
-    const abandonment = { createStream, ...(canCommit && { isCommitUnderWay, isCommit, onCommitting: resolve }) }
+    const abandonment = {
+      createStream,
+      ...(canCommit && { isCommitUnderWay, isCommit, onCommitting: resolve }),
+    }
     // If `reason` is an error from the server, the statement has already ended, and there is nothing to cancel.
     const abandoning = sqlStateOf(reason) === undefined ? abandonStatement(client, abandonment) : undefined
     if (abandoning === undefined) release()
@@ -293,7 +302,10 @@ function checkOut(
       reject(new StoreUnavailableError(`expected to ${doing}, found ${found}`, options))
     }
     // A pool of the application may give up sooner than the store.
-    const waitMs = Math.min(limitMs, Number((pool as Partial<pg.Pool>).options?.connectionTimeoutMillis) || limitMs)
+    const waitMs = Math.min(
+      limitMs,
+      Number((pool as Partial<pg.Pool>).options?.connectionTimeoutMillis) || limitMs,
+    )
     const slow = locks && connected.has(pool) ? clock.schedule(waitMs / 2, locks.sample) : undefined
     // A single timer, unlike the two of `startTimeout`, expires before an equal timeout of the pool, whose error explains nothing.
     const timer = clock.schedule(limitMs, () => {
@@ -312,7 +324,8 @@ function checkOut(
       endWait()
       if (client !== undefined) connected.add(pool)
       const lockWaits = error?.message === poolTimeout ? locks?.describe(waitMs) : undefined
-      if (lockWaits) giveUp(`no connection of the pool within ${String(waitMs)} ms${lockWaits}`, { cause: error })
+      if (lockWaits)
+        giveUp(`no connection of the pool within ${String(waitMs)} ms${lockWaits}`, { cause: error })
       else if (client === undefined) reject(error ?? new Error('the pool returned no client'))
       else if (late) gate.giveBack(client)
       else {

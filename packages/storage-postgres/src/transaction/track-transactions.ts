@@ -45,7 +45,8 @@ function track(found: unknown): boolean {
     const session = Object(database.session) as Handle
     return once(database, trackCallbacks) || (has(session, 'transaction') && once(session, trackCallbacks))
   }
-  if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint')) return once(given, trackCallbacks)
+  if (isPostgresJs(given) && has(given, 'begin') && !has(given, 'savepoint'))
+    return once(given, trackCallbacks)
   if (given['@instanceof'] === Symbol.for('DataSource')) {
     // TypeORM creates its managers through the data source itself, and not through a proxy around it.
     const manager = Object(given.manager) as Handle

@@ -105,7 +105,9 @@ await describeWithServices('a statement that is given up', ['startPostgresNode']
       expect(most).toBeLessThanOrEqual(3)
       expect(await errors).toEqual(
         ['no response', 'no response', 'no connection', 'no connection'].map((found) =>
-          expect.stringMatching(`found ${found} [^;]*;.* waited for a lock on litebus.inbox_queue, held by [^;]*$`),
+          expect.stringMatching(
+            `found ${found} [^;]*;.* waited for a lock on litebus.inbox_queue, held by [^;]*$`,
+          ),
         ),
       )
     }

@@ -123,7 +123,9 @@ function assertExchange(channel: AmqpDriverChannel, exchange: AmqpExchange): Pro
     internal: exchange.internal ?? exchangeDefaults.internal,
     arguments: {
       ...exchange.arguments,
-      ...(exchange.alternateExchange === undefined ? {} : { 'alternate-exchange': exchange.alternateExchange }),
+      ...(exchange.alternateExchange === undefined
+        ? {}
+        : { 'alternate-exchange': exchange.alternateExchange }),
     },
   })
 }

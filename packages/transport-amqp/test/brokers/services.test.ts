@@ -63,7 +63,11 @@ await describeWithServices(
         url: Object.assign(new URL(node.url), { username: 'mail', password: 'mail' }).href,
         logger: { ...silentLogger, error: (text) => errors.push(text) },
       })
-      const topology = topologyOf(app, { service: 'mail', subscribes: [{ stream: 'users', contracts: ['placed'] }], sendsTo: ['accounts'] })
+      const topology = topologyOf(app, {
+        service: 'mail',
+        subscribes: [{ stream: 'users', contracts: ['placed'] }],
+        sendsTo: ['accounts'],
+      })
       await expect(topology.apply()).rejects.toThrow(/configure.*users.events/u)
       await topologyOf(owner, { service: 'crm', publishes: ['users'] }).apply()
       await expect(topology.apply()).rejects.toThrow(/configure.*accounts.commands/u)

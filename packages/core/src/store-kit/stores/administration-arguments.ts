@@ -185,11 +185,7 @@ function storable(kind: 'list?' | 'text?'): DefaultedRule {
 }
 
 function validDate(): DefaultedRule {
-  return optional.that(
-    optional.kind('object?', undefined),
-    isValidDate,
-    'to be a valid Date',
-  )
+  return optional.that(optional.kind('object?', undefined), isValidDate, 'to be a valid Date')
 }
 
 /** Also checks the holes of a sparse array, which `every` skips. */
