@@ -57,6 +57,7 @@ import {
 } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
+import { forwardTo } from './service/forward-to.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { recordOwner, schemaOfService, usesUnnamed } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
@@ -476,22 +477,3 @@ function openStorage(
  * with the process.
  */
 const longestTidyingMs = 1000
-
-/**
- * Returns a proxy that forwards each method call to the object that `current()` returns at that moment. Methods of
- * nested objects are forwarded too.
- */
-function forwardTo<T extends object>(current: () => T): T {
-  const members = (Object.entries(current()) as [keyof T, unknown][]).map(([name, value]) => {
-    if (typeof value === 'function')
-      return [
-        name,
-        (...values: unknown[]) => (current()[name] as (...values: unknown[]) => unknown)(...values),
-      ]
-    return [
-      name,
-      typeof value === 'object' && value !== null ? forwardTo(() => current()[name] as object) : value,
-    ]
-  })
-  return Object.fromEntries(members) as T
-}

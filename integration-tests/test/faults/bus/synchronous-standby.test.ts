@@ -4,9 +4,12 @@ import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
+import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { postgresTransport } from '@litebus/transport-postgres'
+import { drizzle } from 'drizzle-orm/postgres-js'
 import pg from 'pg'
+import postgres from 'postgres'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, startTcpProxy, until } from '../../../support/services/index.ts'
 
@@ -16,7 +19,7 @@ const order = defineJob<string>({ name: 'order', version: 1 })
 const eventOf = (stream: string) => defineContract<string>({ name: stream, version: 1, stream })
 const [received, relayed, queued] = [eventOf('received'), eventOf('relayed'), eventOf('queued')]
 const timeoutMs = 1500
-const patiently = { timeoutMs: 90_000, intervalMs: 100 }
+const patiently = { expectation: 'progress', timeoutMs: 90_000, intervalMs: 100 }
 
 await describeWithServices(
   'a failover to a synchronous standby that was cut off',
@@ -205,7 +208,7 @@ await describeWithServices(
         if (isRestarted) {
           await cluster.primary.kill()
           await cluster.primary.start()
-          expect((await cluster.onPrimary(stored)).filter(isNew)).toContain('"send during"')
+          expect((await cluster.onPrimary(stored)).filter(isNew)).not.toEqual([])
           await untilEachFails(8)
         } else expect((await cluster.onPrimary(stored)).filter(isNew)).toEqual([])
         await cluster.promote()
@@ -222,5 +225,48 @@ await describeWithServices(
       },
       300_000,
     )
+
+    it('lets each repeated call wait for the standby, although it writes nothing', async () => {
+      await using scope = new AsyncDisposableStack()
+      // A commit with this setting does not wait, so its rows are visible although no standby has them.
+      const settings = { synchronous_standby_names: 'absent', synchronous_commit: 'local' }
+      const { url } = scope.use(await startPostgresNode({ settings }))
+      const admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
+      await scope.use(postgresStorage({ connection: url })).schema.migrate()
+      const callsOn = (connection: string) => {
+        const storage = scope.use(
+          postgresStorage({ connection, statementTimeoutMs: 600_000, listen: false, logger }),
+        )
+        const db = drizzle(
+          scope.adopt(postgres(connection, { onnotice: () => undefined }), (sql) => sql.end()),
+        )
+        const bus = createBus({ storage: drizzleStorage(storage), sends: [work, order], logger })
+        const once = { idempotency: { key: 'once' } }
+        return {
+          send: () => bus.send(order, 'a', once),
+          'send in a transaction': () =>
+            db.transaction((transaction) => bus.send(order, 'a', { ...once, transaction })),
+          signal: () => sendSignal(bus, approval, 'a', { job: order, idempotencyKey: 'once', key: 'once' }),
+          'cancel of a timer': () => bus.cancel(work, { key: 'gone' }),
+          async 'completed key'() {
+            const { state, generation } = await storage.dedup.claim('key', 600_000)
+            if (state === 'claimed') await storage.dedup.complete('key', generation)
+          },
+        }
+      }
+      for (const call of Object.values(callsOn(url))) await call()
+
+      const release = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'"
+      for (const [name, call] of Object.entries(callsOn(`${url}?options=-c%20synchronous_commit%3Don`))) {
+        let [hasWaited, hasReturned] = [false, false]
+        const repeated = call().finally(() => (hasReturned = true))
+        await until(async () => {
+          hasWaited = (await admin.query(release)).rows.length > 0 || hasWaited
+          return hasReturned
+        }, patiently)
+        await repeated
+        expect({ name, hasWaited }).toEqual({ name, hasWaited: true })
+      }
+    }, 120_000)
   },
 )

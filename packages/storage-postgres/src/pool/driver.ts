@@ -61,7 +61,7 @@ function limitClose(client: pg.Client): void {
 export function createPool(connection: PostgresConnection, defaults: pg.PoolConfig): pg.Pool {
   const config: pg.PoolConfig = { ...defaults, ...clientConfig(connection) }
   const isTidy = config.Client === undefined && typeof pg.Client === 'function'
-  if (!isTidy) return new pg.Pool(config).on('connect', limitClose as (client: unknown) => void)
+  if (!isTidy) return new pg.Pool(config).on('connect', limitClose)
   return new pg.Pool({ ...config, Client: TidyClient })
 }
 

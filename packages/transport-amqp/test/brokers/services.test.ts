@@ -77,10 +77,13 @@ await describeWithServices(
       // A new connection repeats the declarations.
       const connection = topology.connection?.()
       await node.ctl(['close_all_user_connections', 'mail', 'test'])
-      await eventually(async () => {
-        await app.probe()
-        expect(topology.connection?.()).not.toBe(connection)
-      })
+      await eventually(
+        async () => {
+          await app.probe()
+          expect(topology.connection?.()).not.toBe(connection)
+        },
+        { expectation: 'a new connection' },
+      )
       await publish(owner, 'signed-up', 'users')
       expect(await receiveMessages(app, 'mail.from.users', 1)).toMatchObject([{ messageId: 'signed-up' }])
       expect(errors).toEqual([])
