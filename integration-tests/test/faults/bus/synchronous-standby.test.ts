@@ -57,7 +57,9 @@ await describeWithServices(
           await primary.kill()
           await standby.ctl(['promote', '--wait'])
         },
-        failOver: () => address.redirect(standby.port),
+        failOver: () => {
+          address.redirect(standby.port)
+        },
       }
     }
 
@@ -102,8 +104,8 @@ await describeWithServices(
         const workflow = defineWorkflow({
           contract: order,
           async handle(name, context) {
-            if ((await context.receive('approval', approval, { timeoutMs: 600_000 })) !== undefined)
-              effects.push(name)
+            await context.receive('approval', approval, { timeoutMs: 600_000 })
+            effects.push(name)
           },
         })
         const shop = await start('shop', {
@@ -162,7 +164,7 @@ await describeWithServices(
         let isOver = false
         scope.defer(() => void (isOver = true))
         const repeat = async (name: string, call: () => Promise<unknown>) => {
-          for (let count = 0; !isOver; count += 1, await delay(timeoutMs / 2)) {
+          for (let count = 0; !isOver; count += 1) {
             failures.set(name, count)
             if (
               await call().then(
@@ -171,6 +173,7 @@ await describeWithServices(
               )
             )
               break
+            await delay(timeoutMs / 2)
           }
           failures.delete(name)
         }
@@ -205,12 +208,14 @@ await describeWithServices(
         const stored = `select convert_from(body, 'utf8') from litebus_shop.inbox_message
           union all select convert_from(body, 'utf8') from litebus_shop.outbox_message`
         const isNew = (name: string) => name.includes('during') && !name.includes('signal')
+        expect((await cluster.onPrimary(stored)).filter(isNew)).toEqual([])
         if (isRestarted) {
           await cluster.primary.kill()
           await cluster.primary.start()
-          expect((await cluster.onPrimary(stored)).filter(isNew)).not.toEqual([])
+          // The restart ends the waits for the standby, and so shows their rows.
+          await until(async () => (await cluster.onPrimary(stored)).some(isNew), patiently)
           await untilEachFails(8)
-        } else expect((await cluster.onPrimary(stored)).filter(isNew)).toEqual([])
+        }
         await cluster.promote()
 
         expect((await cluster.onStandby(stored)).filter(isNew)).toEqual([])

@@ -1,14 +1,12 @@
 import { afterEach, expect, it, jest } from '@jest/globals'
 import { createBus, partitionedStorage, type BusStorage } from '@litebus/bus'
 import { defineContract, silentLogger, type Logger } from '@litebus/core'
-import { LiteBusModule } from '@litebus/nestjs'
 import { citusStorage } from '@litebus/storage-citus'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { postgresTransport } from '@litebus/transport-postgres'
-import { NestFactory } from '@nestjs/core'
 import { postgres } from '../../../support/services/index.ts'
 
 const ship = defineContract<number>({ name: 'ship', version: 1 })
@@ -84,22 +82,13 @@ it('offers its logger to the storages and transports of other authors', () => {
   expect(lines).toEqual(['adopted', 'adopted'])
 })
 
-it("sends the later lines of a storage to Nest's logger", async () => {
+it('gets the later lines of a storage too', async () => {
   await using database = await (await postgres()).createDatabase()
   const { lines, logger } = recording()
   const storage = postgresStorage({ connection: database.url })
-  const app = await NestFactory.createApplicationContext(
-    LiteBusModule.forRoot({ service: 'shop', storage, sends: [ship] }),
-    { logger: { ...logger, log: () => undefined } },
-  )
-  const ended = await storage.transaction((transaction) => Promise.resolve(transaction))
-  const message = {
-    id: crypto.randomUUID(),
-    contractName: 'ship',
-    contractVersion: 1,
-    body: Buffer.from('1'),
-  }
-  await storage.inbox.append([message], { transaction: ended }).catch(() => undefined)
-  await app.close()
+  await using bus = createBus({ service: 'shop', storage, sends: [ship], logger })
+  await bus.start()
+  const transaction = await storage.transaction((lent) => Promise.resolve(lent))
+  await bus.send(ship, 1, { transaction }).catch(() => undefined)
   expect(lines).toEqual([expect.stringMatching(/message dropped|written after its transaction/u)])
 })

@@ -1,8 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterAll, describe, expect, it } from '@jest/globals'
-import { createBus, type BusStorage } from '@litebus/bus'
-import { defineContract, defineTransactionalHandler, silentLogger, type MessageHandler } from '@litebus/core'
-import { postgresStorage, trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
+import { defineContract, defineTransactionalHandler } from '@litebus/core'
+import { trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
 import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
@@ -18,6 +17,7 @@ import postgres3 from 'postgres'
 import postgres4 from 'postgres-4'
 import { DataSource } from 'typeorm'
 import { pgClients } from '../../../support/libraries/pg-clients.ts'
+import { ship, shippingOn } from '../../../support/libraries/shipping-bus.ts'
 import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -36,38 +36,10 @@ afterAll(async () => {
   await database[Symbol.asyncDispose]()
 })
 
-const ship = defineContract<string>({ name: 'ship', version: 1 })
 const undone = new Error('undone')
 const ended = { name: 'TransactionEndedError' }
 
-/** Starts a bus on an empty inbox. */
-async function start<T>(
-  wrap: (plain: PostgresStorage) => BusStorage<T>,
-  handlers: MessageHandler<string, T>[] = [],
-) {
-  await pool.query('delete from litebus.inbox_queue; delete from litebus.inbox_message')
-  const warnings: string[] = []
-  const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
-  const bus = createBus({
-    storage: wrap(postgresStorage({ connection: url, logger })),
-    logger: silentLogger,
-    sends: [ship],
-    handlers,
-  })
-  await bus.start()
-  return {
-    bus,
-    warnings,
-    send: (id: string, transaction: unknown) => bus.send(ship, id, { transaction: transaction as T }),
-    async shipped(): Promise<unknown[]> {
-      const { rows } = await pool.query<{ id: string }>(
-        "select convert_from(body, 'UTF8')::json as id from litebus.inbox_message where contract_name = 'ship' order by seq",
-      )
-      return rows.map(({ id }) => id)
-    },
-    [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose](),
-  }
-}
+const start = shippingOn(pool, url)
 
 describe('trackTransactions', () => {
   it.each([
@@ -111,82 +83,6 @@ describe('trackTransactions', () => {
     await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
     await tracked.end()
     expect(app.warnings).toEqual([expect.stringContaining('are not tracked'), 'message dropped'])
-  })
-
-  /** A lazy singleton, which forwards reads and nothing else. */
-  const lazy = <T extends object>(real: T, target: object = {}): T =>
-    new Proxy(target, { get: (_, name): unknown => Reflect.get(real, name) }) as T
-
-  it('tracks a database of Drizzle behind a proxy', async () => {
-    await using app = await start(drizzleStorage)
-    const db = trackTransactions(lazy(drizzle(pool)))
-    const first = await db.transaction((transaction) => Promise.resolve(transaction))
-    await db.transaction(async (transaction) => {
-      await expect(app.send('late', first)).rejects.toMatchObject(ended)
-      await app.send('timely', transaction)
-    })
-    expect(await app.shipped()).toEqual(['timely'])
-    expect(app.warnings).toEqual(['message dropped'])
-  })
-
-  it('tracks a data source of TypeORM behind a proxy', async () => {
-    await using app = await start(typeOrmStorage)
-    const dataSource = new DataSource({ type: 'postgres', url })
-    trackTransactions(lazy(dataSource))
-    await dataSource.initialize()
-    await dataSource.transaction(async (outer) => {
-      const rolledBack = Promise.withResolvers<undefined>()
-      let late: Promise<unknown> | undefined
-      const savepoint = outer.transaction((inner) => {
-        late = rolledBack.promise.then(() => app.send('late', inner))
-        return Promise.reject(undone)
-      })
-      await expect(savepoint).rejects.toBe(undone)
-      rolledBack.resolve(undefined)
-      await expect(late).rejects.toMatchObject(ended)
-    })
-    await dataSource.destroy()
-    expect(await app.shipped()).toEqual([])
-  })
-
-  it.each([
-    ['a pool behind a proxy', () => lazy(new pg.Pool())],
-    ['the sql of postgres.js behind a proxy', () => lazy(postgres3(url), () => undefined)],
-  ])('warns once that it cannot track %s', async (_, create) => {
-    await using app = await start((plain) => plain)
-    trackTransactions(create())
-    for (const id of ['a', 'b']) await app.bus.transaction((transaction) => app.send(id, transaction))
-    expect(app.warnings).toEqual([
-      expect.stringMatching(/cannot track a proxy.*pass it the pool or sql itself/u),
-    ])
-  })
-
-  it('works with clients that have private fields, whether their pool is tracked or not', async () => {
-    class CountingClient extends pg.Client {
-      #statements = 0
-      get statements() {
-        return this.#statements
-      }
-      set statements(count) {
-        this.#statements = count
-      }
-      override query(...values: unknown[]): never {
-        this.#statements += 1
-        return Reflect.apply(pg.Client.prototype.query.bind(this), this, values) as never
-      }
-    }
-    await using app = await start(drizzleStorage)
-    const counting = new pg.Pool({ connectionString: url, Client: CountingClient })
-    await drizzle(counting).transaction((transaction) => app.send('untracked', transaction))
-    await drizzle(trackTransactions(counting)).transaction((transaction) => app.send('tracked', transaction))
-    const client = await counting.connect()
-    Object.assign(client, { statements: 0 })
-    await client.query('select')
-    expect(Reflect.get(client, 'statements')).toBe(1)
-    expect(client.on('notice', () => undefined)).toBe(client)
-    client.release()
-    await counting.end()
-    expect(await app.shipped()).toEqual(['untracked', 'tracked'])
   })
 
   it('tracks a database of Drizzle with replicas, and its primary', async () => {
