@@ -237,6 +237,7 @@ await describeWithServices(
       const settings = { synchronous_standby_names: 'absent', synchronous_commit: 'local' }
       const { url } = scope.use(await startPostgresNode({ settings }))
       const admin = scope.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end())
+      admin.on('error', () => undefined)
       await scope.use(postgresStorage({ connection: url })).schema.migrate()
       const callsOn = (connection: string) => {
         const storage = scope.use(
