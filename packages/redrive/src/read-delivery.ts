@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { isDate } from 'node:util/types'
+import { types as valueTypes } from 'node:util'
 import { wireHeaders, type Headers, type HeaderValue, type InboundMessage } from '@litebus/core'
 import {
   findHeader,
@@ -207,7 +207,7 @@ function deathOf(headers: Headers): Death | undefined {
   return {
     ...(typeof queue === 'string' ? { queue } : {}),
     ...(typeof reason === 'string' ? { reason } : {}),
-    ...(isDate(time) ? { time } : {}),
+    ...(valueTypes.isDate(time) ? { time } : {}),
   }
 }
 

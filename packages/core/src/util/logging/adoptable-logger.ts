@@ -1,10 +1,11 @@
 /* Lets a storage or transport that was given no logger use the logger of its bus, which is created after it. */
 import type { Logger } from '../../ports/logger.ts'
+import { processWide } from '../process/process-wide.ts'
 import { isolateLogger } from './isolate.ts'
 import { consoleLogger } from './loggers.ts'
 
 /** For each logger of {@link adoptableLogger} that still writes to the console, the function that redirects it. */
-const redirects = new WeakMap<Logger, (target: Logger) => void>()
+const redirects = processWide('adoptableLoggers', () => new WeakMap<Logger, (target: Logger) => void>())
 
 /**
  * Returns the logger for a storage or transport, which never throws. `given` is its option `logger`. Without that option,
