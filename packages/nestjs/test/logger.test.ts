@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, silentLogger, type Logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { NestFactory } from '@nestjs/core'
+import { Test } from '@nestjs/testing'
 import { LiteBusModule } from '../src/index.ts'
 
 it("offers Nest's logger to the storage", async () => {
@@ -14,9 +14,10 @@ it("offers Nest's logger to the storage", async () => {
     warn: (...line: unknown[]) => warnings.push(line),
   }
   const sends = [defineContract({ name: 'ship', version: 1 })]
-  const app = await NestFactory.createApplicationContext(LiteBusModule.forRoot({ storage, sends }), {
-    logger,
-  })
+  const module = LiteBusModule.forRoot({ storage, sends })
+  const app = await Test.createTestingModule({ imports: [module] })
+    .setLogger(logger)
+    .compile()
   adopted.warn('from the storage')
   await app.close()
   expect(warnings).toContainEqual(['from the storage', 'LiteBus'])
