@@ -18,6 +18,7 @@ it("offers Nest's logger to the storage", async () => {
   const app = await Test.createTestingModule({ imports: [module] })
     .setLogger(logger)
     .compile()
+  await app.init()
   adopted.warn('from the storage')
   await app.close()
   expect(warnings).toContainEqual(['from the storage', 'LiteBus'])
