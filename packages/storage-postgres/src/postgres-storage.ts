@@ -2,11 +2,13 @@ import {
   OptionsError,
   StoreUnavailableError,
   systemClock,
+  type Logger,
   type MessageStore,
   type Telemetry,
 } from '@litebus/core'
 import {
   absenceOf,
+  adoptLogger,
   createGivenUpLog,
   shareAbsence,
   SuspectGate,
@@ -27,10 +29,11 @@ import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { ownContext } from './append/append.ts'
 import { writeBatch } from './append/write-batch.ts'
+import { createCommitCheck } from './database/commit-check.ts'
 import { createDatabase } from './database/database.ts'
 import { createHousekeeping } from './database/housekeeping.ts'
 import { createLifeline } from './database/lifeline.ts'
-import { createCommitCheck } from './database/commit-check.ts'
+import { createObserver } from './database/observer.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -54,6 +57,7 @@ import {
 } from './schema/schema-manager.ts'
 import { refuseSequenceBehind } from './schema/sequences.ts'
 import { refuseServer } from './schema/server.ts'
+import { forwardTo } from './service/forward-to.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { recordOwner, schemaOfService, usesUnnamed, verifyOwner } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
@@ -108,12 +112,13 @@ export interface PostgresStorage extends AsyncDisposable {
 }
 
 /**
- * `BusStorage.savepoint` has its own interface. If it were in {@link PostgresStorage}, even as an optional member,
- * the factory's return type `Required<PostgresStorage>` would make it mandatory. Applications' test doubles of that
+ * These members of `BusStorage` have their own interface. If they were in {@link PostgresStorage}, even as optional members,
+ * the factory's return type `Required<PostgresStorage>` would make them mandatory. Applications' test doubles of that
  * type would then no longer compile.
  */
-interface Savepoints {
+export interface BusMembers {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
+  adoptLogger(logger: Logger): void
 }
 
 /**
@@ -172,8 +177,11 @@ function openStorage(
   const { pool, ownPool } = openPools(resolved)
   const source = { ownsPool: ownPool !== undefined, ...resolved, pool }
   ignoreIdleErrors(pool)
-  const database = createDatabase({ ...source, isCommitUnderWay: () => isCommitUnderWay() })
-  const longTimeout = { ...source, statementTimeoutMs: resolved.maintenanceTimeoutMs }
+  const observer = createObserver(source, (text, values) => listener?.run(text, values))
+  const observe: Run = (text, values) => housekeeping.apart(() => observer(text, values))
+  const observed = { ...source, observe, isCommitUnderWay: createCommitCheck(observe) }
+  const database = createDatabase(observed)
+  const longTimeout = { ...observed, statementTimeoutMs: resolved.maintenanceTimeoutMs }
   const maintenance = createDatabase(longTimeout)
   const housekeeping = createHousekeeping(database, resolved.telemetry)
   const closed = new AbortController()
@@ -241,7 +249,6 @@ function openStorage(
   const lifeline = createLifeline(housekeeping.database, source, (text, values) =>
     placement ? undefined : listener?.run(text, values),
   )
-  const isCommitUnderWay = createCommitCheck(lifeline)
   const binding = createPartitionBinding(names)
   const watch = createPartitionWatch(names, clock)
   let checked = false
@@ -428,11 +435,14 @@ function openStorage(
     }
     return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }
-  const storage: Required<PostgresStorage> & Savepoints = {
+  const storage: Required<PostgresStorage> & BusMembers = {
     ...stores,
     subscriptions: createSubscriptionStore(housekeeping.database, names, migrated),
     transaction: (work) => runTransaction(database, work),
     savepoint: (transaction, work) => database.lentAs(transaction)?.savepoint(work),
+    adoptLogger(ofBus) {
+      adoptLogger(logger, ofBus)
+    },
     forService,
     timers: createTimerStore({
       database: housekeeping.database,
@@ -468,22 +478,3 @@ function openStorage(
  * with the process.
  */
 const longestTidyingMs = 1000
-
-/**
- * Returns a proxy that forwards each method call to the object that `current()` returns at that moment. Methods of
- * nested objects are forwarded too.
- */
-function forwardTo<T extends object>(current: () => T): T {
-  const members = (Object.entries(current()) as [keyof T, unknown][]).map(([name, value]) => {
-    if (typeof value === 'function')
-      return [
-        name,
-        (...values: unknown[]) => (current()[name] as (...values: unknown[]) => unknown)(...values),
-      ]
-    return [
-      name,
-      typeof value === 'object' && value !== null ? forwardTo(() => current()[name] as object) : value,
-    ]
-  })
-  return Object.fromEntries(members) as T
-}

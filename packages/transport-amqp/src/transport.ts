@@ -1,5 +1,6 @@
 import { isLiteBusError, type Transport } from '@litebus/core'
 import {
+  adoptLogger,
   brokerUnavailable,
   createTransportConsumer,
   shareAbsence,
@@ -138,6 +139,9 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     },
     close,
     [Symbol.asyncDispose]: close,
+    adoptLogger(logger) {
+      adoptLogger(options.logger, logger)
+    },
   }
   shareAbsence(options, [transport])
   return transport

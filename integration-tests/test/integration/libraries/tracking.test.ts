@@ -1,8 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { afterAll, describe, expect, it } from '@jest/globals'
-import { createBus, type BusStorage } from '@litebus/bus'
-import { defineContract, defineTransactionalHandler, silentLogger, type MessageHandler } from '@litebus/core'
-import { postgresStorage, trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
+import { defineContract, defineTransactionalHandler } from '@litebus/core'
+import { trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
 import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
@@ -18,6 +17,7 @@ import postgres3 from 'postgres'
 import postgres4 from 'postgres-4'
 import { DataSource } from 'typeorm'
 import { pgClients } from '../../../support/libraries/pg-clients.ts'
+import { ship, shippingOn } from '../../../support/libraries/shipping-bus.ts'
 import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -36,38 +36,10 @@ afterAll(async () => {
   await database[Symbol.asyncDispose]()
 })
 
-const ship = defineContract<string>({ name: 'ship', version: 1 })
 const undone = new Error('undone')
 const ended = { name: 'TransactionEndedError' }
 
-/** Starts a bus on an empty inbox. */
-async function start<T>(
-  wrap: (plain: PostgresStorage) => BusStorage<T>,
-  handlers: MessageHandler<string, T>[] = [],
-) {
-  await pool.query('delete from litebus.inbox_queue; delete from litebus.inbox_message')
-  const warnings: string[] = []
-  const logger = { ...silentLogger, warn: (line: string) => warnings.push(line) }
-  const bus = createBus({
-    storage: wrap(postgresStorage({ connection: url, logger })),
-    logger: silentLogger,
-    sends: [ship],
-    handlers,
-  })
-  await bus.start()
-  return {
-    bus,
-    warnings,
-    send: (id: string, transaction: unknown) => bus.send(ship, id, { transaction: transaction as T }),
-    async shipped(): Promise<unknown[]> {
-      const { rows } = await pool.query<{ id: string }>(
-        "select convert_from(body, 'UTF8')::json as id from litebus.inbox_message where contract_name = 'ship' order by seq",
-      )
-      return rows.map(({ id }) => id)
-    },
-    [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose](),
-  }
-}
+const start = shippingOn(pool, url)
 
 describe('trackTransactions', () => {
   it.each([
