@@ -14,6 +14,7 @@ import {
 } from '@litebus/core/adapter'
 import {
   isEncrypted,
+  isThrottled,
   missingKeyOf,
   readForeign,
   type Cipher,
@@ -318,7 +319,7 @@ function carried({ delayMs, attempt, copies, firstFailureAt }: Failed): ReturnOp
 
 /** Whether dead-lettering is suspended for this failure, because the timeout budget is used up. */
 function standsStill({ failure }: Failed, { timeouts }: ConsumeContext): boolean {
-  return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take()
+  return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take(isThrottled(failure))
 }
 
 async function waitOutOutage(

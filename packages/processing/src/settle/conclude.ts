@@ -135,7 +135,7 @@ export function createConcluder(options: ConcluderOptions): Concluder {
     else if (
       settled.kind === 'deadLettered' &&
       outcome.kind === 'failed' &&
-      failures.keepsAlive(work, settled)
+      failures.keepsAlive(work, outcome.failure)
     ) {
       reportError(work, outcome, 'retry')
       refundLastAttempt(work, outcome.retryAfterMs)

@@ -16,6 +16,7 @@ import {
   createHttpOutageHint,
   createTimeoutBudgets,
   isPostponed,
+  isThrottled,
   reasonOfResult,
   processWide,
   type AttemptDecision,
@@ -85,7 +86,7 @@ export function createFailures(options: FailureOptions): Failures {
     options.store.axis === 'inbox' ? envelope.message.contractName : ''
   const keepsAlive: Failures['keepsAlive'] = (work, failure, step) => {
     if (budgets === undefined || work.policy.override?.timeoutBudget === false) return false
-    if (budgets.allowsFailure(failure.category, handlerOf(work), step)) return false
+    if (budgets.allowsFailure(failure.category, handlerOf(work), step, isThrottled(failure))) return false
     options.errorLog.keptAlive(work.envelope.message.id, failure)
     if (step !== undefined) options.errorLog.stepExceedsAttempts(work.envelope.message, step)
     return true

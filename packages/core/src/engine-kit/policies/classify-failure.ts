@@ -1,6 +1,7 @@
 import type { LiteBusErrorCode } from '../../api/errors/error-code.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import { failureCode, isFailure, type Failure, type FailureCategory } from './failure.ts'
+import { isThrottled, throttled } from './throttling.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
 /** Gives an error its category and code. If it returns `undefined` or throws, the next classifier decides. */
@@ -69,7 +70,9 @@ export function classifyFailure(error: unknown, custom?: FailureClassifier): Fai
 function namedBy(custom: FailureClassifier, error: unknown): Failure | undefined {
   try {
     const named: unknown = custom(error)
-    return isFailure(named) ? { category: named.category, code: failureCode(named.code) } : undefined
+    if (!isFailure(named)) return undefined
+    const failure = { category: named.category, code: failureCode(named.code) }
+    return isThrottled(named) ? throttled(failure) : failure
   } catch {
     return undefined
   }

@@ -3,6 +3,8 @@ import type { ErrorContext } from '../../api/handlers/error-listener.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { classifyByCode } from './classify-failure.ts'
 import type { Failure } from './failure.ts'
+import { isProviderThrottling } from './http-throttling.ts'
+import { throttled } from './throttling.ts'
 import { unwrapException } from './unwrap-exception.ts'
 
 /** Request Timeout, Too Many Requests, Bad Gateway, Service Unavailable and Gateway Timeout. */
@@ -30,6 +32,7 @@ interface ClientError {
   /** The options of a request of axios. */
   readonly config?: { readonly signal?: { readonly reason?: ClientError | null } | null } | null
   readonly name?: unknown
+  readonly message?: unknown
   readonly code?: unknown
   readonly cause?: unknown
 }
@@ -37,7 +40,11 @@ interface ClientError {
 /**
  * A `classifier` that treats the HTTP statuses 408, 429, 502, 503 and 504 as an outage of a dependency. `timeoutBudget` then
  * limits how many messages become dead letters, and how many steps fail, while that outage lasts. The failure has the category
- * `DEPENDENCY`, and a code such as `HTTP_503`.
+ * `DEPENDENCY`, and a code such as `HTTP_503`. The throttling of AWS and GitHub counts too, although it has the status 400 or
+ * 403. While a provider throttles, the calls that succeed allow no further dead letters.
+ *
+ * **The budget also repeats a handler with `maxAttempts: 1`.** If a call must not be repeated, set `timeoutBudget: false` on
+ * its handler.
  *
  * It understands the errors of axios, got, ky, Octokit, the AWS SDK and Stripe, any error with a `status` or a `response`, and a
  * `Response` of `fetch`. Each of those may also be the `cause` of your own error. It also finds the network errors and
@@ -54,24 +61,24 @@ export function classifyHttpOutage(error: unknown): Failure | undefined {
   let link = error
   for (let depth = 0; depth < maxCauses && typeof link === 'object' && link !== null; depth += 1) {
     const failure =
-      classifyClientError(link) ?? classifyCutAnswer(link) ?? classifyByCode(link) ?? classifyTimeout(link)
+      classifyClientError(link) ??
+      classifyCutAnswer(link) ??
+      classifyByCode(link) ??
+      classifyTimeout(link) ??
+      classifyFetchOfDeno(link)
     if (failure !== undefined) return failure
     link = (link as ClientError).cause
   }
   return undefined
 }
 
-function classifyClientError({
-  status,
-  statusCode,
-  response,
-  $metadata,
-  type,
-  raw,
-}: ClientError): Failure | undefined {
+function classifyClientError(error: ClientError): Failure | undefined {
+  const { status, statusCode, response, $metadata, type, raw } = error
   const statuses = [status, statusCode, response?.status, response?.statusCode, $metadata?.httpStatusCode]
   const found = statuses.find((one): one is number => outageStatuses.has(one))
-  if (found !== undefined) return { category: 'DEPENDENCY', code: `HTTP_${String(found)}` }
+  const failure: Failure = { category: 'DEPENDENCY', code: `HTTP_${String(found ?? 'THROTTLED')}` }
+  if (found === 429 || isProviderThrottling(error as object)) return throttled(failure)
+  if (found !== undefined) return failure
   // Stripe keeps no status if it gets no answer, or one that is not JSON, such as the error page of a gateway.
   const isUnanswered =
     type === 'StripeConnectionError' || (type === 'StripeAPIError' && raw?.exception !== undefined)
@@ -93,6 +100,20 @@ function classifyTimeout({ name, code, config }: ClientError): Failure | undefin
 }
 
 /**
+ * The network errors of Deno have no code, so only their text identifies them. The text `fetch failed` would not do, because
+ * Node also uses it for a wrong URL or a loop of redirects. As on Node, a failed TLS handshake is no outage.
+ */
+function classifyFetchOfDeno({ message }: ClientError): Failure | undefined {
+  if (typeof message !== 'string') return undefined
+  if (message.startsWith('error reading a body from connection'))
+    return { category: 'DEPENDENCY', code: 'HTTP_ANSWER_INCOMPLETE' }
+  const isUnanswered =
+    message.startsWith('error sending request') &&
+    !/: (?:invalid peer certificate|received corrupt message|received fatal alert)/u.test(message)
+  return isUnanswered ? { category: 'DEPENDENCY', code: 'FETCH_FAILED' } : undefined
+}
+
+/**
  * Creates a listener for the errors of handlers and steps. It logs once per contract that an HTTP outage has caused a final
  * failure, because no classifier has recognized that outage.
  */
@@ -107,7 +128,8 @@ export function createHttpOutageHint(
     hinted.add(contractName)
     logger.warn(
       'a handler or step has used up its attempts in what looks like an outage of an HTTP API, so timeoutBudget has not protected it: ' +
-        'set classifier: classifyHttpOutage, from @litebus/core, in the options of its worker, group or consumer',
+        'set classifier: classifyHttpOutage, from @litebus/core, in the options of its worker, group or consumer. ' +
+        'A handler that must not run more often than its maxAttempts then needs timeoutBudget: false',
       { contractName, code, ...(step !== undefined && { step }) },
     )
   }

@@ -17,7 +17,12 @@ export interface TimeoutBudgetOptions {
   readonly categories?: readonly FailureCategory[]
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
-  /** How many more dead letters the budget allows after each success of its handler or step. @defaultValue 1 */
+  /**
+   * How many more dead letters the budget allows after each success of its handler or step. This does not apply to the
+   * throttling that `classifyHttpOutage` recognizes, because a rate limit always lets some calls succeed.
+   *
+   * @defaultValue 1
+   */
   readonly perSuccess?: number
   /** Maximum and initial size of the budget. @defaultValue 10 */
   readonly max?: number
@@ -27,8 +32,8 @@ export interface TimeoutBudgetOptions {
 export interface TimeoutBudget {
   /** Whether a failure of this category needs a token. */
   applies(category: FailureCategory): boolean
-  /** Takes a token, if there is one. */
-  take(): boolean
+  /** Takes a token, if there is one. A throttled call gets only as many as if no message had succeeded. */
+  take(isThrottled?: boolean): boolean
   /** Records a successful message, which adds tokens. */
   succeeded(): void
   /** Milliseconds until there is a token, 0 when there is one now. */
@@ -49,7 +54,22 @@ export function createTimeoutBudget(
 
 type Bucket = TimeoutBudget & { isFull(): boolean }
 
+/**
+ * Successes show that an outage is over, but not that throttling is. So a throttled call needs a second token, from a
+ * bucket that only time refills.
+ */
 function createBucket(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock, 'monotonic'>): Bucket {
+  const ofAll = createTokens(options, clock)
+  const ofThrottled = createTokens(options, clock)
+  return {
+    ...ofAll,
+    take: (isThrottled = false) =>
+      ofAll.untilToken() === 0 && (!isThrottled || ofThrottled.take()) && ofAll.take(),
+    isFull: () => ofAll.isFull() && ofThrottled.isFull(),
+  }
+}
+
+function createTokens(options: Required<TimeoutBudgetOptions>, clock: Pick<Clock, 'monotonic'>): Bucket {
   const categories = new Set(options.categories)
   let tokens = options.max
   let since = clock.monotonic()
@@ -89,7 +109,7 @@ export interface TimeoutBudgets {
    * Whether a message or step is allowed to fail permanently now. If the budget covers this category of failure, such
    * as timeouts, each permanent failure uses one token, and the result is false when none is left.
    */
-  allowsFailure(category: FailureCategory, contract: string, step?: string): boolean
+  allowsFailure(category: FailureCategory, contract: string, step?: string, isThrottled?: boolean): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void
   /** Milliseconds until each budget has a token. Only earlier versions of `@litebus/consumer` call this. */
@@ -111,14 +131,14 @@ export function createTimeoutBudgets(
 ): TimeoutBudgets {
   const byContract = new Map<string, Map<string | symbol, Bucket>>()
   return {
-    allowsFailure(category, contract, step) {
+    allowsFailure(category, contract, step, isThrottled) {
       if (!options.categories.includes(category)) return true
       const kept = new Map([...(byContract.get(contract) ?? [])].filter(([, bucket]) => !bucket.isFull()))
       const key =
         step === undefined ? ofHandler : kept.has(step) || kept.size < maxStepBudgets ? step : ofFurtherSteps
       const bucket = kept.get(key) ?? createBucket(options, clock)
       byContract.set(contract, kept.set(key, bucket))
-      return bucket.take()
+      return bucket.take(isThrottled)
     },
     succeeded: (contract, step) =>
       byContract

@@ -1,0 +1,65 @@
+/* Recognizes the answers with which AWS and GitHub throttle a caller. Both often use a status other than 429. */
+
+/** The names that the AWS SDK itself retries as throttling (`THROTTLING_ERROR_CODES` of Smithy). Most come with the status 400. */
+const awsNames: ReadonlySet<unknown> = new Set([
+  'BandwidthLimitExceeded',
+  'EC2ThrottledException',
+  'LimitExceededException',
+  'PriorRequestNotComplete',
+  'ProvisionedThroughputExceededException',
+  'RequestLimitExceeded',
+  'RequestThrottled',
+  'RequestThrottledException',
+  'SlowDown',
+  'ThrottledException',
+  'Throttling',
+  'ThrottlingException',
+  'TooManyRequestsException',
+  'TransactionInProgressException',
+])
+
+/** A response of any client. */
+interface Answer {
+  readonly status?: unknown
+  readonly statusCode?: unknown
+  /** A `Headers` object, or a record with names in lower case. */
+  readonly headers?: Readonly<Record<string, unknown>> | null
+  /** The parsed body, in axios and Octokit. */
+  readonly data?: { readonly message?: unknown } | null
+  /** The text of the body, in got. */
+  readonly body?: unknown
+}
+
+/** The error of a client, or a `Response` of `fetch`. */
+interface Refusal extends Answer {
+  readonly name?: unknown
+  readonly response?: Answer | null
+  readonly $metadata?: unknown
+  readonly $retryable?: { readonly throttling?: unknown } | null
+}
+
+/** Whether an error or response says that AWS or GitHub has throttled the call. */
+export function isProviderThrottling(error: Refusal): boolean {
+  return isAwsThrottling(error) || isGitHubThrottling(error.response ?? error)
+}
+
+function isAwsThrottling({ name, $metadata, $retryable }: Refusal): boolean {
+  return $metadata !== undefined && (awsNames.has(name) || $retryable?.throttling === true)
+}
+
+/**
+ * GitHub's page "Troubleshooting the REST API" names the marks. At the primary limit, no requests remain. A secondary limit is
+ * named in the message, and may come with `retry-after`. That header is the only mark that a `Response` shows without its body.
+ */
+function isGitHubThrottling({ status, statusCode, headers, data, body }: Answer): boolean {
+  if ((status ?? statusCode) !== 403) return false
+  const header = (name: string): unknown =>
+    (typeof headers?.['get'] === 'function' ? (headers as unknown as Headers).get(name) : headers?.[name]) ??
+    undefined
+  const message = data?.message ?? body
+  return (
+    header('x-ratelimit-remaining') === '0' ||
+    (header('retry-after') !== undefined && header('x-github-request-id') !== undefined) ||
+    (typeof message === 'string' && message.includes('secondary rate limit'))
+  )
+}
