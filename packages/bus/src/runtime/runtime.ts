@@ -37,6 +37,7 @@ import { createUniqueWrite } from '../features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from '../features/versions/versions.ts'
 import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handler.ts'
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
+import { warnOfRepeatedSingleAttempts } from '../plan/single-attempts.ts'
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
 import { createSenders, type Senders } from '../send/methods.ts'
 import { createRoute } from '../send/route.ts'
@@ -114,6 +115,8 @@ export function planStore<TTransaction>(
   const plan: BusPlan<TTransaction> = createPlan(options, [jobRule, sagaRule, sqlRule], share)
   warnOfVersions(plan)
   warnOfUnmetNeeds(plan)
+  // Each partition has a plan with the same handlers, and only that of the home partition is made without a topology.
+  if (share?.topology === undefined) warnOfRepeatedSingleAttempts(plan)
   return plan
 }
 
