@@ -84,7 +84,8 @@ export async function openBroker(
   }
   const mayHideMore =
     showsOnlyHeads(transport, source) && held.all().some(({ letter }) => letter.orderingKey !== undefined)
-  const hasMore = held.size > limit || !reading.isComplete || mayHideMore
+  const isCutOff = held.size > limit || !reading.isComplete
+  const hasMore = isCutOff || mayHideMore
   const letters = held.first(limit)
   /**
    * Generated ids for copies of dead letters that have no id, to recognize them in an inbox or if they are
@@ -148,6 +149,7 @@ export async function openBroker(
   return {
     letters,
     hasMore,
+    isMoreUncertain: mayHideMore && !isCutOff,
     total: expected ?? (hasMore && onlyLooks ? await transport.estimateDepth?.(source) : undefined),
     // Without a scanner, a missing dead letter may only be hidden until its lock expires.
     removedOf: (ids) =>

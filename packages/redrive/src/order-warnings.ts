@@ -33,7 +33,7 @@ export function orderWarnings(
   // The history covers only the causes that were read, so it cannot rule out an earlier redrive.
   if (place.canSearch !== true && open.hasMore && keyed.size > 0) {
     warnings.push(
-      'if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key: if possible, raise the limit to the length of the queue',
+      `if a message failed again in an earlier redrive, it may be unread and be overtaken within its ordering key${open.isMoreUncertain === true ? '' : ': if possible, raise the limit to the length of the queue'}`,
     )
   }
   return warnings

@@ -49,6 +49,8 @@ export interface OpenPlace {
   readonly letters: readonly DeadLetter[]
   /** Whether the place has more dead letters than the limit. */
   readonly hasMore: boolean
+  /** Set with `hasMore` if all visible dead letters were read, and the broker may only hide others behind them. */
+  readonly isMoreUncertain?: boolean
   /** Number of messages that the broker reported for the place, which may be an estimate. */
   readonly total?: number | undefined
   /** The destination of a dead letter; undefined if unknown. */

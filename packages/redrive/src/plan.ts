@@ -40,8 +40,10 @@ export interface RedrivePlan {
   readonly omittedCount?: number
   /** Messages that an operator has cancelled, and that stay since no id or cause selects them; absent if there are none. */
   readonly cancelledCount?: number
-  /** Names of places with more dead letters than were read. The unread ones stay, even if they match the filter. */
+  /** Names of places that have, or may have, more dead letters than were read. The unread ones stay, even if they match the filter. */
   readonly cutOff: readonly string[]
+  /** The places in `cutOff` that only may have more, since they show one dead letter of each ordering key at a time; absent if there are none. */
+  readonly uncertain?: readonly string[]
   /** What an operator should know first. */
   readonly notes: readonly string[]
 }

@@ -35,8 +35,10 @@ export interface RedriveOptions {
 export interface DeadLetterOverview {
   /** The largest group first. */
   readonly groups: readonly DeadLetterGroup[]
-  /** Names of places with more dead letters than were read. */
+  /** Names of places that have, or may have, more dead letters than were read. */
   readonly cutOff: readonly string[]
+  /** The places in `cutOff` that only may have more, since they show one dead letter of each ordering key at a time; absent if there are none. */
+  readonly uncertain?: readonly string[]
   /** For the places in `cutOff`, the number of messages that their broker reports, whatever the filter. */
   readonly totals?: Readonly<Record<string, number>>
   /** Names of places that could not be read; the notes say why. */

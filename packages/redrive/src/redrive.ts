@@ -114,6 +114,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const filter = readRequest(given, logger)
       const groups: DeadLetterGroup[] = []
       const cutOff: string[] = []
+      const uncertain: string[] = []
       const unread: string[] = []
       const notes: string[] = []
       const totals = new Map<string, number>()
@@ -131,6 +132,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
           const letters = presentLetters(open, history).filter((letter) => matchesFilter(letter, filter))
           groups.push(...groupLetters(letters, (groupId) => history.redrivesOfGroup(groupId)))
           if (open.hasMore) cutOff.push(place.name)
+          if (open.isMoreUncertain === true) uncertain.push(place.name)
           if (open.hasMore && open.total !== undefined) totals.set(place.name, open.total)
           if (place.trace !== undefined && open.letters.length > 0)
             notes.push(`${place.name}: ${place.trace}`)
@@ -146,6 +148,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       return {
         groups,
         cutOff,
+        ...(uncertain.length > 0 && { uncertain }),
         unread,
         notes,
         ...(totals.size === 0 ? {} : { totals: Object.fromEntries(totals) }),
@@ -163,7 +166,8 @@ export function createRedrive(options: RedriveOptions): Redrive {
         await within(place, { filter: request, onlyLooks: true }, (open, history) => {
           const letters = presentLetters(open, history).filter((letter) => matchesFilter(letter, filter))
           found.push(...letters.slice(0, limit - found.length))
-          if (open.hasMore && found.length < limit)
+          if (open.isMoreUncertain === true) logger.warn(`${place.name}: ${mayHideOthers}${inAll(open)}`)
+          else if (open.hasMore && found.length < limit)
             logger.warn(
               `only the first ${String(open.letters.length)} letters of ${place.name} were searched${inAll(open)}${request.limit < maxLimit ? ': raise the limit' : ''}`,
             )
@@ -178,6 +182,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
       const cutOff: string[] = []
+      const uncertain: string[] = []
       const notes: string[] = []
       for (const place of meant(request)) {
         for (const change of [place.trace, place.cost])
@@ -210,12 +215,14 @@ export function createRedrive(options: RedriveOptions): Redrive {
             const begun = unfinished.filter(({ letterId }) => !here.has(letterId)).length
             if (begun > 0) notes.push(`${place.name}: ${String(begun)} ${isNotHere}`)
           }
-          if (open.hasMore) {
-            cutOff.push(place.name)
+          if (open.hasMore) cutOff.push(place.name)
+          if (open.isMoreUncertain === true) {
+            uncertain.push(place.name)
+            notes.push(`${place.name}: ${mayHideOthers}${inAll(open)}`)
+          } else if (open.hasMore)
             notes.push(
               `${place.name}: there are more dead letters beyond the first ${String(open.letters.length)}${inAll(open)}`,
             )
-          }
         })
       }
       return {
@@ -229,6 +236,7 @@ export function createRedrive(options: RedriveOptions): Redrive {
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
         cutOff,
+        ...(uncertain.length > 0 && { uncertain }),
         notes,
       }
     },
@@ -296,6 +304,8 @@ function inAll({ total }: OpenPlace): string {
   return total === undefined ? '' : ` (the broker reports ${String(total)})`
 }
 
+const mayHideOthers =
+  'it may have others behind those that were read, since it shows one dead letter of each ordering key at a time'
 const stayCancelled = 'cancelled messages are left out: to revive them, select their ids or their cause'
 
 const nearRetention =

@@ -28,7 +28,11 @@ export async function groups(
     const total = overview.totals?.[place]
     const inAll = total === undefined ? '' : ` (the broker reports ${String(total)})`
     const advice = options.limit === maxLimit ? 'redrive or purge these to see the others' : 'raise --limit'
-    terminal.err(`${plain(place)} has more dead letters than were read${inAll}: ${advice}`)
+    terminal.err(
+      overview.uncertain?.includes(place) === true
+        ? `${plain(place)} shows one dead letter of each ordering key at a time, so it may have others${inAll}`
+        : `${plain(place)} has more dead letters than were read${inAll}: ${advice}`,
+    )
   }
   assertRead(overview)
 }

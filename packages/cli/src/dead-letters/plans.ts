@@ -10,13 +10,15 @@ import type { OpenTool } from './tool.ts'
  * Returns whether a plan covers all selected dead letters. Prints advice for each place that was not read completely.
  */
 export function coversAll(
-  { cutOff, refusedCount, omittedCount = 0, request }: RedrivePlan,
+  { cutOff, uncertain = [], refusedCount, omittedCount = 0, request }: RedrivePlan,
   terminal: Terminal,
 ): boolean {
   const orRaise = request.limit === maxLimit ? '' : ', or raise --limit'
   for (const place of cutOff)
     terminal.err(
-      `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it up to that total`,
+      uncertain.includes(place)
+        ? `${plain(place)} may have others behind those that were read: repeat this command until it finds none; --up-to COUNT repeats it up to that total`
+        : `${plain(place)} has more dead letters than were read: repeat this command${orRaise}; --up-to COUNT repeats it up to that total`,
     )
   if (omittedCount > 0)
     terminal.err(
