@@ -123,7 +123,8 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
   })
 
   it('gives the new outcomes to a parent that is still being retried', async () => {
-    await using service = await start(batch, -1)
+    // The clock of the test bus also runs by itself, so a short backoff could end before the repair.
+    await using service = await start(batch, -1, { worker: { backoff: { initialDelayMs: hour } } })
     expect(await service.job.status()).toEqual({ state: 'waiting' })
     await service.repair(service.children)
     expect(await service.job.status()).toEqual(succeeded('imported'))
