@@ -114,8 +114,21 @@ export async function otherSchemas(settings: Settings): Promise<string | undefin
   const { schema = postgresStorageDefaults.schema } = settings
   const found = await installationsOf(settings).catch(() => [])
   if (found.length === 0 || found.some((one) => one.schema === schema)) return undefined
-  const choices = found.map((one) =>
-    one.service === undefined ? `--schema ${one.schema}` : `--service ${one.service} (schema ${one.schema})`,
-  )
-  return `Schema "${schema}" has no LiteBus tables. This database has: ${choices.join(', ')}`
+  return `Schema "${schema}" has no LiteBus tables. This database has: ${choicesOf(found)}`
+}
+
+/** If no schema was selected, returns the options that select the schemas other than the default one. */
+export async function unselectedSchemas(settings: Settings): Promise<string | undefined> {
+  if (settings.schema !== undefined) return undefined
+  const found = await installationsOf(settings).catch(() => [])
+  const others = found.filter(({ schema }) => schema !== postgresStorageDefaults.schema)
+  return others.length === 0 ? undefined : choicesOf(others)
+}
+
+function choicesOf(installations: readonly Installation[]): string {
+  return installations
+    .map(({ schema, service }) =>
+      service === undefined ? `--schema ${schema}` : `--service ${service} (schema ${schema})`,
+    )
+    .join(', ')
 }

@@ -21,6 +21,11 @@ export function commandLine(name: string, argument: string | undefined, flags: F
   return ['litebus', name, ...rest].join(' ')
 }
 
+/** A command that only prints the plan of a change. Without its `--dry-run`, it makes that change. */
+export function planLine(name: string, argument: string | undefined, flags: Flags, scope: Flags): string {
+  return commandLine(name, argument, { ...flags, reason: 'TEXT', ...scope, 'dry-run': true })
+}
+
 function optionsOf(flags: Flags): string[] {
   return Object.entries(flags).flatMap(([flag, values = false]) => {
     if (typeof values === 'boolean') return values ? `--${flag}` : []

@@ -10,14 +10,17 @@ export function pointsOf({ from, to, cohorts }: ActivityWindow): readonly Activi
   return Array.from({ length: intervals }, (_, index) => {
     const at = from + (index + 1) * stepMs
     const point = { at: new Date(at), succeeded: 0, deadLettered: 0, backlog: 0, oldestAgeMs: 0 }
+    let cancelled = 0
     for (const { count, createdAt, end } of cohorts) {
       if (end !== undefined && end.at <= at) {
-        if (end.at > at - stepMs) point[end.state === 'parked' ? 'deadLettered' : 'succeeded'] += count
+        if (end.at <= at - stepMs) continue
+        if (end.isCancelled === true) cancelled += count
+        else point[end.state === 'parked' ? 'deadLettered' : 'succeeded'] += count
       } else if (createdAt <= at) {
         point.backlog += count
         point.oldestAgeMs = Math.max(point.oldestAgeMs, at - createdAt)
       }
     }
-    return point
+    return cancelled === 0 ? point : { ...point, cancelled }
   })
 }

@@ -11,6 +11,7 @@ import {
 import {
   cancelledByOperator,
   defaultGroup,
+  describeDeadLetter,
   keyOfGroupCopy,
   readSituation,
   reasonOf,
@@ -164,9 +165,10 @@ async function unroutedWarning(
 /** Explains a dead letter whose failed step a redrive would not repeat. */
 function explainFinalFailure(
   steps: readonly StepRecord[],
-  { state, failures, step: current }: MessageSummary,
+  message: MessageSummary,
   reason: WaitReason | undefined,
 ): Pick<MessageDetails, 'reason' | 'rerunFrom'> {
+  const { state, failures, step: current } = message
   if (reason === undefined || state !== 'parked' || failures.at(-1)?.code === cancelledByOperator.code)
     return {}
   const final = steps.findLast(
@@ -175,6 +177,5 @@ function explainFinalFailure(
       (current?.activity !== 'failed' || current.name === step.name),
   )
   if (final === undefined || steps.some(({ hasFailures }) => hasFailures)) return {}
-  const text = `It is a dead letter. A redrive does not repeat its step ${JSON.stringify(final.name)}, since a later step may have compensated the failure. Check the later steps, then rerun it from that step or an earlier one; to keep the later steps, repeat that one alone (--alone).`
-  return { reason: { ...reason, text }, rerunFrom: final.name }
+  return { reason: { ...reason, text: describeDeadLetter(message, final.name) }, rerunFrom: final.name }
 }

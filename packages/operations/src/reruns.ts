@@ -10,7 +10,7 @@ import type {
 import { contractOfScope, describePause, failurePrefix, pauseOf, sagaPrefix } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
 import { noteOnOmitted } from './families/notes.ts'
-import { mayHaveHadEffect, warnOfRenewedFailures } from './families/uncertain-steps.ts'
+import { warnOfRenewedFailures, warnOfRepeatedEffects } from './families/uncertain-steps.ts'
 import { createGuardedAction } from './guarded-action.ts'
 import type { Context, OperationsOptions } from './options.ts'
 import { describeSends, readFollowUps, refusalOfSends, type FollowUps } from './rerun-sends.ts'
@@ -70,8 +70,8 @@ interface Plan {
   readonly batches: readonly (readonly RerunCandidate[])[]
   /** The copies of earlier reruns. */
   readonly copyIds: readonly string[]
-  /** The steps of those messages that have not finished, and may have had an effect. */
-  readonly uncertainSteps: readonly StepOutline[]
+  /** The steps of those messages. */
+  readonly steps: readonly StepOutline[]
   /** The pauses that would hold the copies, in words. */
   readonly pauses: readonly string[]
   /** Whether a newer message of its key would not run after it. */
@@ -203,13 +203,16 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
   const found = await select(context, hasOthers ? request : succeeded, isRepeatable)
   const runnable: RerunCandidate[][] = []
   const copyIds: string[] = []
-  const uncertain = new Map<string, readonly StepOutline[]>()
+  const stepsById = new Map<string, readonly StepOutline[]>()
   for (const batch of found.batches) {
     const candidates = await store.examine(batch)
     const receivers = new Set<string>()
     for (const { id, steps } of await withSteps(context, candidates)) {
       if (steps.some(({ signals }) => signals)) receivers.add(id)
-      if (steps.some(mayHaveHadEffect)) uncertain.set(id, steps.filter(mayHaveHadEffect))
+      stepsById.set(
+        id,
+        steps.filter(({ kind }) => kind === 'step'),
+      )
     }
     runnable.push(
       candidates.filter(({ id, kind, copyId }) => {
@@ -240,7 +243,7 @@ async function planOf(context: Context, request: RerunRequest, countedAt: Date):
     counts,
     unselected: { ...found, expired: 0 },
     copyIds,
-    uncertainSteps: batches.flat().flatMap(({ id }) => uncertain.get(id) ?? []),
+    steps: batches.flat().flatMap(({ id }) => stepsById.get(id) ?? []),
     pauses: pauses.filter((one) => holding.has(one)).map(describePause),
   }
 }
@@ -265,6 +268,7 @@ function consequencesOf(
   followUps: FollowUps,
 ): (string | false)[] {
   const overtaken = sumOf(plans, 'overtaken')
+  const steps = plans.flatMap((plan) => plan.steps)
   const workflows = selected.filter(({ hasSteps }) => hasSteps).length
   return [
     'The handlers run again with rerunId in their context. Their earlier effects are not undone.',
@@ -280,7 +284,8 @@ function consequencesOf(
         : 'As in a retry, a follow-up is sent again only if it is new, is a unique job, or has changed and has no sendKey.'),
     workflows > 0 &&
       `Workflows that repeat all their steps and waits, with ${asNew ? 'a new' : 'the same'} stepId: ${String(workflows)}. ${sends ? 'A withheld child job keeps its former outcome' : 'Their child jobs run again as new messages, and send all their follow-ups again'}.`,
-    ...(asNew ? warnOfRenewedFailures(plans.flatMap(({ uncertainSteps }) => uncertainSteps)) : []),
+    ...warnOfRepeatedEffects(steps, asNew),
+    ...(asNew ? warnOfRenewedFailures(steps) : []),
     !skipOvertaken &&
       overtaken > 0 &&
       `Messages that run after a newer one of their ordering key: ${String(overtaken)}. If their handler overwrites data, pass skipOvertaken (--skip-overtaken).`,

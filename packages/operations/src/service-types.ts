@@ -49,6 +49,10 @@ export interface ExplainedMessage {
   readonly encryptionKey?: string
   /** In `messages`: the last failure of a step that waits for its next attempt. `hideErrorTexts` removes the text. */
   readonly stepFailure?: { readonly code: string; readonly text?: string | undefined } | undefined
+  /** In `messages`, if the selection names a `step` that does work: the `stepId` of that step. */
+  readonly stepId?: string
+  /** Set if no running instance reports the name of the handler. If the handler has the option `name`, `stepId` is then wrong. */
+  readonly assumesHandlerName?: true
 }
 
 /** An ordering key, as the message that holds it. */

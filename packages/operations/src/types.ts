@@ -57,6 +57,8 @@ export interface ActivityPoint {
   readonly succeeded: number
   /** Messages that were dead-lettered in the interval. */
   readonly deadLettered: number
+  /** Messages that were cancelled in the interval; absent if there are none. */
+  readonly cancelled?: number
   /** Unfinished messages at its end. */
   readonly backlog: number
   /** Age of the oldest of them at that time, in milliseconds; 0 without a backlog. */

@@ -2,7 +2,7 @@ import type { HistoryPoint, Listed, PastFailure } from '@litebus/core/adapter'
 import { defaultGroup, historyRetentionMs } from '@litebus/core/internal'
 import type { Row } from './row.ts'
 
-type Counts = Record<Exclude<keyof HistoryPoint, 'at'>, number>
+type Counts = Record<Exclude<keyof HistoryPoint, 'at' | 'cancelled'>, number>
 
 const minuteMs = 60_000
 const noCounts = (): Counts => ({ succeeded: 0, deadLettered: 0, backlog: 0, oldestAgeMs: 0 })
@@ -22,9 +22,9 @@ export class History {
     return counts
   }
 
-  /** Sums the minutes since a time by interval. */
-  points(from: number, stepMs: number, group: string | undefined): HistoryPoint[] {
-    const points = new Map<number, Counts>()
+  /** Sums the minutes since a time by interval. `cancelled` has the stored rows with that outcome. */
+  points(from: number, stepMs: number, group: string | undefined, cancelled: readonly Row[]): HistoryPoint[] {
+    const points = new Map<number, Omit<HistoryPoint, 'at'>>()
     for (const [minute, groups] of this.#minutes) {
       const at = minute - (minute % stepMs)
       let backlog = 0
@@ -39,6 +39,12 @@ export class History {
           oldestAgeMs: Math.max(sum.oldestAgeMs, counts.oldestAgeMs),
         })
       }
+    }
+    for (const { endedAt = 0, message } of cancelled) {
+      if (endedAt < from || (group !== undefined && group !== (message.group ?? defaultGroup))) continue
+      const at = endedAt - (endedAt % stepMs)
+      const sum: Omit<HistoryPoint, 'at'> = points.get(at) ?? noCounts()
+      points.set(at, { ...sum, cancelled: (sum.cancelled ?? 0) + 1 })
     }
     return [...points].sort(([a], [b]) => a - b).map(([at, counts]) => ({ at: new Date(at), ...counts }))
   }

@@ -1,11 +1,11 @@
 import type { Clock } from '@litebus/core'
 import type { Axis, Cohort, MessageSummary, OperationsStore } from '@litebus/core/adapter'
-import { defaultGroup, summaryOf } from '@litebus/core/internal'
+import { cancelledByOperator, defaultGroup, summaryOf } from '@litebus/core/internal'
 import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import type { MemoryInstances } from './instances.ts'
 import { inRange } from './list-range.ts'
-import { withOutcome } from './outcomes.ts'
+import { outcomeOfRow, withOutcome } from './outcomes.ts'
 import { isDue, isHeld, type Row } from './row.ts'
 import type { MemoryTimers } from './timers.ts'
 import { earliest } from './lane.ts'
@@ -70,14 +70,17 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
     activity(axis, windowMs) {
       const to = clock.now()
       const from = to - windowMs
-      const cohorts = rowsOf(axis).flatMap(({ createdAt, endedAt, place, attempts, dueAt }): Cohort[] => {
+      const cohorts = rowsOf(axis).flatMap((row): Cohort[] => {
+        const { createdAt, endedAt, place, attempts, dueAt } = row
         if (endedAt === undefined) return attempts > 0 || dueAt <= to ? [{ count: 1, createdAt }] : []
         const state = place === 'done' ? 'succeeded' : 'parked'
-        return endedAt > from ? [{ count: 1, createdAt, end: { at: endedAt, state } }] : []
+        const mark = outcomeOfRow(row, to) === 'cancelled' && { isCancelled: true }
+        return endedAt > from ? [{ count: 1, createdAt, end: { at: endedAt, state, ...mark } }] : []
       })
       for (const { item } of axes[axis].state.history.letters()) {
         const at = item.at.getTime()
-        if (at > from) cohorts.push({ count: 1, createdAt: at, end: { at, state: 'parked' } })
+        if (at > from && item.failures.at(-1)?.code !== cancelledByOperator.code)
+          cohorts.push({ count: 1, createdAt: at, end: { at, state: 'parked' } })
       }
       return Promise.resolve({ from, to, cohorts })
     },

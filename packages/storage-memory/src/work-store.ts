@@ -28,6 +28,7 @@ import { changedRows, changeRows } from './change-messages.ts'
 import { createMemoryErasure } from './erasure.ts'
 import { createMemoryFamilies } from './families.ts'
 import { inRange } from './list-range.ts'
+import { outcomeOfRow } from './outcomes.ts'
 import { createMemoryReruns } from './reruns.ts'
 import { cleansUp, type Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
@@ -204,8 +205,11 @@ export function createMemoryWork({
       state.history.prune(clock.now())
       return Promise.resolve(false)
     },
-    history: (axis, { from, stepMs, group }) =>
-      Promise.resolve(axes[axis].state.history.points(from.getTime(), stepMs, group)),
+    history(axis, { from, stepMs, group }) {
+      const { history, byId } = axes[axis].state
+      const cancelled = [...byId.values()].filter((row) => outcomeOfRow(row, clock.now()) === 'cancelled')
+      return Promise.resolve(history.points(from.getTime(), stepMs, group, cancelled))
+    },
     throughput(axis) {
       const { groups, history } = axes[axis].state
       return Promise.resolve(

@@ -15,6 +15,7 @@ import { explainedColumns, stateNames } from './message-columns.ts'
 import { selectionOf, tellNearby } from './near-match.ts'
 import { adviceOn } from './remedies.ts'
 import { operationsOptionsOf } from './options.ts'
+import { unknownHandlerName } from './steps.ts'
 import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
 
 type Field = Parameters<ServiceOperations['counts']>[0] | 'step'
@@ -39,10 +40,13 @@ export async function messages(
       { title: 'stored', value: ({ message }) => timeOf(message.createdAt) },
       { title: 'key', value: ({ message }) => message.orderingKey ?? '-' },
       ...explainedColumns,
+      { title: 'stepId', value: ({ stepId = '' }) => stepId, isOptional: true },
     ],
     ifEmpty: page.next === undefined ? noMatchFor(selection) : 'No match so far.',
     hint: await adviceOn(invocation, page.items),
   })
+  if (page.items.some(({ assumesHandlerName }) => assumesHandlerName))
+    invocation.terminal.err(unknownHandlerName)
   const { coverage, next } = page
   if (coverage !== undefined) {
     const extent = next === undefined ? 'to the end' : `as far as ${timeOf(coverage.reached)}`

@@ -1,4 +1,6 @@
+import { cancelledByOperator } from '@litebus/core/internal'
 import type { Finding } from '@litebus/operations'
+import { otherSchemas, unselectedSchemas } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { withoutKnownTransport } from '../transport-location.ts'
@@ -6,10 +8,16 @@ import { alarmCommands, findSenders } from './alarms.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { commandsFor } from './remedies.ts'
 
+const recentHours = 24
+
 /** Prints the findings with their remedies, and returns whether there are none. */
 export async function doctor(invocation: Invocation): Promise<boolean> {
-  const { operations, terminal, json } = invocation
+  const { operations, terminal, json, settings } = invocation
   const findings = await operations.doctor()
+  const isFromUrl = settings.exported === undefined
+  // A migration would create a second, empty schema, in which every later check passes.
+  const elsewhere =
+    isFromUrl && findings.some(({ check }) => check === 'schema') ? await otherSchemas(settings) : undefined
   // The findings may be that the messages cannot be read.
   const commands = await commandsOf(findings, invocation).catch(() => undefined)
   const senders = findings.some(({ alarm }) => alarm?.receiver !== undefined)
@@ -18,7 +26,10 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const advised = await Promise.all(
     findings.map(async (finding) => ({
       ...finding,
-      remedy: invocation.inScope(await withoutKnownTransport(finding.remedy, invocation.settings)),
+      remedy:
+        finding.check === 'schema' && elsewhere !== undefined
+          ? elsewhere
+          : invocation.inScope(await withoutKnownTransport(finding.remedy, settings)),
       commands: finding.alarm
         ? alarmCommands(finding.alarm, invocation.scope, senders)
         : commands?.get(finding),
@@ -30,9 +41,20 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
       .join('\n  '),
   )
   const enqueueCallers = await callersOfEnqueue(invocation)
+  const recentDeadLetters = await countRecentDeadLetters(invocation)
   terminal.out(
-    json ? toJson({ findings: advised, enqueueCallers }) : paragraphs.join('\n\n') || 'No problems found.',
+    json
+      ? toJson({ findings: advised, enqueueCallers, recentDeadLetters })
+      : paragraphs.join('\n\n') || 'No problems found.',
   )
+  if (!json && recentDeadLetters !== undefined)
+    terminal.err(
+      `Dead letters from the last ${String(recentHours)} hours: ${String(recentDeadLetters)}. For their causes: ${commandLine('dead-letters groups', undefined, { from: `${String(recentHours)}h`, ...invocation.scope })}`,
+    )
+  const unchecked =
+    !json && isFromUrl && elsewhere === undefined ? await unselectedSchemas(settings) : undefined
+  if (unchecked !== undefined)
+    terminal.err(plain(`Only the default schema was checked. This database also has: ${unchecked}`))
   if (!json && enqueueCallers.length > 0)
     terminal.err(
       plain(`Besides the owner and superusers, these roles can call enqueue: ${enqueueCallers.join(', ')}.`),
@@ -40,6 +62,19 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   if (!json && findings.length === 0 && (await operations.overview()).instances === 0)
     terminal.err('No instance is running, so the pooler, retention and queues were not checked.')
   return findings.length === 0
+}
+
+/**
+ * Undefined if there are none, or if they cannot be read. They are not a finding, since scripts rely on the exit code 0 of a
+ * service that works and has dead letters.
+ */
+async function countRecentDeadLetters({ operations }: Service): Promise<number | undefined> {
+  const from = new Date(Date.now() - recentHours * 3_600_000)
+  const overview = await operations.deadLetters
+    .groups({ places: ['inbox', 'outbox'], from })
+    .catch(() => undefined)
+  const failed = overview?.groups.filter(({ failure }) => failure.code !== cancelledByOperator.code) ?? []
+  return failed.length === 0 ? undefined : failed.reduce((sum, { count }) => sum + count, 0)
 }
 
 /** A grant is no problem, so it is not a finding. The findings name a store that cannot be read. */

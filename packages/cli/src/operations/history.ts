@@ -21,7 +21,8 @@ export async function history(
     throw new UsageError(`expected --last from 1m to 30d, such as 12h, found ${last}`)
   const points = await operations.history({ axis: axisOf(options), windowMs, group: groupOf(options) })
   const items = points.filter(
-    ({ succeeded, deadLettered, backlog }) => json || succeeded + deadLettered + backlog > 0,
+    ({ succeeded, deadLettered, cancelled = 0, backlog }) =>
+      json || succeeded + deadLettered + cancelled + backlog > 0,
   )
   const [first = 0, second = first + 60_000] = points.map(({ at }) => at.getTime())
   printPage(
@@ -32,6 +33,9 @@ export async function history(
         { title: 'from', value: ({ at }) => timeOf(at) },
         { title: 'succeeded', value: ({ succeeded }) => succeeded },
         { title: 'dead-lettered', value: ({ deadLettered }) => deadLettered, isAlarm: true },
+        ...(items.some(({ cancelled }) => cancelled !== undefined)
+          ? [{ title: 'cancelled', value: ({ cancelled = 0 }: (typeof items)[number]) => cancelled }]
+          : []),
         { title: 'backlog', value: ({ backlog }) => backlog },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
       ],

@@ -1,5 +1,5 @@
 import type { Page, PageRequest, ScheduleOverview } from '@litebus/operations'
-import { commandLine } from '../command-line.ts'
+import { commandLine, planLine } from '../command-line.ts'
 import { periodOf } from '../times.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
@@ -15,9 +15,9 @@ export async function timers(invocation: Invocation<SelectionOptions & PageReque
   const key = keyOf(invocation.argument, options)
   const page = await fullPage(options, (range) => operations.timers({ ...criteria, ...range, key }))
   const [first] = page.items
-  const flags = { contract: first?.contractName, tenant: first?.tenantId ?? '', reason: 'TEXT', ...scope }
-  const cancel = commandLine('cancel-timer', first?.key, flags)
-  const move = commandLine('move-timer', first?.key, { to: '1h', ...flags })
+  const flags = { contract: first?.contractName, tenant: first?.tenantId ?? '' }
+  const cancel = planLine('cancel-timer', first?.key, flags, scope)
+  const move = planLine('move-timer', first?.key, { to: '1h', ...flags }, scope)
   printPage(invocation, page, {
     columns: [
       { title: 'due', value: ({ dueAt }) => timeOf(dueAt) },
@@ -43,7 +43,7 @@ export async function schedules(invocation: Invocation): Promise<void> {
   const page = await ((options.limit ?? options.after) === undefined
     ? allSchedules(invocation)
     : operations.scheduleStates(options))
-  const run = commandLine('run-schedule', page.items[0]?.name, { reason: 'TEXT', ...scope })
+  const run = planLine('run-schedule', page.items[0]?.name, {}, scope)
   const advice = await adviceOn(
     invocation,
     page.items.flatMap(({ last }) => last ?? []),

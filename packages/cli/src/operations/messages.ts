@@ -1,13 +1,13 @@
 import { createStepQueries } from '@litebus/operations'
 import { definedOptions } from '@litebus/core/adapter'
 import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfAction, repairOf } from '@litebus/core/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
-import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
+import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
 import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { commandsFor } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
@@ -48,13 +48,8 @@ export async function blockedKeys(invocation: Invocation<SelectionOptions & Page
   const { operations, options, terminal } = invocation
   const criteria = criteriaOf(options, terminal)
   const page = await fullPage(options, (range) => operations.blockedKeys({ ...criteria, ...range }))
-  const { orderingKey: key, tenantId: tenant } = page.items[0]?.blockedBy ?? {}
-  const redrive = commandLine('dead-letters redrive', undefined, {
-    key,
-    tenant,
-    reason: 'TEXT',
-    ...invocation.scope,
-  })
+  const [first] = page.items
+  const advice = first === undefined || invocation.json ? '' : await adviceOnKey(invocation, first.blockedBy)
   printPage(invocation, page, {
     columns: [
       { title: 'key', value: ({ blockedBy }) => blockedBy.orderingKey ?? '' },
@@ -67,8 +62,19 @@ export async function blockedKeys(invocation: Invocation<SelectionOptions & Page
       { title: 'error', value: ({ blockedBy }) => lastErrorOf(blockedBy) },
     ],
     ifEmpty: Object.keys(criteria).length === 0 ? 'No ordering key is blocked.' : 'No blocked key matches.',
-    hint: `After fixing the cause: ${redrive}\nKeys that wait for any reason: litebus held-keys`,
+    hint: `${advice}\nKeys that wait for any reason: litebus held-keys`,
   })
+}
+
+/** A redrive by key keeps the order of its dead letters. It is suggested only if the first of them needs no decision. */
+async function adviceOnKey(
+  { operations, scope }: Service,
+  { axis, id, orderingKey: key, tenantId: tenant }: MessageSummary,
+): Promise<string> {
+  const letter = await operations.message(axis, id)
+  return letter !== undefined && repairOf(letter.message, letter.rerunFrom) === 'redrive'
+    ? `After fixing the cause: ${commandLine('dead-letters redrive', undefined, { key, tenant, reason: 'TEXT', ...scope })}`
+    : `For the cause and the remedy: ${commandLine('show', id, scope)}`
 }
 
 /** Prints a message. A sender's id selects its row in each handler group; the row with that id comes first. */

@@ -1,78 +1,73 @@
+/*
+ * Chooses the commands that the CLI suggests for a message. An operator may paste any of them without reading, so each does one of these:
+ *
+ * - It only reads.
+ * - It continues work that is still wanted, under the same ids: the redrive of a failure, or the end of a backoff.
+ * - It has `--dry-run`, and so prints the plan of a change that needs a decision.
+ * - It has a placeholder such as `STEP`, and changes nothing until the operator has replaced that.
+ */
 import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
-import { contractOfScope, stepWaitOf } from '@litebus/core/internal'
-import { commandLine, type Flags } from '../command-line.ts'
+import { repairOf, stepWaitOf } from '@litebus/core/internal'
+import { commandLine, planLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
 import { kindOf } from './message-columns.ts'
 
+type Subject = ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>
+
 /** The commands that apply to a message, as alternatives. */
-export async function commandsFor(
-  { storage, scope }: Service,
-  { message, reason, rerunFrom, steps = [] }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>,
-): Promise<readonly string[]> {
+export async function commandsFor(service: Service, item: Subject): Promise<readonly string[]> {
+  const { message, reason } = item
   if (reason === undefined) return []
+  const { scope } = service
   const { id, axis, group, contractName, orderingKey, step } = reason.waitsFor ?? message
   const outbox = axis === 'outbox'
   const command = (name: string, argument?: string, flags?: Flags): string =>
     commandLine(name, argument, { ...flags, ...scope })
-  const change = (name: string, argument?: string, flags?: Flags): string =>
-    command(name, argument, { outbox, ...flags, reason: 'TEXT' })
-  const isFinal = step?.activity === 'failedFinally'
-  const fromStep = isFinal ? step.name : rerunFrom
-  // A `receive` keeps a signal that does not fit, so each further attempt fails again.
-  const hasUnfitSignal =
-    id === message.id &&
-    message.failures.at(-1)?.code === 'PAYLOAD_INVALID' &&
-    steps.some(({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished')
-  const newSignal = hasUnfitSignal
-    ? [command('rerun', id, { 'from-step': step?.name, 'new-signals': true, reason: 'TEXT' })]
-    : []
-  const repairs = [
-    ...newSignal,
-    ...(fromStep === undefined ? [] : [command('rerun', id, { 'from-step': fromStep, reason: 'TEXT' })]),
-    ...(isFinal ? [] : [command('dead-letters redrive', undefined, { message: id, reason: 'TEXT' })]),
-  ]
+  const plan = (name: string, argument?: string, flags?: Flags): string =>
+    planLine(name, argument, { outbox, ...flags }, scope)
   if (reason.hold === 'backlog') return [command('groups'), command('workers')]
   if (reason.hold === 'openSender') return [command('workers')]
-  if (reason.hold === 'noSteps') return [command('workers'), change('cancel', id)]
-  if (reason.hold === 'changedWorkflow')
-    return [command('workers'), command('rerun', id, { 'from-step': 'STEP', reason: 'TEXT' })]
+  if (reason.hold === 'noSteps') return [command('workers'), plan('cancel', id)]
+  if (reason.hold === 'changedWorkflow') return [command('workers'), rerunFromChosenStep(id, scope)]
   switch (kindOf(reason)) {
     case 'deadLettered':
-    case 'blocked':
+    case 'blocked': {
+      // Only its details tell whether a blocking dead letter was cancelled or compensated.
+      const letter = reason.waitsFor === undefined ? item : await service.operations.message(axis, id)
+      const isBlocking = orderingKey !== undefined && letter?.reason?.detail !== 'setAside'
       return [
-        ...repairs,
-        change(orderingKey === undefined ? 'purge' : 'skip', id),
+        ...(letter === undefined ? [] : repairsOf(letter, scope)),
+        plan(isBlocking ? 'skip' : 'purge', id),
         command('payload', id, { outbox }),
       ]
+    }
     case 'setAside':
-      return [...repairs, change('purge', id)]
+      return [...repairsOf(item, scope), plan('purge', id)]
     case 'behind':
       return [command('show', id)]
     case 'paused':
-      return ((await storage.control?.pauses()) ?? [])
-        .filter(
-          (pause) =>
-            (pause.group ?? group) === group || contractOfScope(pause.group) === message.contractName,
-        )
-        .map((pause) => command('resume', pause.group))
+      // A resume has no plan. `doctor` says what it would start, and how to end each pause.
+      return [command('doctor')]
     case 'noWorker':
-      return [command('workers'), change('cancel', undefined, { group })]
+      return [command('workers'), plan('cancel', undefined, { group })]
     case 'noHandler':
-      if (group === sqlRequests.group) return [change('cancel', id)]
-      if (reason.handlesOtherVersion === true)
-        return [command('versions', contractName), change('cancel', id)]
-      return [change('unsubscribe', contractName, { group }), change('cancel', id)]
+      if (group === sqlRequests.group) return [plan('cancel', id)]
+      if (reason.handlesOtherVersion === true) return [command('versions', contractName), plan('cancel', id)]
+      return [plan('unsubscribe', contractName, { group }), plan('cancel', id)]
     case 'retry':
-    case 'delayed':
+    case 'delayed': {
+      const isBackoff = reason.code === 'retry' || step?.activity === 'retry'
+      const runNow = isBackoff ? command('run-now', id, { outbox, reason: 'TEXT' }) : plan('run-now', id)
       return [
-        ...newSignal,
-        ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [change('run-now', id)] : []),
-        change('cancel', id),
+        ...newSignalFor(item, scope),
+        ...(stepWaitOf(message) === undefined || step?.activity === 'retry' ? [runNow] : []),
+        plan('cancel', id),
       ]
+    }
     case 'running':
-      return [change('cancel', id)]
+      return [plan('cancel', id)]
     case 'limited':
     case 'tenantLimited':
       return [
@@ -86,8 +81,8 @@ export async function commandsFor(
       return [
         command('encryption-keys'),
         command('messages', undefined, { outbox, ...key }),
-        change('cancel', undefined, key),
-        command('erase', undefined, { ...key, 'cancel-unfinished': true, reason: 'TEXT' }),
+        plan('cancel', undefined, key),
+        planLine('erase', undefined, { ...key, 'cancel-unfinished': true }, scope),
       ]
     }
     case 'noBroker':
@@ -98,6 +93,35 @@ export async function commandsFor(
   }
 }
 
+/** The commands that make a dead letter run again. */
+function repairsOf(letter: Subject, scope: Flags): string[] {
+  const { message, reason, rerunFrom } = letter
+  const repair = repairOf(message, rerunFrom)
+  if (repair === 'none') return []
+  if (repair === 'chooseStep') return [...newSignalFor(letter, scope), rerunFromChosenStep(message.id, scope)]
+  return [
+    ...newSignalFor(letter, scope),
+    // Its key or its saga has gone on without a dead letter that is set aside.
+    reason?.detail === 'setAside'
+      ? planLine('dead-letters redrive', undefined, { message: message.id }, scope)
+      : commandLine('dead-letters redrive', undefined, { message: message.id, reason: 'TEXT', ...scope }),
+  ]
+}
+
+function rerunFromChosenStep(id: string, scope: Flags): string {
+  return commandLine('rerun', id, { 'from-step': 'STEP', reason: 'TEXT', ...scope })
+}
+
+/** A `receive` keeps a signal that does not fit, so each further attempt fails again. */
+function newSignalFor({ message: { id, failures, step }, steps = [] }: Subject, scope: Flags): string[] {
+  const hasUnfitSignal =
+    failures.at(-1)?.code === 'PAYLOAD_INVALID' &&
+    steps.some(({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished')
+  return hasUnfitSignal
+    ? [planLine('rerun', id, { 'from-step': step?.name, 'new-signals': true }, scope)]
+    : []
+}
+
 /** Explains each kind of reason in a list by one message, a stalled one if possible, with its remedy and commands. */
 export async function adviceOn(service: Service, items: readonly ExplainedMessage[]): Promise<string> {
   const lines: string[] = []
@@ -105,7 +129,8 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
   const heads = items.filter(({ reason }) => !listed.has(reason?.waitsFor?.id ?? ''))
   for (const alike of Map.groupBy(
     heads,
-    ({ reason }) => reason && (reason.hold ?? kindOf(reason)),
+    ({ message, reason }) =>
+      reason && `${reason.hold ?? kindOf(reason)} ${message.state === 'parked' ? repairOf(message) : ''}`,
   ).values()) {
     let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
     // Only its steps tell whether a redrive would help.

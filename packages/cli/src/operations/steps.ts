@@ -13,6 +13,10 @@ const columns: readonly Column<StepSummary>[] = [
   { title: 'stepId', value: ({ stepId = '' }) => stepId, isOptional: true },
 ]
 
+/** The warning that goes with stepIds which may be wrong. */
+export const unknownHandlerName =
+  'Warning: no running instance reports the name of this handler. If the handler has the option name, these stepIds are wrong: start the service, and repeat this command.'
+
 /** The lines of `show` for the steps of a workflow. A table would cut errors and values off. */
 export function stepLines(
   { steps, assumesHandlerName }: { readonly [Name in 'steps' | 'assumesHandlerName']: MessageDetails[Name] },
@@ -21,11 +25,7 @@ export function stepLines(
 ): string[] {
   if (steps === undefined) return []
   const details = [
-    ...(assumesHandlerName
-      ? [
-          'Warning: no running instance reports the name of this handler. If the handler has the option name, these stepIds are wrong: start the service, and repeat this command.',
-        ]
-      : []),
+    ...(assumesHandlerName ? [unknownHandlerName] : []),
     ...steps.flatMap(({ name, error, children = [] }) => [
       ...(error ? [`error of ${name}: ${error}`] : []),
       ...children

@@ -1,6 +1,6 @@
 import { receiverTopic } from '@litebus/core/adapter'
 import { followMessage, type ExplainedMessage, type TrailStep } from '@litebus/operations'
-import { commandLine } from '../command-line.ts'
+import { planLine } from '../command-line.ts'
 import { json as toJson, plain, ageOf } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
@@ -130,5 +130,5 @@ async function replayAdvice(
       ? 'For other databases, add --with-config FILE. Start the subscriber, with movedFrom if the stream was misspelt'
       : `Start ${plain(receiver)}`
   return `\n${id}: No searched service has received it. ${check}; if it is still missing:
-  ${commandLine('replay', undefined, { message: id, reason: 'TEXT', ...scope })}`
+  ${planLine('replay', undefined, { message: id }, scope)}`
 }

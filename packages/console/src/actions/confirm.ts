@@ -12,6 +12,7 @@ import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
 import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
+import { stepChoicePage, unchosenStep } from './step-choice.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
 
 type Name = Exclude<ActionName, 'correct'>
@@ -24,6 +25,7 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const { label, noun, effect, appliesTo, isDestructive } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
+  if (ofStep?.fromStep === unchosenStep) return stepChoicePage(visit)
   const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
     request.action !== 'rerun'
       ? work.preview(request)

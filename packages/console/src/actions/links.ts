@@ -1,5 +1,5 @@
-import { stepWaitOf } from '@litebus/core/internal'
-import type { ExplainedMessage, MessageDetails, MessageSelection } from '@litebus/operations'
+import { repairOf, stepWaitOf } from '@litebus/core/internal'
+import type { ExplainedMessage, MessageDetails, MessageSelection, MessageSummary } from '@litebus/operations'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -8,6 +8,7 @@ import type { Visit } from '../visit.ts'
 import { actionNames, catalog, permissionsFor, type ActionName } from './catalog.ts'
 import { selectionUrl } from './selection.ts'
 import { signalPermissions } from './signal.ts'
+import { unchosenStep } from './step-choice.ts'
 import { stepRerunUrl } from './step-rerun.ts'
 
 /** The plan of a rerun starts with all follow-ups withheld. */
@@ -30,23 +31,40 @@ export function messageActions(
   visit: Visit,
   { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
 ): Content[] {
-  const { axis, id, state, orderingKey, step } = message
+  const { axis, id, state, orderingKey } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
   if (state === 'succeeded')
-    return axis === 'inbox' && message.bytes !== undefined && message.rerunId === undefined
+    return axis === 'inbox' &&
+      message.bytes !== undefined &&
+      message.rerunId === undefined &&
+      message.outcome !== 'cancelled'
       ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
       : []
-  const isFinal = step?.activity === 'failedFinally'
-  const failed = isFinal ? step.name : rerunFrom
-  const fromStep = failed && stepRerunUrl(visit, message, failed)
+  const repair = repairOf(message, rerunFrom)
+  const fromStep = repair === 'chooseStep' && stepRerunUrl(visit, message, unchosenStep)
   if (state === 'parked')
     return [
-      fromStep && button(fromStep, 'Rerun from the failed step…'),
-      !isFinal && redriveLink(visit, message),
+      fromStep && button(fromStep, 'Rerun from a step…'),
+      repair === 'redrive' && redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]
   return [canRunEarlier(visit, message) && on('runNow'), on('cancel')]
+}
+
+/**
+ * Reads how the dead letters among some messages have ended, and returns a function that adds that `outcome`. A store leaves it
+ * out of a message that blocks others, but {@link messageActions} needs it to recognize a cancelled workflow.
+ */
+export async function readOutcomes(
+  { work, read }: Visit,
+  messages: readonly MessageSummary[],
+): Promise<(message: MessageSummary) => MessageSummary> {
+  const ids = messages.filter(({ axis, state }) => axis === 'inbox' && state === 'parked').map(({ id }) => id)
+  const page = work && ids.length > 0 ? await read(work.messages({ ids, limit: ids.length })) : undefined
+  return (message) =>
+    page?.items.find(({ message: { axis, id } }) => axis === message.axis && id === message.id)?.message ??
+    message
 }
 
 function canRunEarlier({ now }: Visit, message: ExplainedMessage['message']): boolean {
@@ -104,19 +122,21 @@ function listActions(
     .filter((name) => isOffered(visit, name))
     .filter((name) => name !== 'rerun' || (selection.axis === 'inbox' && selection.outcome !== 'cancelled'))
     .filter((name) => name !== 'runNow' || messages.some(canEndWait))
-  const step = messages.find((one) => one.step !== undefined && one.state !== 'leased')?.step
+  const hasSteps = messages.some(
+    (one) => one.step !== undefined && one.state !== 'leased' && repairOf(one) !== 'none',
+  )
   const canTakeSignal = messages.some(
     (one) => one.step && (one.step.activity === 'signal' || one.state === 'parked'),
   )
   const actions: (ListAction | false)[] = [
     canTakeSignal && maySignal(visit) && { page: 'signals', label: 'Signal' },
-    step !== undefined &&
+    hasSteps &&
       isOffered(visit, 'rerun') &&
       !names.includes('rerun') && {
         page: 'rerun',
         label: 'Rerun from a step',
         labelForAll: 'Rerun all from a step',
-        query: { ...sendNothing, 'from-step': step.name },
+        query: { ...sendNothing, 'from-step': unchosenStep },
       },
     ...names.map((page) => ({
       ...catalog[page],
@@ -157,7 +177,10 @@ export function rowActions(
 ): Content {
   const { axis, state } = selection
   const actions = listActions(visit, selection, items)
-  if (visit.access.permissions.includes('act') && items.some(({ message }) => message.state === 'parked'))
+  if (
+    visit.access.permissions.includes('act') &&
+    items.some(({ message }) => message.state === 'parked' && repairOf(message) === 'redrive')
+  )
     actions.unshift({ page: 'redrive', label: 'Redrive' })
   if (actions.length === 0) return undefined
   // With the state of the list, a plan leaves out the rows that have moved on since.

@@ -1,5 +1,5 @@
 import type { HeldKey, MessageSummary, Page } from '@litebus/operations'
-import { messageActions } from '../actions/links.ts'
+import { messageActions, readOutcomes } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
@@ -20,10 +20,20 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
     work &&
       partOf(
         'The held keys',
-        read(work.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })),
+        read(work.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then(async (page) => {
+          const complete = await readOutcomes(
+            visit,
+            page.items.map(({ message }) => message),
+          )
+          return { ...page, items: page.items.map((key) => ({ ...key, message: complete(key.message) })) }
+        }),
         (page) => heldCard(page, visit),
       ),
   ])
+  const withOutcome = await readOutcomes(
+    visit,
+    items.map(({ blockedBy }) => blockedBy),
+  )
   return {
     heading: 'Blocked keys',
     refreshMs,
@@ -42,7 +52,7 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
             'Dead letters': ({ blockedBy, deadLetters }) =>
               countLink(visit, blockedBy, deadLetters, 'parked'),
             Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
-            Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: blockedBy })),
+            Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: withOutcome(blockedBy) })),
           },
           { oneLine: 'Failure' },
         ),

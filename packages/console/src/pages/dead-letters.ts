@@ -28,7 +28,7 @@ export async function deadLettersPage(visit: Visit): Promise<View> {
   return {
     heading: 'Dead letters',
     refreshMs: 3 * refreshMs,
-    tools: groups.length > 1 && actionLink(visit, urlOf('redrive'), 'Redrive all…'),
+    tools: groups.length > 1 && failed > 0 && actionLink(visit, urlOf('redrive'), 'Redrive all…'),
     content: [
       cutOffNotice(causes),
       card(
@@ -131,7 +131,10 @@ export function causeTable(
       Newest: ({ newest }) => relativeTime(newest, visit),
       // In a plan, this would read as the redrives of the selected messages.
       ...(withActions && { Redrives: ({ redrives }: DeadLetterGroup) => redrives }),
-      Action: (group) => withActions && actionLink(visit, to('redrive', group), 'Redrive…'),
+      Action: (group) =>
+        withActions &&
+        withoutCancelled([group]).length > 0 &&
+        actionLink(visit, to('redrive', group), 'Redrive…'),
     }),
     groups.length > pageSize && detail(`And ${counted(groups.length - pageSize, 'more cause')}.`),
   ]

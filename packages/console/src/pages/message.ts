@@ -1,7 +1,7 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
 import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
-import { keptSignalLink, messageActions, offer, resultNotice } from '../actions/links.ts'
+import { keptSignalLink, messageActions, offer, readOutcomes, resultNotice } from '../actions/links.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
 import {
@@ -66,13 +66,13 @@ export async function messagePage(visit: Visit): Promise<View> {
       details.warning && notice('warning', details.warning),
       reason &&
         notice(
-          reason.remedy === undefined ? tones[reason.code] : 'bad',
+          reason.remedy !== undefined ? 'bad' : message.outcome === 'cancelled' ? 'info' : tones[reason.code],
           tag('strong', reworded(reason.text)),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
-          reason.waitsFor && blocker(reason.waitsFor, visit),
+          reason.waitsFor && (await blocker(reason.waitsFor, visit)),
         ),
       await stepsSection(details, visit),
       await jobSection(details, visit),
@@ -88,10 +88,11 @@ export async function messagePage(visit: Visit): Promise<View> {
   }
 }
 
-function blocker(message: MessageSummary, visit: Visit): Content {
+async function blocker(message: MessageSummary, visit: Visit): Promise<Content> {
+  const withOutcome = await readOutcomes(visit, [message])
   return [
     facts({ 'Waits for': messageLink(message), 'Last failure': lastFailure(message) }),
-    buttons(...messageActions(visit, { message })),
+    buttons(...messageActions(visit, { message: withOutcome(message) })),
   ]
 }
 
@@ -166,9 +167,11 @@ function timeline(
     events.push({ at: dueAt, tone: 'info', title: 'Due' })
   if (endedAt !== undefined) {
     events.push(
-      state === 'parked'
-        ? { at: endedAt, tone: 'bad', title: 'Dead-lettered' }
-        : { at: endedAt, tone: 'good', title: job?.isCancelled === true ? 'Cancelled' : 'Succeeded' },
+      message.outcome === 'cancelled' || job?.isCancelled === true
+        ? { at: endedAt, tone: 'info', title: 'Cancelled' }
+        : state === 'parked'
+          ? { at: endedAt, tone: 'bad', title: 'Dead-lettered' }
+          : { at: endedAt, tone: 'good', title: 'Succeeded' },
     )
   }
   return tag(

@@ -1,7 +1,7 @@
 import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
 import type { Service } from '../services.ts'
-import { activityCharts, chosenWindow, hasActivity } from '../ui/activity.ts'
+import { activityCharts, chosenWindow, countCancelled, hasActivity } from '../ui/activity.ts'
 import {
   badge,
   card,
@@ -44,7 +44,13 @@ export async function overviewPage(visit: Visit): Promise<View> {
   const store = (heading: string, axis: 'inbox' | 'outbox', activity: typeof inbox): Content =>
     card(
       heading,
-      overview.status === 'fulfilled' && storeCounts(visit, axis, overview.value),
+      overview.status === 'fulfilled' &&
+        storeCounts(
+          visit,
+          axis,
+          overview.value,
+          activity.status === 'fulfilled' && cancelledStat(visit, axis, activity.value, windowMs),
+        ),
       activity.status === 'fulfilled'
         ? activityCharts(activity.value, windowMs)
         : unavailable('The activity', activity.reason),
@@ -107,8 +113,27 @@ function firstStalls(stalls: readonly Stall[], visit: Visit): Content {
   ]
 }
 
+/** A job that has ended for good is in none of the present counts, so cancellations are counted for the period. */
+function cancelledStat(
+  { work }: Service,
+  axis: 'inbox' | 'outbox',
+  points: readonly ActivityPoint[],
+  windowMs: number,
+): Content {
+  const [label, count] = [`Cancelled in ${formatDuration(windowMs)}`, countCancelled(points)]
+  if (count === 0) return undefined
+  return work === undefined
+    ? stat(label, count)
+    : linkedStat(label, count, selectionUrl('messages', { axis, outcome: 'cancelled' }))
+}
+
 /** The counts of a store, each leading to its list. */
-export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overview: Overview): Content {
+export function storeCounts(
+  { work }: Service,
+  axis: 'inbox' | 'outbox',
+  overview: Overview,
+  ofPeriod?: Content,
+): Content {
   const {
     awaiting,
     leased,
@@ -136,8 +161,13 @@ export function storeCounts({ work }: Service, axis: 'inbox' | 'outbox', overvie
       ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
+    ofPeriod,
     cancelled > 0 &&
-      linkedStat('Cancelled', cancelled, urlOf('messages', { axis, state: 'parked', why: 'cancelled' })),
+      linkedStat(
+        'Cancelled and kept',
+        cancelled,
+        urlOf('messages', { axis, state: 'parked', why: 'cancelled' }),
+      ),
     stat('Blocked keys', keysBlocked, urlOf('blocked-keys')),
   )
 }

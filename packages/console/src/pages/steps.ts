@@ -1,10 +1,10 @@
 import type { MessageDetails, MessageSummary, StepSummary } from '@litebus/operations'
 import { signalPermissions } from '../actions/signal.ts'
 import { stepRerunUrl } from '../actions/step-rerun.ts'
-import { buttons, card, detail, link, notice, unavailable, urlOf, type Tone } from '../ui/components.ts'
+import { buttons, card, detail, link, unavailable, urlOf, type Tone } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatElapsed, formatTime } from '../ui/format.ts'
-import { stateBadge } from '../ui/messages.ts'
+import { stateBadge, unknownHandlerName } from '../ui/messages.ts'
 import { formatPayload } from '../ui/payload.ts'
 import { scaleOf, trackOf, type Bar, type Period } from '../ui/time-axis.ts'
 import { reworded } from '../ui/wording.ts'
@@ -68,11 +68,7 @@ export async function stepsSection(
   return card(
     'Steps',
     stored.status === 'rejected' && unavailable('The values', stored.reason),
-    assumesHandlerName &&
-      notice(
-        'warning',
-        'No running instance reports the name of this handler. If the handler has the option “name”, the stepIds below are wrong: start the service, and reload this page.',
-      ),
+    assumesHandlerName && unknownHandlerName(),
     tag(
       hasValues ? 'ol.steps.with-values' : 'ol.steps',
       tag(

@@ -19,7 +19,14 @@ export function chosenWindow(
 }
 
 export function hasActivity(points: readonly ActivityPoint[]): boolean {
-  return points.some(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog > 0)
+  return (
+    points.some(({ succeeded, deadLettered, backlog }) => succeeded + deadLettered + backlog > 0) ||
+    countCancelled(points) > 0
+  )
+}
+
+export function countCancelled(points: readonly ActivityPoint[]): number {
+  return points.reduce((sum, { cancelled = 0 }) => sum + cancelled, 0)
 }
 
 export function activityCharts(points: readonly ActivityPoint[], windowMs: number): Content {
@@ -41,6 +48,15 @@ export function activityCharts(points: readonly ActivityPoint[], windowMs: numbe
           tone: 'bad',
           values: points.map(({ deadLettered }) => perMinute(deadLettered)),
         },
+        ...(countCancelled(points) === 0
+          ? []
+          : [
+              {
+                name: 'cancelled',
+                tone: 'info' as const,
+                values: points.map(({ cancelled = 0 }) => perMinute(cancelled)),
+              },
+            ]),
       ]),
       chart('Backlog', times, [
         { name: 'messages', tone: 'info', values: points.map(({ backlog }) => backlog) },

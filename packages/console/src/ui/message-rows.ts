@@ -3,7 +3,7 @@ import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebu
 import type { Visit } from '../visit.ts'
 import { link, relativeTime, table } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
-import { messageLink, searchLink, shortId, stateBadge } from './messages.ts'
+import { messageLink, searchLink, shortId, stateBadge, unknownHandlerName } from './messages.ts'
 import { reworded } from './wording.ts'
 
 interface RowOptions {
@@ -33,6 +33,7 @@ export function messageRows(
       Message: ({ message }) => messageLink(message),
       State: ({ message, reason }) => stateBadge(message, reason),
       Step: ({ message }) => filterLink('step', message.step?.name),
+      stepId: ({ stepId }) => stepId && tag('code', stepId),
       Group: ({ message }) => hasGroups && filterLink('group', message.group),
       Tenant: ({ message }) => filterLink('tenant', message.tenantId),
       Partition: ({ message }) => message.partition,
@@ -43,9 +44,12 @@ export function messageRows(
     },
     { oneLine: 'Why', headings: { Select: checkbox('Select all rows') } },
   )
-  return actions === undefined
-    ? rows
-    : tag('form.selectable', rows, tag('div.selected', tag('strong', 'selected'), actions))
+  return [
+    items.some(({ assumesHandlerName }) => assumesHandlerName) && unknownHandlerName(),
+    actions === undefined
+      ? rows
+      : tag('form.selectable', rows, tag('div.selected', tag('strong', 'selected'), actions)),
+  ]
 }
 
 /** What a step waits for, and the word before the end of that wait. */

@@ -1,7 +1,17 @@
 import { sendersKeyOf } from '@litebus/core/internal'
 import { whyOf, type MessageOutcome, type MessageSummary, type WaitReason } from '@litebus/operations'
 import type { Visit } from '../visit.ts'
-import { actionLink, badge, detail, link, relativeTime, table, urlOf, type Tone } from './components.ts'
+import {
+  actionLink,
+  badge,
+  detail,
+  link,
+  notice,
+  relativeTime,
+  table,
+  urlOf,
+  type Tone,
+} from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
 import { reworded } from './wording.ts'
 
@@ -61,6 +71,14 @@ export function stateBadge(message: MessageSummary, reason?: WaitReason): Conten
   if (state === 'leased' && reason?.runsOn?.since === undefined)
     return badge('info', reason?.code === 'behind' ? 'Waiting' : 'Leased')
   return state === 'succeeded' && axis === 'outbox' ? badge('good', 'Published') : badge(...states[state])
+}
+
+/** The warning above stepIds that may be wrong. */
+export function unknownHandlerName(): Content {
+  return notice(
+    'warning',
+    'No running instance reports the name of this handler. If the handler has the option “name”, the stepIds below are wrong: start the service, and reload this page.',
+  )
 }
 
 /** Most ids begin with their time, so their end tells them apart. */

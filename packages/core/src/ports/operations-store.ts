@@ -64,7 +64,12 @@ export interface Cohort {
   /** When the first was stored, in milliseconds since the epoch. */
   readonly createdAt: number
   /** When and how they ended; absent if they are unfinished. */
-  readonly end?: { readonly at: number; readonly state: 'succeeded' | 'parked' }
+  readonly end?: {
+    readonly at: number
+    readonly state: 'succeeded' | 'parked'
+    /** Set if their outcome is `cancelled`, which occurs in both states. */
+    readonly isCancelled?: boolean
+  }
 }
 
 /** The messages that were unfinished at any time in a window. Times are milliseconds since the epoch. */

@@ -49,6 +49,10 @@ export interface ProcessorReport {
   readonly missingKeys?: readonly { readonly keyId: string; readonly messageId: string }[]
   /** Up to 20 messages that a saga has lately postponed, each with the attempts that it had used. */
   readonly holds?: readonly (Hold & { readonly id: string; readonly attempts: number })[]
+  /** Up to 480 further held messages, by reason. They are apart from `holds` so that each reason is reported only once. */
+  readonly furtherHolds?: readonly (Hold & {
+    readonly messages: readonly { readonly id: string; readonly attempts: number }[]
+  })[]
   /** Its 20 longest dispatches, of those that have run for a second. */
   readonly running: readonly {
     readonly id: string

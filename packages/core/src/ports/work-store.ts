@@ -133,6 +133,8 @@ export interface HistoryPoint {
   readonly succeeded: number
   /** Messages that became dead letters, even if they were redriven or purged later. */
   readonly deadLettered: number
+  /** Messages that were cancelled, and that the store still has; absent if there are none. */
+  readonly cancelled?: number
   /** The largest sampled number of unfinished messages, except delayed ones. */
   readonly backlog: number
   /** The greatest sampled age of one of them, in milliseconds. */

@@ -124,6 +124,16 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
   )
   const final = failures.filter(({ isFinal }) => isFinal)
   return [
+    ...noteOn(
+      'Warning: cancelled messages that run again',
+      members.filter(({ state }) => state === 'setAside'),
+      'They continue as if they had never been cancelled.',
+    ),
+    ...noteOn(
+      'Warning: workflows that have failed after their cancellation',
+      members.filter(({ state, hasCancellation }) => state === 'failed' && hasCancellation === true),
+      'They stay cancelled, but a failed step with mustFinish, such as a charge, can still have its effect.',
+    ),
     ...noteOn('Parents and child jobs that are redriven too', relatives),
     ...noteOn(
       'Parents that continue with the new outcome',

@@ -1,4 +1,7 @@
-/* An attempt that has failed may still have had its effect, as when a provider books a charge and its answer is lost. */
+/*
+ * Warns of the effects that a rerun can repeat. Even an attempt that has failed may have had its effect, as when a provider books a
+ * charge and its answer is lost.
+ */
 import type { StepOutline } from '@litebus/core/adapter'
 import { isAbortedStep } from '@litebus/core/internal'
 import { noteOnSteps } from './notes.ts'
@@ -16,5 +19,26 @@ export function warnOfRenewedFailures(renewed: readonly StepOutline[]): string[]
     'Warning: steps that have failed or were aborted, and get a new stepId',
     renewed.filter(mayHaveHadEffect),
     'Such a step may have had its effect, for example if only the answer of a provider was lost. With a new stepId, it would have that effect a second time. Before you confirm, look up the present stepId of each step, and ask the provider whether it has booked that id.',
+  )
+}
+
+/** Whether the work of a step has returned its value. */
+function hasFinishedWork(step: StepOutline): boolean {
+  return step.kind === 'step' && step.endedAt !== undefined && !isAbortedStep(step)
+}
+
+/**
+ * The warning of a rerun that repeats finished steps. The store does not record what a step has done, nor whether it ran in a
+ * transaction, so each is named. Even a transactional step writes a second time.
+ */
+export function warnOfRepeatedEffects(repeated: readonly StepOutline[], asNew: boolean): string[] {
+  return noteOnSteps(
+    `Warning: finished steps that repeat their effect, with ${asNew ? 'a new' : 'the same'} stepId`,
+    repeated.filter(hasFinishedWork),
+    `${
+      asNew
+        ? 'If such a step calls a provider, that sees a new request, and acts a second time: a customer is charged again, unless you refund the first charge.'
+        : 'If such a step calls a provider that remembers this id, it corrects nothing: the provider returns its first answer, or refuses changed data, which fails the step and starts any cleanup. A provider that has forgotten or ignores the id acts a second time.'
+    } Try one workflow first, as in "Correct a wrong amount" of the manual.`,
   )
 }

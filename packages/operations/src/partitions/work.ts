@@ -107,7 +107,7 @@ export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkSto
       mergeBy(
         await stores.read((store) => store.history(axis, window)),
         ({ at }) => at,
-        (a, b) => added(a, b, ['succeeded', 'deadLettered', 'backlog'], ['oldestAgeMs']),
+        (a, b) => added(a, b, ['succeeded', 'deadLettered', 'cancelled', 'backlog'], ['oldestAgeMs']),
       ).sort((a, b) => a.at.getTime() - b.at.getTime()),
     throughput: async (axis) => largestCounts(await stores.read((store) => store.throughput(axis))),
     timings: async (axis, windowMs) =>

@@ -27,6 +27,7 @@ import { largestCounts } from '../partitions/merge.ts'
 import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
 import { stepFailureOf } from '../steps.ts'
 import type { Page, PageRequest } from '../types.ts'
+import { currentStepIdOf } from '../workflows/step-ids.ts'
 import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
 import { describeGaps, searchPayloads } from './search-payloads.ts'
 
@@ -92,7 +93,11 @@ export async function listMessages(
   const items: ExplainedMessage[] = []
   for (const item of page.items) {
     const stepFailure = await stepFailureOf(context, item.message)
-    items.push({ ...(await explain(item, situation)), ...(stepFailure && { stepFailure }) })
+    items.push({
+      ...(await explain(item, situation)),
+      ...(stepFailure && { stepFailure }),
+      ...(criteria.step !== undefined && (await currentStepIdOf(context, item.message, situation.instances))),
+    })
   }
   return { ...page, items }
 }

@@ -1,7 +1,7 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '../families/family.ts'
 import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
-import { warnOfRenewedFailures } from '../families/uncertain-steps.ts'
+import { warnOfRenewedFailures, warnOfRepeatedEffects } from '../families/uncertain-steps.ts'
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
@@ -19,6 +19,7 @@ export function describe(
   const rewinds = plans.flatMap((plan) => plan.rewinds)
   const sources = rewinds.map(({ rewind }) => rewind.source)
   const steps = rewinds.flatMap((one) => one.steps)
+  const removed = rewinds.flatMap((one) => one.removed)
   const add = <T extends WorkCount>(a: T, b: T): T => ({ ...a, count: a.count + b.count })
   const sent = mergeBy(
     plans.map((plan) => plan.sent),
@@ -50,7 +51,8 @@ export function describe(
         `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,
         having('repeats', 'step'),
       ),
-      ...warnOfRenewedFailures(rewinds.flatMap(({ renewed }) => renewed)),
+      ...warnOfRepeatedEffects(removed, asNew),
+      ...(asNew ? warnOfRenewedFailures(removed) : []),
       ...noteOnSteps(
         'Warning: steps that an earlier rerun has deleted, and that get a new stepId too',
         rewinds.flatMap(({ renewedAgain }) => renewedAgain),
@@ -64,7 +66,7 @@ export function describe(
       ...warnOfWithheldCompensations(rewinds, sent, sends),
       ...noteOn(
         'Warning: workflows whose cancellation is undone',
-        sources.filter(({ hasCancellation }) => hasCancellation),
+        sources.filter(({ hasCancellation, state }) => hasCancellation === true || state === 'setAside'),
       ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
       ...noteOnSteps(

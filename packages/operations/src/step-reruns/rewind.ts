@@ -19,8 +19,8 @@ export interface PlannedRewind {
   readonly cancelled: readonly FamilyMember[]
   /** The steps of the plan that had finished after a failure. */
   readonly compensations: readonly StepOutline[]
-  /** The stored steps that get a new `stepId`. */
-  readonly renewed: readonly StepOutline[]
+  /** The stored steps that are deleted, so that they run again. */
+  readonly removed: readonly StepOutline[]
   /** The steps that an earlier rerun has deleted, that have not run since, and that get a new `stepId`. */
   readonly renewedAgain: readonly RepeatedStep[]
   /** The descendants that a plain redrive would revive. */
@@ -91,7 +91,7 @@ export async function planRewind(
     compensations: (failure ? laterSteps(source.steps, failure) : []).filter(
       (step) => fates.has(step) && step.endedAt !== undefined,
     ),
-    renewed: request.asNew === true ? [...removed] : [],
+    removed: [...removed],
     renewedAgain: request.asNew === true ? deletedBefore(source) : [],
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),

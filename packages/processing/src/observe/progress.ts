@@ -39,6 +39,13 @@ interface ProgressOptions {
   readonly logger: Logger
 }
 
+type HeldMessage = Required<ProcessorReport>['holds'][number]
+
+/** How many messages, or reasons, one list of a report describes in full. */
+const maxSampled = 20
+/** How many held messages a report names, so that `doctor` can count them. */
+const maxHeld = 500
+
 /**
  * Creates the `Progress` of one processor. Messages that simply run and finish cause no work here, because `report`
  * reads the running messages from `held` on demand.
@@ -49,8 +56,8 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
   let caughtUpAt: number | undefined
   let limit: ProcessorReport['waitsFor']
   let hasSuspects = false
-  const deferred = createSample<string>(clock)
-  const holds = createSample<Required<ProcessorReport>['holds'][number]>(clock)
+  const deferred = createSample<string>(clock, maxSampled)
+  const holds = createSample<HeldMessage>(clock, maxHeld)
   const missingKeys = createMissingKeys(options)
   return {
     lacksKey: missingKeys.defer,
@@ -92,7 +99,7 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
         progressAgoMs: Math.round(now - Math.max(leasedAt, running.at(-1)?.startedAt ?? leasedAt)),
         caughtUpAgoMs: caughtUpAt === undefined ? undefined : Math.round(now - caughtUpAt),
         deferred: deferred.values(),
-        holds: holds.values(),
+        ...reportOfHolds(holds.values()),
         ...missingKeys.report(),
         running: running
           .filter(({ startedAt }) => now - startedAt >= 1000)
@@ -111,7 +118,10 @@ export function createProgress(options: ProgressOptions, owner: string, held: He
  * Keeps entries for up to 20 released messages. An entry expires `overdueMs` after its message has become due
  * again, that is, `delayMs + overdueMs` after the last `put`.
  */
-function createSample<T>(clock: Clock): {
+function createSample<T>(
+  clock: Clock,
+  maxSize: number,
+): {
   put(key: string, value: T, delayMs: number): void
   delete(key: string): void
   values(): T[]
@@ -119,7 +129,7 @@ function createSample<T>(clock: Clock): {
   const entries = new Map<string, { readonly value: T; readonly until: number }>()
   return {
     put(key, value, delayMs) {
-      if (entries.size < 20 || entries.has(key))
+      if (entries.size < maxSize || entries.has(key))
         entries.set(key, { value, until: clock.monotonic() + delayMs + overdueMs })
     },
     delete: (key) => void entries.delete(key),
@@ -127,6 +137,19 @@ function createSample<T>(clock: Clock): {
       for (const [key, { until }] of entries) if (until < clock.monotonic()) entries.delete(key)
       return [...entries.values()].map(({ value }) => value)
     },
+  }
+}
+
+function reportOfHolds(all: readonly HeldMessage[]): Pick<ProcessorReport, 'holds' | 'furtherHolds'> {
+  const byReason = new Map<string, Hold & { messages: { id: string; attempts: number }[] }>()
+  for (const { id, attempts, ...hold } of all.slice(maxSampled)) {
+    const alike = byReason.get(hold.text) ?? { ...hold, messages: [] }
+    alike.messages.push({ id, attempts })
+    byReason.set(hold.text, alike)
+  }
+  return {
+    holds: all.slice(0, maxSampled),
+    ...(byReason.size > 0 && { furtherHolds: [...byReason.values()].slice(0, maxSampled) }),
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ActivityWindow, Cohort } from '@litebus/core/adapter'
-import type { AxisNames } from '../sql/names.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import { literal, type AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { milliseconds } from '../sql/time-sql.ts'
 
@@ -30,9 +31,10 @@ export async function readActivity(
   const bounds = Array.from({ length: intervals + 1 }, (_, index) =>
     new Date(from + index * stepMs).toISOString(),
   )
-  const ended = (state: string, rows: string): string =>
-    `select '${state}', count(*), min(e.seq), max(e.ended_at) from ${rows} and e.ended_at > $2::timestamptz
-    group by width_bucket(e.seq, (select seqs from bounds)), width_bucket(e.ended_at, $1::timestamptz[])`
+  const isSetAside = `e.code = ${literal(cancelledByOperator.code)}`
+  const ended = (state: string, rows: string, isCancelled = 'e.is_cancelled'): string =>
+    `select '${state}', count(*), min(e.seq), max(e.ended_at), ${isCancelled} from ${rows} and e.ended_at > $2::timestamptz
+    group by 5, width_bucket(e.seq, (select seqs from bounds)), width_bucket(e.ended_at, $1::timestamptz[])`
   const rows = await read(
     `with recursive search (at, low, high) as (
       select at, (select min(m.seq) from ${message} m), (select max(m.seq) + 1 from ${message} m)
@@ -44,26 +46,29 @@ export async function readActivity(
         where m.seq >= (s.low + s.high) / 2 order by m.seq limit 1) p
       where s.low < s.high),
     bounds as materialized (select array_agg(s.low order by s.at) as seqs from search s where s.low = s.high),
-    cohort (state, n, seq, ended_at) as (
-      select null, count(*), min(q.seq), null::timestamptz from ${queue} q
+    cohort (state, n, seq, ended_at, is_cancelled) as (
+      select null, count(*), min(q.seq), null::timestamptz, false from ${queue} q
       where q.attempts > 0 or (q.due_at > now()) is not true group by width_bucket(q.seq, (select seqs from bounds))
       union all ${ended('succeeded', `${done} e where not e.payload_deleted`)}
       union all ${ended('succeeded', `${done} e where e.payload_deleted`)}
-      union all ${ended('parked', `${dead} e where true`)})
+      union all ${ended('parked', `${dead} e where true`, isSetAside)})
     select c.n::text, (select ${milliseconds('m.created_at')} from ${message} m where m.seq = c.seq), c.state,
-      ${milliseconds('c.ended_at')} from cohort c
+      ${milliseconds('c.ended_at')}, c.is_cancelled::text from cohort c
     union all
-    select count(*)::text, ${milliseconds('max(f.ended_at)')}, 'parked', ${milliseconds('max(f.ended_at)')} from ${failure} f
-    where f.removed_at > $2::timestamptz and f.ended_at > $2::timestamptz group by width_bucket(f.ended_at, $1::timestamptz[])`,
+    select count(*)::text, ${milliseconds('max(e.ended_at)')}, 'parked', ${milliseconds('max(e.ended_at)')}, null from ${failure} e
+    where e.removed_at > $2::timestamptz and e.ended_at > $2::timestamptz and not ${isSetAside}
+    group by width_bucket(e.ended_at, $1::timestamptz[])`,
     [bounds, bounds[0]],
   )
   return { from, to, cohorts: rows.map(cohortOf) }
 }
 
-function cohortOf([count, createdAt, state, endedAt]: Row): Cohort {
+function cohortOf([count, createdAt, state, endedAt, isCancelled]: Row): Cohort {
   return {
     count: Number(count),
     createdAt: Number(createdAt),
-    ...(state === 'succeeded' || state === 'parked' ? { end: { at: Number(endedAt), state } } : {}),
+    ...(state === 'succeeded' || state === 'parked'
+      ? { end: { at: Number(endedAt), state, ...(isCancelled === 'true' && { isCancelled: true }) } }
+      : {}),
   }
 }

@@ -19,13 +19,32 @@ const timingColumns = 'timed, wait_ms, run_ms, attempts, max_run_ms'
 const timingSums = `count(o.run_ms), coalesce(sum(o.wait_ms), 0), coalesce(sum(o.run_ms), 0),
   coalesce(sum(o.attempts) filter (where o.run_ms is not null), 0), coalesce(max(o.run_ms), 0)`
 
-/** The outcomes in a period. A redrive moves a dead letter between two of these tables, so a snapshot has it once. */
-function outcomes({ done, dead, failure, message }: AxisNames, from: string, until: string): string {
+/** The group of the message of the row `e`. */
+function groupOfRow({ message }: AxisNames): string {
+  return `coalesce((select ${groupOf('m')} from ${message} m where m.seq = e.seq), '') collate "C"`
+}
+
+/**
+ * The messages that were cancelled since a time. The history has no column for them, so they are read from the stored rows.
+ * No index has them either, so the search is limited to the newest ended messages.
+ */
+function cancellations(names: AxisNames, from: string): string {
+  const newest = (condition: string): string =>
+    `(select d.seq, d.ended_at, d.is_cancelled from ${names.done} d where ${condition} and d.ended_at >= ${from}
+      order by d.ended_at desc limit ${portion})`
+  return `(select e.ended_at, ${groupOfRow(names)} as group_name from (
+      select d.seq, d.ended_at from (${newest('not d.payload_deleted')} union all ${newest('d.payload_deleted')}) d where d.is_cancelled
+      union all select x.seq, x.ended_at from ${names.dead} x where x.ended_at >= ${from} and x.code = ${literal(cancelledByOperator.code)}) e)`
+}
+
+/** The outcomes in a period, except cancellations. A redrive moves a dead letter between two of these tables, so a snapshot has it once. */
+function outcomes(names: AxisNames, from: string, until: string): string {
+  const { done, dead, failure, message } = names
   const period = `e.ended_at > ${from} and e.ended_at <= ${until}`
-  const group = `coalesce((select ${groupOf('m')} from ${message} m where m.seq = e.seq), '') collate "C"`
+  const group = groupOfRow(names)
   const timing = `e.run_ms, e.attempts, ${waitMsOf('e', `(select m.created_at from ${message} m where m.seq = e.seq)`)} as wait_ms`
   const hasFailed = `${period} and e.code <> ${literal(cancelledByOperator.code)}`
-  return `(select e.ended_at, ${group} as group_name, 1 as succeeded, 0 as dead_lettered, ${timing} from ${done} e where ${period} and not e.payload_deleted
+  return `(select e.ended_at, ${group} as group_name, 1 as succeeded, 0 as dead_lettered, ${timing} from ${done} e where ${period} and not e.payload_deleted and e.is_cancelled is null
     union all select e.ended_at, ${group}, 1, 0, ${timing} from ${done} e where ${period} and e.payload_deleted and e.is_cancelled is null
     union all select e.ended_at, ${group}, 0, 1, null, null, null from ${dead} e where ${hasFailed}
     union all select e.ended_at, e.group_name, 0, 1, null, null, null from ${failure} e where ${hasFailed} and e.removed_at > ${from})`
@@ -45,20 +64,24 @@ export function createHistory(
       const isWanted = '($4::text is null or group_name = $4::text)'
       const rows = await read(
         `select (floor(date_part('epoch', p.minute) * 1000 / $3::bigint) * $3::bigint)::bigint::text,
-          sum(p.succeeded)::text, sum(p.dead_lettered)::text, max(p.backlog)::text, max(p.age)::text
+          sum(p.succeeded)::text, sum(p.dead_lettered)::text, max(p.backlog)::text, max(p.age)::text, sum(p.cancelled)::text
         from (
-          select h.minute, sum(h.succeeded), sum(h.dead_lettered), sum(h.backlog), max(h.oldest_age_ms) from ${history} h
+          select h.minute, sum(h.succeeded), sum(h.dead_lettered), sum(h.backlog), max(h.oldest_age_ms), 0 from ${history} h
           where h.axis = $1::text and h.minute >= $2::timestamptz and ${isWanted} group by 1
           union all
-          select date_trunc('minute', o.ended_at), sum(o.succeeded), sum(o.dead_lettered), 0, 0
+          select date_trunc('minute', o.ended_at), sum(o.succeeded), sum(o.dead_lettered), 0, 0, 0
           from ${outcomes(names[axis], `greatest(${mark}, $2::timestamptz)`, 'now()')} o where ${isWanted} group by 1
-        ) p (minute, succeeded, dead_lettered, backlog, age) group by 1 order by 1`,
+          union all
+          select date_trunc('minute', c.ended_at), 0, 0, 0, 0, count(*)
+          from ${cancellations(names[axis], '$2::timestamptz')} c where ${isWanted} group by 1
+        ) p (minute, succeeded, dead_lettered, backlog, age, cancelled) group by 1 order by 1`,
         [axis, from.toISOString(), stepMs, group === undefined ? null : storedGroup(group)],
       )
-      return rows.map(([at, succeeded, deadLettered, backlog, age]) => ({
+      return rows.map(([at, succeeded, deadLettered, backlog, age, cancelled]) => ({
         at: new Date(Number(at)),
         succeeded: Number(succeeded),
         deadLettered: Number(deadLettered),
+        ...(Number(cancelled) > 0 && { cancelled: Number(cancelled) }),
         backlog: Number(backlog),
         oldestAgeMs: Number(age),
       }))

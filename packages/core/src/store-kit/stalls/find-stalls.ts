@@ -2,7 +2,7 @@ import type { Axis } from '../../api/messages/message-state.ts'
 import type { MessageSummary } from '../../ports/message-summary.ts'
 import type { WorkStore } from '../../ports/work-store.ts'
 import { scheduleStateOf } from './schedule-state.ts'
-import { overdueMs, standstillMs, type Situation } from './situation.ts'
+import { holdsOf, overdueMs, standstillMs, type Situation } from './situation.ts'
 import { reasonOf } from './wait-reason.ts'
 
 /** Every cause of a stall. */
@@ -63,19 +63,24 @@ export async function findStalls(work: WorkStore, situation: Situation): Promise
 
 async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation): Promise<Stall[]> {
   const heldWaits = situation.instances.flatMap((one) => one.heldWaits ?? [])
-  const ids = situation.instances
-    .flatMap(({ processors = [] }) => processors.filter((one) => one.axis === axis))
-    .flatMap(({ running, deferred = [], missingKeys = [], holds = [] }) => [
+  const reports = situation.instances.flatMap(({ processors = [] }) =>
+    processors.filter((one) => one.axis === axis),
+  )
+  const named = reports
+    .flatMap(({ running, deferred = [], missingKeys = [] }) => [
       ...running.filter(({ elapsedMs }) => elapsedMs > standstillMs).map(({ id }) => id),
       ...deferred,
-      ...holds.map(({ id }) => id),
       ...missingKeys.map(({ messageId }) => messageId),
     ])
     .concat(axis === 'inbox' ? heldWaits.map(({ id }) => id) : [])
-    .slice(0, 1000)
+    .concat(reports.flatMap(holdsOf).map(({ id }) => id))
+  const ids = [...new Set(named)].slice(0, 1000)
   const reported = ids.length === 0 ? [] : await work.browse(axis, { ids }, { limit: ids.length })
-  const stalls: Stall[] = []
-  const seen = new Set<string>()
+  /** The first stall of each subject, and the ids of all messages that share it. */
+  const found = new Map<
+    string,
+    { readonly stall: Stall; readonly count: number; readonly alike: Set<string> }
+  >()
   for (const item of [...(await work.front(axis)), ...reported.map((one) => ({ ...one.item, count: 1 }))]) {
     const reason = await reasonOf(item, situation)
     if (reason?.remedy === undefined) continue
@@ -83,19 +88,22 @@ async function stalledMessages(work: WorkStore, axis: Axis, situation: Situation
     const isHeldWait = reason.hold !== undefined && reason.detail === undefined
     // Many postponed messages wait for the same thing.
     const subject = isHeldWait || reason.code === 'delayed' ? reason.text : message.id
-    if (seen.has(subject)) continue
-    seen.add(subject)
-    const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
-    stalls.push({
+    if (found.get(subject)?.alike.add(message.id) !== undefined) continue
+    const stall: Stall = {
       cause: isHeldWait ? 'timers' : ((reason.detail ?? reason.code) as Stall['cause']),
-      problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}${more}`,
+      problem: `The ${axis} message ${message.id} (${message.contractName}, group ${message.group}) is stalled. ${reason.text}`,
       remedy: reason.remedy,
       message,
       ...(reason.handlesOtherVersion === true && { handlesOtherVersion: true }),
       ...(reason.encryptionKey !== undefined && { encryptionKey: reason.encryptionKey }),
-    })
+    }
+    found.set(subject, { stall, count, alike: new Set([message.id]) })
   }
-  return stalls
+  return [...found.values()].map(({ stall, count, alike }) => {
+    const held = alike.size > 1 ? ` At least ${String(alike.size)} messages are held for this reason.` : ''
+    const more = count > 1 ? ` At least ${String(count - 1)} more of this contract are waiting.` : ''
+    return { ...stall, problem: stall.problem + held + more }
+  })
 }
 
 function stalledTimers({ now, nextTimerAt = now, instances }: Situation): Stall[] {

@@ -109,3 +109,14 @@ export function skipsDeadLetters(...group: Parameters<typeof processorsOf>): boo
 export function describePause({ actor, group, reason }: ControlChange): string {
   return `${actor} has paused ${describeScope(group)}: ${reason}`
 }
+
+/** All messages that a processor reports as held. */
+export function holdsOf({
+  holds = [],
+  furtherHolds = [],
+}: ProcessorReport): NonNullable<ProcessorReport['holds']> {
+  return [
+    ...holds,
+    ...furtherHolds.flatMap(({ messages, ...hold }) => messages.map((one) => ({ ...hold, ...one }))),
+  ]
+}

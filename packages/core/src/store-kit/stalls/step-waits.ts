@@ -42,10 +42,3 @@ export function heldWaitOf(
     }),
   }
 }
-
-/** What to do about a dead letter. */
-export function describeDeadLetter({ step }: MessageSummary): string {
-  if (step?.activity === 'failedFinally')
-    return `Its step "${step.name}" has failed, and a later step may have compensated that, so a redrive would not repeat it. If the work is still wanted, rerun it from a step; to keep the later steps, repeat that one alone (--alone).`
-  return `It is a dead letter${step?.activity === 'failed' ? `, since its step "${step.name}" has failed` : ''}. Fix the cause, then redrive it.`
-}

@@ -5,10 +5,12 @@ import type { LiveInstance } from '../../ports/operations-store.ts'
 import type { WorkItem } from '../../ports/work-store.ts'
 import { pausedContractsOf, pauseOf } from '../stores/control-log.ts'
 import { describeTenantLimits, limitOfTenant } from '../stores/lease-request.ts'
+import { describeDeadLetter, describeSetAside } from './repairs.ts'
 import {
   canComplete,
   canHandle,
   describePause,
+  holdsOf,
   isServedBy,
   overdueMs,
   processorsOf,
@@ -16,7 +18,7 @@ import {
   standstillMs,
   type Situation,
 } from './situation.ts'
-import { describeDeadLetter, heldWaitOf, stepWaitOf } from './step-waits.ts'
+import { heldWaitOf, stepWaitOf } from './step-waits.ts'
 
 /** Why a message has not succeeded yet. */
 export interface WaitReason {
@@ -57,7 +59,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       ? {
           code: 'deadLettered',
           detail: 'setAside',
-          text: 'An operator has set it aside, it was reported to a saga, or its key only keeps runs from overlapping. It blocks nothing, and can be redriven or purged.',
+          text: describeSetAside(message),
         }
       : { code: 'deadLettered', text: describeDeadLetter(message) }
   const behind: WaitReason | undefined = predecessor && {
@@ -78,7 +80,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
     return {
       code: 'blocked',
       text: 'It waits for a child job that an operator has cancelled.',
-      remedy: `Redrive the child ${item.setAsideChild.id}, or purge it to let the workflow continue without its result.`,
+      remedy: `Decide whether the child ${item.setAsideChild.id} is still wanted, as "Restart a hung child" in the manual explains. If you purge it, the workflow continues without its result.`,
       waitsFor: item.setAsideChild,
     }
   // Such a message is hardly ever due, since each turn ends with another delay.
@@ -158,7 +160,7 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       remedy: 'Check the logs of the instances, which name the cause.',
     }
   const hold = processorsOf(able, message)
-    .flatMap(({ holds = [] }) => holds)
+    .flatMap(holdsOf)
     .find(({ id, attempts }) => id === message.id && attempts === message.attempts)
   if (hold !== undefined)
     return {

@@ -1,0 +1,52 @@
+/* The page before the plan of a rerun from a step. No button chooses that step, since a later step may have undone an earlier one. */
+import { button, card, notice, table } from '../ui/components.ts'
+import { tag } from '../ui/elements.ts'
+import { parameterForm } from '../ui/plan.ts'
+import { reworded } from '../ui/wording.ts'
+import { workOf, type View, type Visit } from '../visit.ts'
+import { readSelection } from './selection.ts'
+
+/** The value of `from-step` that leads to this page. */
+export const unchosenStep = ''
+
+/** A workflow can have 1,000 steps. The others are chosen by name. */
+const shownSteps = 50
+
+/** Lets the operator choose among the steps of the first selected workflow, or name another step. */
+export async function stepChoicePage(visit: Visit): Promise<View> {
+  const { query, operations, read } = visit
+  const { items } = await read(workOf(visit).messages({ ...readSelection(query), limit: 100 }))
+  const first = items.find(({ message }) => message.step !== undefined) ?? items[0]
+  const details = first && (await read(operations.message('inbox', first.message.id)))
+  const steps = (details?.steps ?? []).filter(({ state }) => state !== 'unreceived').slice(0, shownSteps)
+  const planFrom = (name: string): string => {
+    const target = new URLSearchParams(query)
+    target.set('from-step', name)
+    return `?${target.toString()}`
+  }
+  return {
+    heading: 'Rerun from a step',
+    content: [
+      notice(
+        'warning',
+        tag(
+          'strong',
+          'Choose the first step to repeat. Earlier steps do not run again, and no effect is undone.',
+        ),
+        tag(
+          'p',
+          'If a later step has undone an earlier one, as by releasing reserved stock, a rerun from the failed step continues without that work. The manual explains the choice in the runbook “A provider is down”, and for other failures in “Redrive a failed workflow”.',
+        ),
+      ),
+      card(
+        items.length > 1 ? 'Steps of the first selected workflow' : 'Steps',
+        table(steps, 'The selection has no stored steps.', {
+          Step: ({ name }) => name,
+          State: ({ text }) => reworded(text),
+          Action: ({ name }) => button(planFrom(name), 'Plan from here…'),
+        }),
+      ),
+      card('Another step', parameterForm(visit, 'from-step', 'First step to repeat')),
+    ],
+  }
+}
