@@ -109,12 +109,17 @@ export async function locateService(settings: Settings): Promise<Settings> {
   return { ...settings, schema: owned[0] ?? fallback }
 }
 
-/** If the configured schema has no LiteBus tables but others do, returns the options that select those. */
-export async function otherSchemas(settings: Settings): Promise<string | undefined> {
+/** If the configured schema has no LiteBus tables but others do, says so, and names the options that select those. */
+export async function otherSchemas(
+  settings: Settings,
+): Promise<{ readonly problem: string; readonly remedy: string } | undefined> {
   const { schema = postgresStorageDefaults.schema } = settings
   const found = await installationsOf(settings).catch(() => [])
   if (found.length === 0 || found.some((one) => one.schema === schema)) return undefined
-  return `Schema "${schema}" has no LiteBus tables. This database has: ${choicesOf(found)}`
+  return {
+    problem: `Schema "${schema}" has no LiteBus tables.`,
+    remedy: `This database has: ${choicesOf(found)}`,
+  }
 }
 
 /** If no schema was selected, returns the options that select the schemas other than the default one. */

@@ -78,7 +78,7 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     terminal.err(masked(text))
     const isUsage = error instanceof UsageError || (isLiteBusError(error) && usageCodes.has(error.code))
     const hint = isUsage ? undefined : await otherSchemas(located)
-    if (hint !== undefined) terminal.err(plain(hint))
+    if (hint !== undefined) terminal.err(plain(`${hint.problem} ${hint.remedy}`))
     return isUsage ? exitCodes.usage : exitCodes.failed
   }
 }

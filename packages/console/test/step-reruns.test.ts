@@ -23,7 +23,10 @@ it('leads from a final failure to its rerun, which needs its permission and happ
   const { html, action, post } = openConsole({ storage })
   const page = `?page=message&axis=inbox&id=${job.id}`
   expect(await html(page)).not.toContain('page=redrive')
-  const plan = urlIn(await html(page), /href="([^"]*)"[^>]*>Rerun from the failed step/u)
+  const choice = await html(urlIn(await html(page), /href="([^"]*)"[^>]*>Rerun from a step/u))
+  expect(choice).toContain('A provider is down')
+  expect(choice).not.toContain('method="post"')
+  const plan = urlIn(choice, /href="([^"]*from-step=ship[^"]*)"/u)
   const target = await action(urlIn(await html(plan), /href="([^"]*)"[^>]*>Keep</u))
   for (const lack of [{ mayRerun: false }, { permissions: ['view', 'payloads'] as const }]) {
     const other = openConsole({ storage, authorize: () => ({ ...operator, ...lack }) })

@@ -160,10 +160,11 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
     await html(`?page=rerun&id=${id}&from-step=reserve`),
     /href="([^"]*)"[^>]*>Plan this for all/u,
   )
-  const ofList = urlIn(
+  const choice = urlIn(
     await html('?page=messages&contract=import&state=parked'),
     /href="([^"]*)"[^>]*>Rerun all from/u,
   )
+  const ofList = urlIn(await html(choice), /href="([^"]*from-step=reserve[^"]*)"/u)
   for (const plan of [widened, ofList])
     expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
   expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)

@@ -67,7 +67,7 @@ export function succeed(
   row.movedTo = movedTo
   row.endedAt = now
   row.leftAt = state.instant(now)
-  state.history.countsAt(now, row.message.group).succeeded += 1
+  if (row.isCancelled !== true) state.history.countsAt(now, row.message.group).succeeded += 1
   state.onSuccess?.(row, now)
 }
 

@@ -58,7 +58,10 @@ await describeWithServices('a plan for an SQS FIFO queue', ['sqs'], ({ sqs }) =>
     const name = `${queue.name}-dead.fifo`
     await createSqsQueue(queue.client, { name, attributes: { FifoQueue: 'true' } })
     const redrive = await withDeadLetters(queue.transport, name)
-    expect(await redrive.plan({ target: queue.name })).toMatchObject({ count: 1, cutOff: ['dead'] })
-    expect((await redrive.groups()).totals).toEqual({ dead: 3 })
+    const plan = await redrive.plan({ target: queue.name })
+    expect(plan).toMatchObject({ count: 1, cutOff: ['dead'], uncertain: ['dead'] })
+    expect(plan.notes.join()).toContain('may have others')
+    expect(plan.notes.join()).not.toMatch(/there are more|raise the limit/u)
+    expect(await redrive.groups()).toMatchObject({ totals: { dead: 3 }, uncertain: ['dead'] })
   })
 })

@@ -141,7 +141,7 @@ async function openShop() {
 test("the runbook for a provider's outage charges each wanted order once, also if an answer was lost", async () => {
   await using shop = await openShop()
   const { provider, place, pay, reach, run, prints } = shop
-  const [errors, pause, dead, show, purge, reserveAgain, chargeAgain, rerun, runNow, resume, charged] =
+  const [errors, pause, dead, purge, reserveAgain, chargeAgain, rerun, runNow, resume, charged] =
     runbook('A provider is down')
   const failing = ['late', 'late-lost', 'late-withdrawn', 'late-lost-withdrawn']
   const trying = ['trying', 'trying-lost', 'trying-cancelled']
@@ -170,7 +170,7 @@ test("the runbook for a provider's outage charges each wanted order once, also i
   provider.isUp = true
   const sorted = { withdrawn: [] as string[], booked: [] as string[], refused: [] as string[] }
   for (const { id, order, line } of rowsOf(await run(dead))) {
-    const key = chargeIdIn(await run(show, '', id))
+    const key = line.slice(-36)
     const isWithdrawn = order.includes('withdrawn') || line.includes('failed after cancel')
     if (isWithdrawn) provider.refund(key)
     sorted[isWithdrawn ? 'withdrawn' : provider.hasBooked(key) ? 'booked' : 'refused'].push(id)

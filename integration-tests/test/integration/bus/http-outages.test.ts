@@ -24,13 +24,14 @@ import { eventually, postgres } from '../../../support/services/index.ts'
 const server = await postgres()
 
 /** What the provider answers. */
-let answer: { readonly status: number; readonly body: string } | 'nothing' | 'half' | 'never'
+let answer:
+  { readonly status: number; readonly body: string; readonly headers?: object } | 'nothing' | 'half' | 'never'
 const provider = createServer((incoming, response) => {
   if (answer === 'never') return
   if (answer === 'nothing') incoming.socket.destroy()
   else if (answer === 'half')
     response.writeHead(200, { 'content-length': 100 }).write('{', () => incoming.socket.end())
-  else response.writeHead(answer.status, { connection: 'close' }).end(answer.body)
+  else response.writeHead(answer.status, { connection: 'close', ...answer.headers }).end(answer.body)
 })
 await once(provider.listen(0, '127.0.0.1'), 'listening')
 afterAll(() => provider[Symbol.asyncDispose]())
@@ -80,9 +81,48 @@ describe.each(Object.entries(clients))('an error of %s', (name, call) => {
     expect(classifyHttpOutage(new Error('wrapped', { cause: error }))).toEqual(outage)
   })
 
-  it.each([400, 401, 404, 409, 500])('is none with the status %i', async (status) => {
+  it.each([400, 401, 403, 404, 409, 500])('is none with the status %i', async (status) => {
     expect(classifyHttpOutage(await errorAfter({ status, body: json }))).toBeUndefined()
   })
+
+  if (name !== 'Stripe' && name !== 'the AWS SDK')
+    it.each([
+      ['the primary limit', true, { 'x-ratelimit-remaining': '0' }, 'API rate limit exceeded'],
+      ['a secondary limit', true, { 'retry-after': '60', 'x-github-request-id': 'A' }, 'Slow down'],
+      // A `Response` does not show its body.
+      [
+        'a secondary limit without a header',
+        !['fetch', 'ky'].includes(name),
+        {},
+        'You have exceeded a secondary rate limit.',
+      ],
+      [
+        'a missing permission',
+        false,
+        { 'x-ratelimit-remaining': '4999', 'x-github-request-id': 'A' },
+        'Forbidden',
+      ],
+      ['another provider', false, { 'retry-after': '60' }, 'Forbidden'],
+    ])('is judged by the marks of a 403: %s', async (_, isOutage, marks, message) => {
+      const headers = { 'content-type': 'application/json', ...marks }
+      const error = await errorAfter({ status: 403, body: JSON.stringify({ message }), headers })
+      expect(classifyHttpOutage(error)).toEqual(
+        isOutage ? { category: 'DEPENDENCY', code: 'HTTP_THROTTLED' } : undefined,
+      )
+    })
+
+  if (name === 'the AWS SDK')
+    it.each([
+      ['ThrottlingException', 400, 'HTTP_THROTTLED'],
+      ['ProvisionedThroughputExceededException', 400, 'HTTP_THROTTLED'],
+      ['RequestThrottled', 403, 'HTTP_THROTTLED'],
+      ['SlowDown', 503, 'HTTP_503'],
+      ['ValidationException', 400, undefined],
+      ['AccessDeniedException', 403, undefined],
+    ])('is judged by its name: %s', async (type, status, code) => {
+      const error = await errorAfter({ status, body: JSON.stringify({ __type: type }) })
+      expect(classifyHttpOutage(error)?.code).toBe(code)
+    })
 
   it('is an outage with the error page of a gateway', async () => {
     const error = await errorAfter({ status: 503, body: '<h1>Service Unavailable</h1>' })
@@ -129,6 +169,30 @@ it('a request that the application has aborted is no outage', async () => {
   const signal = AbortSignal.abort()
   for (const aborted of [() => fetch(url, { signal }), () => axios.get(url, { proxy: false, signal })])
     expect(await aborted().then(() => 'answered', classifyHttpOutage)).toBeUndefined()
+})
+
+// Deno 2.9.6 has thrown these texts for requests to a local server.
+it.each([
+  [
+    'error sending request for url (http://127.0.0.1:45289/): client error (Connect): tcp connect error: Connection refused (os error 111)',
+    'FETCH_FAILED',
+  ],
+  [
+    'error sending request from 127.0.0.1:42040 for http://127.0.0.1:46495/ (127.0.0.1:46495): client error (SendRequest): connection closed before message completed',
+    'FETCH_FAILED',
+  ],
+  ['error reading a body from connection', 'HTTP_ANSWER_INCOMPLETE'],
+  [
+    'error sending request for url (https://127.0.0.1:38321/): client error (Connect): received corrupt message of type InvalidContentType',
+    undefined,
+  ],
+])('classifies this failure of fetch on Deno: %s', (text, code) => {
+  expect(classifyHttpOutage(new TypeError('fetch failed', { cause: new Error(text) }))?.code).toBe(code)
+})
+
+it('a loop of redirects is no outage, although its error has no code', async () => {
+  answer = { status: 302, body: '', headers: { location: '/' } }
+  expect(await fetch(url).then(() => 'answered', classifyHttpOutage)).toBeUndefined()
 })
 
 it('ends at a circular cause, and ignores values that are no errors', () => {

@@ -157,6 +157,22 @@ it.each<Case>([
   expect([reason?.detail ?? reason?.code, ...(await service.causes())]).toEqual(names)
 })
 
+it('counts all workflows that are held for one reason, and lists each as held', async () => {
+  await using service = await inMemory({ handlers: [workflow(waiting, { revision: 2 }), idle] })
+  await using scope = new AsyncDisposableStack()
+  const { bus, clock, operations } = service
+  for (let n = 0; n < 50; n++) await bus.send(parent, n)
+  await clock.advance(1000)
+  await deploy(service, scope, [workflow(waiting)])
+  await clock.advance(30_500)
+
+  expect(await operations.doctor()).toMatchObject([
+    { problem: expect.stringContaining('At least 50 messages are held') },
+  ])
+  const { items } = await operations.messages()
+  expect(items.map(({ reason }) => reason?.hold)).toEqual(Array(50).fill('revision'))
+})
+
 it.each([
   { scope: { contract: job.name, publishing: 'continue' }, overlap: 'allow', warns: true },
   { scope: { group: 'default' }, overlap: 'allow', warns: true },

@@ -26,10 +26,8 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const advised = await Promise.all(
     findings.map(async (finding) => ({
       ...finding,
-      remedy:
-        finding.check === 'schema' && elsewhere !== undefined
-          ? elsewhere
-          : invocation.inScope(await withoutKnownTransport(finding.remedy, settings)),
+      remedy: invocation.inScope(await withoutKnownTransport(finding.remedy, settings)),
+      ...(finding.check === 'schema' && elsewhere),
       commands: finding.alarm
         ? alarmCommands(finding.alarm, invocation.scope, senders)
         : commands?.get(finding),

@@ -49,7 +49,7 @@ export async function overviewPage(visit: Visit): Promise<View> {
           visit,
           axis,
           overview.value,
-          activity.status === 'fulfilled' && cancelledStat(visit, axis, activity.value, windowMs),
+          activity.status === 'fulfilled' ? cancelledStat(visit, axis, activity.value, windowMs) : undefined,
         ),
       activity.status === 'fulfilled'
         ? activityCharts(activity.value, windowMs)
@@ -120,14 +120,14 @@ function cancelledStat(
   points: readonly ActivityPoint[],
   windowMs: number,
 ): Content {
-  const [label, count] = [`Cancelled in ${formatDuration(windowMs)}`, countCancelled(points)]
+  const [label, count] = [`Cancelled, ${formatDuration(windowMs)}`, countCancelled(points)]
   if (count === 0) return undefined
   return work === undefined
     ? stat(label, count)
     : linkedStat(label, count, selectionUrl('messages', { axis, outcome: 'cancelled' }))
 }
 
-/** The counts of a store, each leading to its list. */
+/** The counts of a store, each leading to its list. `ofPeriod` replaces the count of the cancelled messages that are kept as dead letters. */
 export function storeCounts(
   { work }: Service,
   axis: 'inbox' | 'outbox',
@@ -161,10 +161,9 @@ export function storeCounts(
       ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
-    ofPeriod,
-    cancelled > 0 &&
+    ofPeriod ?? (cancelled > 0 &&
       linkedStat(
-        'Cancelled and kept',
+        'Cancelled',
         cancelled,
         urlOf('messages', { axis, state: 'parked', why: 'cancelled' }),
       ),

@@ -94,6 +94,7 @@ main > .filter-bar > input[type=search] { background: var(--card) }
 }
 .chip { display: flex; gap: 7px; max-width: min(100%, 320px); padding: 3px 10px; border-radius: 99px; font-size: 12.5px }
 .chip span, .rows td > div { overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
+.rows td[data-label=stepId] > div { max-width: none }
 .chip::after { content: '×' / 'Remove' }
 .views { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 4px 16px }
 .tabs { display: flex; flex-wrap: wrap; align-items: center; gap: 2px; font-size: 13px }

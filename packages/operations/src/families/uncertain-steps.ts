@@ -33,7 +33,7 @@ function hasFinishedWork(step: StepOutline): boolean {
  */
 export function warnOfRepeatedEffects(repeated: readonly StepOutline[], asNew: boolean): string[] {
   return noteOnSteps(
-    `Warning: finished steps that repeat their effect, with ${asNew ? 'a new' : 'the same'} stepId`,
+    `Warning: finished steps that can repeat an effect, with ${asNew ? 'a new' : 'the same'} stepId`,
     repeated.filter(hasFinishedWork),
     `${
       asNew

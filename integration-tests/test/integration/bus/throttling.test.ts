@@ -1,0 +1,133 @@
+import { describe, expect, it } from '@jest/globals'
+import { createBus, defineWorkflow, type BusOptions } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import { createConsumer } from '@litebus/consumer'
+import {
+  classifyHttpOutage,
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  silentLogger as logger,
+  type FailureClassifier,
+} from '@litebus/core'
+import { memoryStorage } from '@litebus/storage-memory'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { eventually } from '../../../support/services/index.ts'
+
+const mail = defineContract<number>({ name: 'mail', version: 1 })
+const quick = { maxAttempts: 2, backoff: { kind: 'fixed', initialDelayMs: 60_000 } } as const
+
+/** A provider that accepts the mails with an even number, and answers the others with a status. */
+const providerWith = (status: number) => (n: number) => {
+  if (n % 2 === 1) throw new Error('failed', { cause: new Response(null, { status }) })
+}
+type Call = ReturnType<typeof providerWith>
+
+describe.each([
+  ['a handler', (call: Call) => defineHandler({ contract: mail, handle: call })],
+  [
+    'a batch handler',
+    (call: Call) =>
+      defineBatchHandler({
+        contract: mail,
+        handle(items) {
+          for (const { message } of items) call(message)
+        },
+      }),
+  ],
+  [
+    'a step',
+    (call: Call) =>
+      defineWorkflow({
+        contract: mail,
+        handle: (n, { step }) =>
+          step('call', () => {
+            call(n)
+          }),
+      }),
+  ],
+])('if half of the calls of %s succeed for half an hour,', (_, handlerOf) => {
+  async function deadLetters(status: number, classifier: FailureClassifier): Promise<number> {
+    const handlers = [handlerOf(providerWith(status))]
+    await using bus = await createTestBus({ handlers, worker: { ...quick, classifier }, logger })
+    for (let n = 0; n < 60; n++) {
+      await bus.deliver(mail, n)
+      await bus.advance(29_000)
+    }
+    return (await bus.deadLetters()).length
+  }
+
+  it('a 429 makes only the ten dead letters of the budget, and one for each five minutes', async () => {
+    expect(await deadLetters(429, classifyHttpOutage)).toBe(15)
+  })
+
+  it.each([
+    ['a 503', 503, classifyHttpOutage],
+    ['a 429 with another classifier', 429, () => ({ category: 'DEPENDENCY', code: 'HTTP_429' }) as const],
+  ])('each success allows a dead letter for %s', async (_, status, classifier) => {
+    expect(await deadLetters(status, classifier)).toBeGreaterThan(25)
+  })
+})
+
+it('a consumer holds its deliveries when throttling has used up the budget, although other calls succeed', async () => {
+  const broker = memoryBroker({ queues: [{ name: 'mails' }, { name: 'dead' }] })
+  const transport = memoryTransport({ broker })
+  const errors: string[] = []
+  await using consumer = createConsumer({
+    transport,
+    source: 'mails',
+    concurrency: 1,
+    handlers: [defineHandler({ contract: mail, handle: providerWith(429) })],
+    retry: { mode: 'inline', maxAttempts: 1, deadLetterDestination: 'dead' },
+    classifier: classifyHttpOutage,
+    timeoutBudget: { max: 2, refillMs: 3_600_000 },
+    logger: { ...logger, error: (line) => void errors.push(line) },
+  })
+  await consumer.start()
+  const headers = { 'litebus-contract-name': 'mail', 'litebus-contract-version': '1' }
+  for (let n = 0; n < 10; n++)
+    await transport.publisher.publish([
+      { destination: 'mails', messageId: crypto.randomUUID(), headers, body: Buffer.from(String(n)) },
+    ])
+  await eventually(
+    () => {
+      expect(errors.join()).toContain('the timeout budget is used up')
+      expect(broker.count('dead').ready).toBe(2)
+    },
+    { expectation: 'the consumer waits' },
+  )
+})
+
+const handle = () => undefined
+
+it.each<[string, boolean, Partial<BusOptions<unknown>>]>([
+  ['a handler', true, { handlers: [defineHandler({ contract: mail, maxAttempts: 1, handle })] }],
+  ['a workflow', true, { handlers: [defineWorkflow({ contract: mail, maxAttempts: 1, handle })] }],
+  ['a worker', true, { handlers: [defineHandler({ contract: mail, handle })], worker: { maxAttempts: 1 } }],
+  [
+    'a worker whose handler has more',
+    false,
+    { handlers: [defineHandler({ contract: mail, maxAttempts: 2, handle })], worker: { maxAttempts: 1 } },
+  ],
+  [
+    'a handler without a budget',
+    false,
+    { handlers: [defineHandler({ contract: mail, maxAttempts: 1, timeoutBudget: false, handle })] },
+  ],
+  [
+    'a handler whose worker has no budget',
+    false,
+    {
+      handlers: [defineHandler({ contract: mail, maxAttempts: 1, handle })],
+      worker: { timeoutBudget: false },
+    },
+  ],
+])('a single attempt of %s is warned of at the start: %s', async (_, isWarned, options) => {
+  const warned: unknown[] = []
+  const warn = (line: string, fields?: unknown) => {
+    if (line.includes('timeoutBudget: false')) warned.push(fields)
+  }
+  await using bus = createBus({ ...options, storage: memoryStorage(), logger: { ...logger, warn } })
+  await bus.start()
+  expect(warned).toEqual(isWarned ? [{ contractName: 'mail', group: 'default' }] : [])
+})
