@@ -161,12 +161,9 @@ export function storeCounts(
       ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
     stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
-    ofPeriod ?? (cancelled > 0 &&
-      linkedStat(
-        'Cancelled',
-        cancelled,
-        urlOf('messages', { axis, state: 'parked', why: 'cancelled' }),
-      ),
+    ofPeriod ??
+      (cancelled > 0 &&
+        linkedStat('Cancelled', cancelled, urlOf('messages', { axis, state: 'parked', why: 'cancelled' }))),
     stat('Blocked keys', keysBlocked, urlOf('blocked-keys')),
   )
 }
