@@ -170,7 +170,7 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
   expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
 
   const list = urlIn(await html('?page=workflows'), /href="([^"]*activity=retry[^"]*)"/u)
-  expect(await text(list)).toMatch(/Retrying charge DOWN .* 1 row,/u)
+  expect(await text(list)).toMatch(/Retrying charge [0-9a-f-]{36} DOWN .* 1 row,/u)
   isDown = false
   await post(await action(urlIn(await html(list), /href="([^"]*)"[^>]*>Run all now/u)), {
     reason: 'it is back',

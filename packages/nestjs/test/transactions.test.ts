@@ -33,7 +33,7 @@ class Billing {
   finish: () => HandlerResult = () => undefined
 
   @Transactional()
-  @OnMessage(placed, { transactional: true, maxAttempts: 1 })
+  @OnMessage(placed, { transactional: true, maxAttempts: 1, timeoutBudget: false })
   async issue(order: Order) {
     await this.bus.send(invoiced, order)
     return this.finish()

@@ -51,10 +51,10 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(hours).toEqual([0, 1, 2, 3])
   })
 
-  it('runs beyond maxAttempts back off, and the handler is told once how to turn them off', async () => {
+  it('runs beyond maxAttempts back off, and the handler is told how to turn them off, at the start and at the first such run', async () => {
     expect(await runDay({ maxAttempts: 1, backoff: doubling }, { worker })).toEqual({
       hours: [0, 1, 3, 7, 15],
-      hints: 1,
+      hints: 2,
       deadLetters: 1,
     })
   })
