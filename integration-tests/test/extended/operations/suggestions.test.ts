@@ -53,9 +53,7 @@ test('each command that is printed for failed, compensated and cancelled workflo
 
   const printed = new Set<string>()
   for (const line of [
-    ...Object.keys(before).flatMap((order) =>
-      ['show', 'trace', 'messages'].map((name) => `${name} ${idOf(order)}`),
-    ),
+    ...Object.keys(before).flatMap((order) => ['show', 'trace'].map((name) => `${name} ${idOf(order)}`)),
     ...['failed', 'cancelled', 'failed-after-cancel'].map((outcome) => `messages --outcome ${outcome}`),
     ...[
       'messages',

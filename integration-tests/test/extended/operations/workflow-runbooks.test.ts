@@ -222,7 +222,7 @@ test('show names the rerun for a final failure, and a correction starts from the
   const { id } = await bus.send(parent, 1011, { tenantId: 'us:1' })
   await bus.drain()
   const { out } = await shop.run(`litebus show ${id}`)
-  expect(out).toContain(`litebus rerun ${id} --from-step ship`)
+  expect(out).toContain(`litebus rerun ${id} --from-step STEP`)
   expect(out).not.toContain('redrive --message')
   await shop.run('echo 10115 > zip.json')
   const correct = (step: string) =>

@@ -35,7 +35,13 @@ async function open(kind: string, { requireTransaction = false, without = {} } =
     logger: { ...silentLogger, warn },
     handlers: [
       defineHandler({ contract: effect, handle: () => undefined }),
-      defineHandler({ contract: single, transactional: true, maxAttempts: 1, timeoutBudget: false, handle: () => act() }),
+      defineHandler({
+        contract: single,
+        transactional: true,
+        maxAttempts: 1,
+        timeoutBudget: false,
+        handle: () => act(),
+      }),
       defineBatchHandler({ contract: batch, handle: () => act() }),
     ],
   })

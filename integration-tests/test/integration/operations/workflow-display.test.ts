@@ -85,7 +85,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const { items } = await bus.operations.messages({ state: 'parked' })
     expect(items.map(({ reason }) => reason?.text)).toEqual([
       expect.stringMatching(/step "failed" .*then redrive it/u),
-      expect.stringMatching(/step "refunded" .*rerun it from a step/u),
+      expect.stringMatching(/step "refunded" .*choose the step from which to rerun it/u),
     ])
   })
 
