@@ -90,7 +90,11 @@ export async function openShop(onChange?: Parameters<typeof startPaymentProvider
   }
   return Object.assign(scope, {
     ...{ url, cwd, bus, provider, price, idOf, run, reach },
-    async place(order: string, status: string, options: { afterMs?: number; orderingKey?: string } = {}) {
+    place: async (
+      order: string,
+      status: string,
+      options: { afterMs?: number; orderingKey?: string } = {},
+    ) => {
       const { id } = await bus.send(checkout, order, {
         ...options,
         idempotency: { key: `checkout:${order}` },

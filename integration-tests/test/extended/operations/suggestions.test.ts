@@ -65,11 +65,11 @@ test('each command that is printed for failed, compensated and cancelled workflo
     ],
   ])
     for (const command of commandsIn(await run(`litebus ${line}`))) printed.add(command)
-  for (const command of printed) {
-    const output = await run(command)
-    // The command that sends a signal needs a file.
-    if (!command.includes('--file FILE')) expect(`${command}\n${output}`).toMatch(/^exit [03]$/mu)
-  }
+  // The command that sends a signal is refused until its placeholder names a file.
+  for (const command of printed)
+    expect(`${command}\n${await run(command)}`).toMatch(
+      command.includes('--file FILE') ? /^exit [12]$/mu : /^exit [03]$/mu,
+    )
 
   await shop.hasBooks({ ...before, plain: 'reserve 100' })
   for (const order of ['healthy', 'plain', 'plain-lost']) await reach(order, waiting)

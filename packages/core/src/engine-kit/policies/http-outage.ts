@@ -77,7 +77,7 @@ function classifyClientError(error: ClientError): Failure | undefined {
   const statuses = [status, statusCode, response?.status, response?.statusCode, $metadata?.httpStatusCode]
   const found = statuses.find((one): one is number => outageStatuses.has(one))
   const failure: Failure = { category: 'DEPENDENCY', code: `HTTP_${String(found ?? 'THROTTLED')}` }
-  if (found === 429 || isProviderThrottling(error as object)) return throttled(failure)
+  if (found === 429 || isProviderThrottling(error)) return throttled(failure)
   if (found !== undefined) return failure
   // Stripe keeps no status if it gets no answer, or one that is not JSON, such as the error page of a gateway.
   const isUnanswered =
