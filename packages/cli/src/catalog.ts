@@ -109,13 +109,31 @@ export async function locateService(settings: Settings): Promise<Settings> {
   return { ...settings, schema: owned[0] ?? fallback }
 }
 
-/** If the configured schema has no LiteBus tables but others do, returns the options that select those. */
-export async function otherSchemas(settings: Settings): Promise<string | undefined> {
+/** If the configured schema has no LiteBus tables but others do, says so, and names the options that select those. */
+export async function otherSchemas(
+  settings: Settings,
+): Promise<{ readonly problem: string; readonly remedy: string } | undefined> {
   const { schema = postgresStorageDefaults.schema } = settings
   const found = await installationsOf(settings).catch(() => [])
   if (found.length === 0 || found.some((one) => one.schema === schema)) return undefined
-  const choices = found.map((one) =>
-    one.service === undefined ? `--schema ${one.schema}` : `--service ${one.service} (schema ${one.schema})`,
-  )
-  return `Schema "${schema}" has no LiteBus tables. This database has: ${choices.join(', ')}`
+  return {
+    problem: `Schema "${schema}" has no LiteBus tables.`,
+    remedy: `This database has: ${choicesOf(found)}`,
+  }
+}
+
+/** If no schema was selected, returns the options that select the schemas other than the default one. */
+export async function unselectedSchemas(settings: Settings): Promise<string | undefined> {
+  if (settings.schema !== undefined) return undefined
+  const found = await installationsOf(settings).catch(() => [])
+  const others = found.filter(({ schema }) => schema !== postgresStorageDefaults.schema)
+  return others.length === 0 ? undefined : choicesOf(others)
+}
+
+function choicesOf(installations: readonly Installation[]): string {
+  return installations
+    .map(({ schema, service }) =>
+      service === undefined ? `--schema ${schema}` : `--service ${service} (schema ${schema})`,
+    )
+    .join(', ')
 }

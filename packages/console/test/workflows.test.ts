@@ -160,16 +160,17 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
     await html(`?page=rerun&id=${id}&from-step=reserve`),
     /href="([^"]*)"[^>]*>Plan this for all/u,
   )
-  const ofList = urlIn(
+  const choice = urlIn(
     await html('?page=messages&contract=import&state=parked'),
     /href="([^"]*)"[^>]*>Rerun all from/u,
   )
+  const ofList = urlIn(await html(choice), /href="([^"]*from-step=reserve[^"]*)"/u)
   for (const plan of [widened, ofList])
     expect(await text(plan)).toMatch(/2 messages would be queued again(?!.*--)/u)
   expect(await text('?page=cancel&contract=import')).toMatch(/Finished steps.*reserve&quot; \(2\)/u)
 
   const list = urlIn(await html('?page=workflows'), /href="([^"]*activity=retry[^"]*)"/u)
-  expect(await text(list)).toMatch(/Retrying charge DOWN .* 1 row,/u)
+  expect(await text(list)).toMatch(/Retrying charge [0-9a-f-]{36} DOWN .* 1 row,/u)
   isDown = false
   await post(await action(urlIn(await html(list), /href="([^"]*)"[^>]*>Run all now/u)), {
     reason: 'it is back',
