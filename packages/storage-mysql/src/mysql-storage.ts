@@ -24,8 +24,9 @@
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/selection.ts` for the
  * order of keys, `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
-import { ArgumentError, type MessageStore } from '@litebus/core'
+import { ArgumentError, type Logger, type MessageStore } from '@litebus/core'
 import {
+  adoptLogger,
   shareAbsence,
   type DedupStore,
   type InstanceRegistry,
@@ -79,6 +80,8 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
    * `tablePrefix`, its tables have the prefix `litebus_<service>_`.
    */
   forService(profile: ServiceProfile): MysqlStorage<TTransaction> & { readonly claim: ServiceClaim }
+  /** Makes a storage without the option `logger` write to that of its bus. A bus calls this method. */
+  adoptLogger(logger: Logger): void
   /** Closes the connections that the storage has opened. It never closes a pool of the application. Idempotent. */
   close(): Promise<void>
 }
@@ -151,6 +154,9 @@ function storageOf<TTransaction>(
       const unnamed = options.tablePrefix === undefined ? namesOf(options.schema, defaultPrefix) : undefined
       const claim = createServiceClaim(service, { ...server.installation(ownPrefix), database, unnamed })
       return { ...storageOf(server, transactions, ownPrefix), claim }
+    },
+    adoptLogger(ofBus) {
+      adoptLogger(options.logger, ofBus)
     },
     close: () => server.close(),
     [Symbol.asyncDispose]: () => server.close(),

@@ -1,6 +1,6 @@
 import { OptionsError, type Logger } from '@litebus/core'
 import {
-  isolateLogger,
+  adoptableLogger,
   isStorableText,
   optional,
   resolveOptions,
@@ -98,5 +98,10 @@ export function resolveMysqlOptions(given: MysqlStorageOptions): ResolvedOptions
       `expected the name of a database in connection or in schema, found ${schema === undefined ? 'none' : 'an invalid one'}`,
     ])
   if (checks.faults.length > 0) throw new OptionsError('mysqlStorage', checks.faults)
-  return { ...rest, config, schema, tablePrefix, logger: isolateLogger(options.logger) }
+  const logger = adoptableLogger(given.logger)
+  if (config.ignored.length > 0)
+    logger.warn('the connection string has settings that the storage ignores: correct or remove them', {
+      settings: config.ignored.join(', '),
+    })
+  return { ...rest, config, schema, tablePrefix, logger }
 }
