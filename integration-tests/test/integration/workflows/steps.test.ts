@@ -47,9 +47,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     )
     const job = await service.start()
     await service.bus.advance(hour)
-    const advice = expect.stringContaining(
-      refunds ? 'only a rerun from that step repeats it (with --alone' : 'tries it again',
-    )
+    const advice = expect.stringContaining(refunds ? 'so a redrive does not repeat it' : 'tries it again')
     expect(await service.bus.deadLetters()).toMatchObject([{ attempts: 1, error: advice }])
     isDown = false
     await service.redrive('parent')

@@ -151,7 +151,7 @@ export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>):
         const redrive =
           step.hasFailures === true && !kept.has(step.name)
             ? 'a redrive tries it again'
-            : `${isAbortedStep(step) ? 'that is final' : 'a later step may have compensated it'}, so only a rerun from that step repeats it (with --alone, if later steps must not repeat)`
+            : `${isAbortedStep(step) ? 'that is final' : 'a later step may have compensated it'}, so a redrive does not repeat it`
         const dropped =
           run.droppedStep === undefined ? '' : `, and "${run.droppedStep}" of another branch is unfinished`
         const end = isAbortedStep(step)
