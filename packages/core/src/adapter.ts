@@ -527,3 +527,40 @@ export type { PipelinedCapabilities } from './ports/transport.ts'
 export type { StreamStateWithRetired } from './ports/service-topology.ts'
 export type { Partitions } from './ports/partitions.ts'
 export type { StoredVersion } from './store-kit/problems/stored-versions.ts'
+export { controlRetentionMs, completeControlLog } from './store-kit/stores/control-log.ts'
+export {
+  historyRetentionMs,
+  auditedIds,
+  isNewestFirst,
+  filterOfChange,
+} from './store-kit/stores/work-rules.ts'
+export { timerOfSaga, sagaPrefix } from './api/sagas/saga-rules.ts'
+export { summaryOf } from './store-kit/stores/message-summary.ts'
+export {
+  selectionOfWork,
+  selectionOfSearch,
+  selectionOfFilter,
+  type RowSelection,
+} from './store-kit/stores/row-selection.ts'
+export { keyIdsOf, payloadOf } from './engine-kit/encryption/envelope.ts'
+export { outcomeOf } from './store-kit/stores/outcomes.ts'
+export { isAbortedStep } from './api/jobs/job-rules.ts'
+export { rerunCopy } from './api/messages/group-copy.ts'
+export { errorContains } from './store-kit/stores/error-texts.ts'
+export {
+  addedIdsOf,
+  erasedSaga,
+  erases,
+  isSelectedTimer,
+  type ErasureKind,
+  isSelected,
+} from './store-kit/erasure/erasure-rules.ts'
+export { failurePrefix } from './api/jobs/failure-of.ts'
+export { unreadableContract } from './api/messages/unreadable-contract.ts'
+export { runTimeOf } from './store-kit/stores/run-time.ts'
+export {
+  erasureMatcher,
+  startsTrail,
+  trailIdsOf,
+  type ErasableMessage,
+} from './store-kit/erasure/erasable-messages.ts'

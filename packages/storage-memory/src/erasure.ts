@@ -1,6 +1,8 @@
 import type { Clock, StoredMessage } from '@litebus/core'
 import {
-  isUuid,
+  erasureMatcher,
+  startsTrail,
+  trailIdsOf,
   type Axis,
   type ErasureSelection,
   type NewMessage,
@@ -8,20 +10,14 @@ import {
   type WorkStore,
 } from '@litebus/core/adapter'
 import {
-  addedIdsOf,
   countKinds,
   erasedSaga,
   erases,
-  failurePrefix,
-  isEncrypted,
   isSelected,
-  isSelectedDelivery,
   isSelectedTimer,
   keyIdOf,
   keyIdsOf,
-  sagaPrefix,
   timerOfSaga,
-  unreadableContract,
   type ErasureKind,
 } from '@litebus/core/internal'
 import type { ActionLog } from './action-log.ts'
@@ -113,11 +109,11 @@ export function createMemoryErasure({
   return store
 }
 
-/** The ids of a trail. The topic of a timer's message is its key. */
+/** The ids of a trail. */
 function follow(rows: readonly Row[], selection: ErasureSelection, known: readonly string[]): Set<string> {
   const ids = new Set(known)
-  const add = ({ id, sourceId = '', originalId = '' }: StoredMessage): void => {
-    for (const one of [id, sourceId, originalId].filter(isUuid)) ids.add(one)
+  const add = (message: StoredMessage): void => {
+    for (const one of trailIdsOf(message)) ids.add(one)
   }
   const messages = rows.flatMap(({ payload, message }) =>
     payload === 'stored' && isSelected({ tenant: selection.tenant }, message) ? message : [],
@@ -126,13 +122,7 @@ function follow(rows: readonly Row[], selection: ErasureSelection, known: readon
     [message.id, message.sourceId, message.causationId, message.correlationId].map((to) => ({ to, message })),
   )
   const linked = Map.groupBy(links, ({ to }) => to)
-  for (const message of messages)
-    if (
-      [message.orderingKey, message.topic, message.sourceKey].some((orderingKey) =>
-        isSelected(selection, { ...message, orderingKey }),
-      )
-    )
-      add(message)
+  for (const message of messages) if (startsTrail(selection, message)) add(message)
   for (const id of ids) for (const { message } of linked.get(id) ?? []) add(message)
   return ids
 }
@@ -149,33 +139,14 @@ function kindOf({ place, payload }: Row): ErasureKind {
 }
 
 function selectedRows(state: AxisState, selection: TracedErasure): Row[] {
-  const added = addedIdsOf(selection)
-  return [...state.byId.values()].filter((row) => {
-    const { message, payload, bodyDigest = '' } = row
-    const isOfTenant = isSelected({ tenant: selection.tenant }, message)
-    if (payload === 'stored' && isOfTenant && added.has(message.id)) return true
-    if (payload === 'stored' && message.contractName === unreadableContract.name)
-      return isSelectedDelivery(selection, withKeys(message))
-    if (payload === 'stored')
-      return (
-        isSelected(selection, { ...message, keyIds: keysNeededBy(row) }) ||
-        isSelected(selection, { ...message, orderingKey: reportedKey(message) })
-      )
-    const hasPlainDigest = bodyDigest !== '' && !isEncrypted(Buffer.from(bodyDigest, 'hex'))
-    return (
-      isOfTenant &&
-      selection.encryptionKey === undefined &&
-      (hasPlainDigest || message.trace?.baggage !== undefined)
-    )
-  })
-}
-
-/** The report of a failure or a job has the key of the copied message in its first line. */
-function reportedKey({ contractName, body }: StoredMessage): string | undefined {
-  if (![failurePrefix, sagaPrefix].some((prefix) => contractName.startsWith(prefix))) return undefined
-  const line = Buffer.from(body.subarray(0, body.indexOf(0x0a) + 1)).toString()
-  const key = /"orderingKey":("(?:[^"\\]|\\.)*")/u.exec(line)?.[1]
-  return key && (JSON.parse(key) as string)
+  const matches = erasureMatcher(selection)
+  return [...state.byId.values()].filter((row) =>
+    matches({
+      message: row.message,
+      digest: row.payload === 'deleted' ? (row.bodyDigest ?? '') : undefined,
+      keyIds: keysNeededBy(row),
+    }),
+  )
 }
 
 function eraseRows(state: AxisState, rows: readonly Row[], now: number): void {

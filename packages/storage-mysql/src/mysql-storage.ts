@@ -28,17 +28,24 @@ import { ArgumentError, type Logger, type MessageStore } from '@litebus/core'
 import {
   adoptLogger,
   shareAbsence,
+  type ControlLog,
   type DedupStore,
+  type OperationsStore,
+  type RedriveAudit,
   type InstanceRegistry,
   type ServiceClaim,
   type ServiceProfile,
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { openServer, type Server } from './installation.ts'
 import { createJobStore } from './jobs/job-store.ts'
 import { createStepStore } from './jobs/step-store.ts'
+import { createControlLog } from './operations/control-log.ts'
+import { createOperationsStore } from './operations/operations-store.ts'
+import { createRerunCopies } from './operations/reruns.ts'
 import { resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
@@ -67,6 +74,12 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   readonly subscriptions: SubscriptionStore
   /** Timers and schedules of the inbox. */
   readonly timers: TimerStore<TTransaction>
+  /** Pauses, and changes of limits. */
+  readonly control: ControlLog
+  /** The queries and actions of `@litebus/operations`. */
+  readonly operations: OperationsStore
+  /** The audit of redrives and purges. */
+  readonly redriveAudit: RedriveAudit
   /** For the test bus: makes all inbox messages and timers due this much earlier. */
   advanceTime(ms: number): Promise<void>
   /** Installs and migrates the tables, and returns the SQL of their migrations for review. */
@@ -134,6 +147,7 @@ function storageOf<TTransaction>(
     ...createStore('inbox', { server, installation, transactions }),
     ...timers.inbox,
     jobs: createJobStore(installation.inbox, timers.jobs),
+    rerunCopies: createRerunCopies(installation.inbox),
     steps: createStepStore(installation.inbox, transactions),
     sagas: createSagaStore(installation.inbox, installation.names.outbox, transactions),
   }
@@ -146,6 +160,9 @@ function storageOf<TTransaction>(
     instances: createInstanceRegistry(installation.inbox),
     subscriptions: createSubscriptionStore(installation.inbox),
     timers: timers.store,
+    control: createControlLog(installation.inbox),
+    operations: createOperationsStore(installation),
+    redriveAudit: createRedriveAudit(installation.inbox),
     advanceTime: (ms) => advanceTime(installation.inbox, ms),
     transaction: transactions.transaction,
     savepoint: transactions.savepoint,

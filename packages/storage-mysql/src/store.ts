@@ -1,6 +1,7 @@
 import { systemClock, type MessageStore } from '@litebus/core'
 import { gateSuspects, type Axis, type LeaseRequest, type SeparateLease } from '@litebus/core/adapter'
 import { createChanges } from './admin/change-messages.ts'
+import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { createQueries } from './admin/query.ts'
 import { createRetention } from './admin/retention.ts'
 import { createAppender } from './append/append.ts'
@@ -59,6 +60,7 @@ export function createStore<TTransaction>(
     ...createQueries(context),
     ...createChanges(context),
     ...createRetention(context),
+    deadLetters: createDeadLetterReader(context),
     chores: createChores(context),
     explainError,
     recordedBy: server.recordedBy,

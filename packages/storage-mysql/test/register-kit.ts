@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, it } from '@jest/globals'
 import {
   busStorageConformance,
   dedupConformance,
+  operationsConformance,
   registerSuite,
   storeConformance,
   type BusStorageCapabilities,
@@ -27,7 +28,7 @@ const ofStore: StoreCapabilities = {
     oldestFirst: true,
     batchCompletion: true,
   },
-  ...{ fairTenants: true, tenantLimits: true },
+  ...{ fairTenants: true, tenantLimits: true, deadLetterSearch: true },
 }
 
 const ofBus: BusStorageCapabilities = {
@@ -49,7 +50,7 @@ const ofBus: BusStorageCapabilities = {
   ...{ subscriptions: true, lineages: true, streamNotes: true },
   ...{ jobs: true, steps: true, workflows: true, workflowLifetime: true, sagas: true, advanceTime: true },
   ...{ timers: true, startTimers: true, timerCalls: true, countTimers: true, pruneTimers: true },
-  ...{ workflowPeek: true, timerRules: true, timerTriggers: true },
+  ...{ workflowPeek: true, timerRules: true, timerTriggers: true, redriveAudit: true, redriveOutcomes: true },
 }
 
 /** Registers the suites of the conformance kit for one server. */
@@ -65,10 +66,15 @@ export function registerKit(server: MysqlService): void {
     const another = async () => (await fixture.another()).dedup
     return { ...fixture, store: fixture.storage.dedup, another, skewed: another }
   }
+  const openOperations = async (scope: Scope) => {
+    const { storage, pass } = await open(scope)
+    return { ...storage, pass }
+  }
   const options = process.env.LITEBUS_LONG === '1' ? { checkerMs: 600_000, raceRows: 20_000 } : {}
   for (const suite of [
     storeConformance({ adapter: 'mysql', capabilities: ofStore, open }, options),
     busStorageConformance({ adapter: 'mysql', capabilities: ofBus, open }),
+    operationsConformance({ adapter: 'mysql', capabilities: {}, open: openOperations }),
     dedupConformance({ adapter: 'mysql', capabilities: ofStore, open: openDedup }),
   ])
     registerSuite(suite, { describe, it })

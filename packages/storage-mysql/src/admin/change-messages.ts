@@ -1,18 +1,25 @@
 /* Requeues and purges the messages that an operator selects. */
 import type { MessageFilter } from '@litebus/core'
-import { leaseExpired, readPurge, readRequeue, type MessageAdministration } from '@litebus/core/adapter'
+import {
+  leaseExpired,
+  readPurge,
+  readRequeue,
+  selectionOfFilter,
+  type MessageAdministration,
+} from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { literal } from '../sql/literals.ts'
 import { forget } from './forget.ts'
+import { keepFailure } from './past-failures.ts'
 import { conditionOf, joined, stateName } from './selection-sql.ts'
 
 export function createChanges(context: Context): Pick<MessageAdministration, 'requeue' | 'purge'> {
   const { axis, t, logger, maintenance: database } = context
   const select = (filter: MessageFilter, condition: string, limit: number): string =>
-    `SELECT seq FROM ${joined(t)} WHERE ${condition} AND ${conditionOf(filter)} ORDER BY seq LIMIT ${literal(limit)}`
+    `SELECT seq FROM ${joined(t)} WHERE ${condition} AND ${conditionOf(selectionOfFilter(filter))} ORDER BY seq LIMIT ${literal(limit)}`
   return {
     async requeue(given, options) {
       const { filter, limit } = readRequeue(given, options, logger)
@@ -27,16 +34,16 @@ export function createChanges(context: Context): Pick<MessageAdministration, 're
       const { filter, limit } = readPurge(given, options, logger)
       return Unit.run(context, { doing: `purge messages of the ${axis}`, database }, async (unit) => {
         const found = await unit.lockFound(select(filter, `${stateName} <> 'leased'`, limit))
-        return forget(
-          unit,
-          found.filter((row) => row.state !== State.leased || expiryOf(row) <= unit.now),
-        )
+        const rows = found.filter((row) => row.state !== State.leased || expiryOf(row) <= unit.now)
+        return (await forget(unit, rows)).length
       })
     },
   }
 }
 
-async function requeue(unit: Unit, row: QueueRow): Promise<void> {
+/** Returns a locked dead letter to the line. */
+export async function requeue(unit: Unit, row: QueueRow): Promise<void> {
+  keepFailure(unit, row)
   await unit.context.rules?.requeued(unit, row)
   row.state = State.waiting
   row.attempts = 0

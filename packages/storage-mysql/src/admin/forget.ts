@@ -1,11 +1,12 @@
 /* Deletes rows, for a purge and for retention. */
 import { keyNameOf } from '../append/slots.ts'
 import type { Database } from '../database/database.ts'
-import type { Metadata, QueueRow } from '../database/queue-row.ts'
+import { isDeadLetter, type Metadata, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, deleteFrom, inChunks, isAmong, literal } from '../sql/literals.ts'
 import { nameOrNull, parsed, uuid, type Row } from '../sql/rows.ts'
+import { forgetErrorTexts, keepFailure } from './past-failures.ts'
 
 /** A locked queue row with its locked row of the table `message`. */
 export interface LockedMessage {
@@ -30,11 +31,18 @@ export async function lockMessages(
   })
 }
 
-/** Deletes locked rows with their ids and keys, and lets their ordering keys continue. Returns their number. */
-export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<number> {
+/** Deletes what other tables have of the content of rows that lose their payloads. */
+export function dropContent(unit: Unit, rows: readonly QueueRow[]): void {
+  if (rows.length === 0) return
+  unit.context.rules?.stripped(unit, rows)
+  forgetErrorTexts(unit, rows)
+}
+
+/** Deletes locked rows with their ids and keys, and lets their ordering keys continue. Returns the deleted rows. */
+export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<readonly QueueRow[]> {
   const { t, own } = unit
   const messages = await lockMessages(unit, given)
-  if (messages.length === 0) return 0
+  if (messages.length === 0) return []
   const rows = messages.map(({ row }) => row)
   const keys = messages.flatMap(({ metadata }) => keyNameOf(metadata.tenantId, metadata.idempotencyKey) ?? [])
   if (keys.length > 0) {
@@ -48,11 +56,12 @@ export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<nu
   )
   // A purge ends a row as far as its parent, its children and its saga are concerned.
   for (const row of rows.filter(({ line }) => line < Line.done)) {
+    if (isDeadLetter(row)) keepFailure(unit, row)
     row.isPurged = row.state !== State.done
     if (row.line !== Line.handover || row.isPurged) unit.leave(row, State.done)
   }
   await unit.applyRules()
-  unit.context.rules?.stripped(
+  dropContent(
     unit,
     rows.filter(({ line }) => line !== Line.stripped),
   )
@@ -64,7 +73,7 @@ export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<nu
   )
   unit.remove(rows)
   await unit.wakeHeads(lanes)
-  return rows.length
+  return rows
 }
 
 /** Deletes up to `limit` rows that nobody has locked from a table whose primary key is `name`. Returns their number. */

@@ -4,6 +4,7 @@ import {
   cancelledByOperator,
   readMessageFilter,
   readMessageQuery,
+  selectionOfFilter,
   type MessageAdministration,
   type MessageState,
 } from '@litebus/core/adapter'
@@ -30,7 +31,7 @@ export function createQueries(context: Context): Queries {
       `read the ${axis}`,
       // The inner query sorts only the keys of the rows, and not their bodies.
       `SELECT q.*, renewed_until, job, created_at, metadata, digest, ${skipBodies ? 'NULL' : 'body'} AS body, ${stateName} AS named
-      FROM ${joined(t)} JOIN (SELECT seq FROM ${joined(t)} WHERE seq > ${String(BigInt(after))} AND ${conditionOf(filter)}
+      FROM ${joined(t)} JOIN (SELECT seq FROM ${joined(t)} WHERE seq > ${String(BigInt(after))} AND ${conditionOf(selectionOfFilter(filter))}
         ORDER BY seq LIMIT ${literal(limit)}) page USING (seq)`,
     ).then((rows) => rows.toSorted((a, b) => integer(a.seq) - integer(b.seq)))
 
@@ -72,7 +73,8 @@ export function createQueries(context: Context): Queries {
   }
 }
 
-function recordOf(found: Row): MessageRecord {
+/** Reads the columns of all three tables of a message, and its `stateName` as `named`. */
+export function recordOf(found: Row): MessageRecord {
   const row = queueRowOf(found)
   const state = text(found.named) as MessageState
   const { endedAt, firstFailureAt } = row

@@ -4,22 +4,18 @@
  * time of the success within each group, so a run reads only what it deletes.
  */
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
-import {
-  bodyDigest,
-  readRetention,
-  type MessageAdministration,
-  type RetentionScope,
-} from '@litebus/core/adapter'
+import { readRetention, type MessageAdministration, type RetentionScope } from '@litebus/core/adapter'
 import { readerOf, type Context } from '../database/context.ts'
 import { ifBusy } from '../errors/server-errors.ts'
-import { endingIn, endingOf, type QueueRow } from '../database/queue-row.ts'
+import { type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { looseEnds, tidy } from '../lease/tidy.ts'
 import { Line } from '../schema/tables.ts'
-import { binary, bySize, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
+import { literal, micros, now } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'
 import { groupsOf } from './groups.ts'
-import { deleteNamed, forget, lockMessages } from './forget.ts'
+import { deleteNamed, forget } from './forget.ts'
+import { strip } from './strip.ts'
 
 export type Retention = Required<Pick<MessageAdministration, 'runRetention' | 'runGroupRetention'>>
 
@@ -27,8 +23,6 @@ export type Retention = Required<Pick<MessageAdministration, 'runRetention' | 'r
 type Stage = (unit: Unit, rows: readonly QueueRow[]) => Promise<number>
 
 const rowsPerTransaction = 500
-/** The bodies that are in memory at a time, for their digests. */
-const bytesPerRead = 8 * 1024 * 1024
 
 const everyGroup: RetentionScope = { groups: [], isExcluded: true }
 
@@ -80,9 +74,13 @@ export function createRetention(context: Context): Retention {
     if (scope.isExcluded) await deleteNamed(database, t.cell, `expires_at <= ${now}`, limit)
     return {
       payloads: await sweep(Line.done, { ageMs: retentionMs, limit, scope }, (unit, rows) =>
-        strip(unit, rows, !scope.isExcluded),
+        strip(unit, rows, { keepsGroup: !scope.isExcluded }),
       ),
-      identities: await sweep(Line.stripped, { ageMs: dedupRetentionMs, limit, scope }, forget),
+      identities: await sweep(
+        Line.stripped,
+        { ageMs: dedupRetentionMs, limit, scope },
+        async (unit, rows) => (await forget(unit, rows)).length,
+      ),
     }
   }
 
@@ -100,43 +98,4 @@ interface Sweep {
   readonly ageMs: number
   readonly limit: number
   readonly scope: RetentionScope
-}
-
-/** Replaces the body of each message by its digest, and deletes all that a receipt does not need. */
-async function strip(unit: Unit, rows: readonly QueueRow[], keepsGroup: boolean): Promise<number> {
-  let count = 0
-  for (const some of bySize(rows, ({ size }) => size, bytesPerRead)) {
-    const messages = await lockMessages(unit, some, 'metadata, body')
-    unit.context.rules?.stripped(
-      unit,
-      messages.map(({ row }) => row),
-    )
-    const values = messages.map(({ row, metadata, columns }) => {
-      const { id, contractName, contractVersion, tenantId, idempotencyKey, trace, group } = metadata
-      const kept = {
-        id,
-        contractName,
-        contractVersion,
-        tenantId,
-        idempotencyKey,
-        trace,
-        ...(keepsGroup && { group }),
-      }
-      // Results and the texts of errors can quote the payload.
-      Object.assign(row, {
-        line: Line.stripped,
-        failures: null,
-        job: {},
-        ending: endingOf({ ...endingIn(row), result: undefined }),
-      })
-      return `(${binary(id)}, 0, 0, ${literal(bodyDigest(columns.body ?? new Uint8Array()))}, ${jsonLiteral(kept)})`
-    })
-    if (values.length > 0)
-      unit.own
-        .defer(`INSERT INTO ${unit.t.message} (id, token, created_at, digest, metadata) VALUES ${values.join()}
-        ON DUPLICATE KEY UPDATE digest = VALUES(digest), metadata = VALUES(metadata), body = NULL,
-          ordering_key = NULL, correlation = NULL, causation = NULL, source = NULL`)
-    count += values.length
-  }
-  return count
 }

@@ -1,6 +1,12 @@
 /* An operator's filter as SQL, on the tables `queue` (as `q`), `message` and `side`. */
-import type { MessageFilter } from '@litebus/core'
-import { defaultGroup, type MessageState } from '@litebus/core/adapter'
+import {
+  cancelledByOperator,
+  defaultGroup,
+  isUuid,
+  type MessageOutcome,
+  type MessageState,
+  type RowSelection,
+} from '@litebus/core/adapter'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
@@ -32,26 +38,63 @@ const linesOf: Readonly<Record<MessageState, readonly number[]>> = {
   succeeded: [Line.ended, Line.handover, Line.done, Line.stripped],
 }
 
-export function joined({ queue, message, side }: Tables): string {
-  return `${queue} q JOIN ${message} m USING (id) LEFT JOIN ${side} s USING (seq)`
+/** `index` is the index by which the queue is read. By default, the optimizer chooses. */
+export function joined({ queue, message, side }: Tables, index?: string): string {
+  const first = index === undefined ? 'JOIN' : `FORCE INDEX (${index}) STRAIGHT_JOIN`
+  return `${queue} q ${first} ${message} m USING (id) LEFT JOIN ${side} s USING (seq)`
 }
 
-export function conditionOf(filter: MessageFilter): string {
-  const { ids, states, contracts, tenants, groups, orderingKey, failureCode, createdFrom, createdBefore } =
-    filter
-  // A message without its payload counts as one of the default group, unless retention has kept its group.
-  const group = `IF(line = ${literal(Line.stripped)} AND LOCATE('"group":', metadata) = 0, ${literal(defaultGroup)}, grp)`
+/** Whether a JSON document that this storage has written contains a piece. No string value can, since its quotes are escaped. */
+export function hasJson(column: string, piece: string): string {
+  return `COALESCE(LOCATE(${literal(piece)}, ${column}), 0) > 0`
+}
+
+export const isDone: string = `state = ${literal(State.done)}`
+export const isSetAside: string = `${isDead} AND failure_code = ${literal(cancelledByOperator.code)}`
+export const isCancelled: string = `(${hasJson('ending', '"isCancelled":true')} OR ${isSetAside})`
+const hasCancellation = hasJson('job', '"cancelledAt":')
+
+/** Tells the outcomes of one state apart. */
+const isOutcome: Readonly<Record<MessageOutcome, string>> = {
+  cancelled: isCancelled,
+  succeeded: `${isDone} AND NOT ${isCancelled} AND NOT ${hasCancellation}`,
+  succeededAfterCancel: `${isDone} AND NOT ${isCancelled} AND ${hasCancellation}`,
+  failed: `${isDead} AND NOT ${isCancelled} AND NOT ${hasCancellation}`,
+  failedAfterCancel: `${isDead} AND NOT ${isCancelled} AND ${hasCancellation}`,
+}
+
+/** A message without its payload counts as one of the default group, unless retention has kept its group. */
+export const groupName: string = `IF(line = ${literal(Line.stripped)} AND NOT ${hasJson('metadata', '"group":')}, ${literal(defaultGroup)}, grp)`
+
+/** The condition of a selection, apart from its `causes`, `errors` and `encryptionKey`. */
+export function conditionOf(selection: RowSelection): string {
+  const { ids, sourceIds, states, contracts, tenants, groups, orderingKeys, failureCode, step, outcome } =
+    selection
+  const isNamed = (column: string, texts: readonly string[]): string =>
+    isAmong(column, texts, (one) => binary(nameOf(one)))
   return allOf([
-    ids && isAmong('q.id', ids, binary),
+    ids && isAmong('q.id', ids.filter(isUuid), binary),
+    sourceIds &&
+      `(${isNamed('source', sourceIds)} OR source IS NULL AND ${isAmong('q.id', sourceIds.filter(isUuid), binary)})`,
     states && isAmong('line', [...new Set(states.flatMap((state) => linesOf[state]))], literal),
     states && isAmong(stateName, states, literal),
     contracts && isAmong('contract', contracts, literal),
     tenants && isAmong('tenant', tenants, literal),
-    groups && isAmong(group, groups, literal),
-    orderingKey !== undefined && `ordering_key = ${binary(nameOf(orderingKey))}`,
+    groups && isAmong(groupName, groups, literal),
+    orderingKeys && isNamed('ordering_key', orderingKeys),
     failureCode !== undefined &&
       `${isAmong('line', linesOf.parked, literal)} AND ${isDead} AND failure_code = ${literal(failureCode)}`,
-    createdFrom && `created_at >= ${literal(micros(createdFrom.getTime()))}`,
-    createdBefore && `created_at < ${literal(micros(createdBefore.getTime()))}`,
+    step !== undefined && `NOT ${isDone} AND ${hasJson('job', `"current":{"name":${JSON.stringify(step)},`)}`,
+    outcome && isOutcome[outcome],
+    within(`IF(${isDead}, ended_at, created_at)`, selection.from, selection.before),
+    within(`IF(${isDone}, ended_at, NULL)`, selection.handledFrom, selection.handledBefore),
+    within('created_at', selection.createdFrom, selection.createdBefore),
+  ])
+}
+
+function within(time: string, from: Date | undefined, before: Date | undefined): string {
+  return allOf([
+    from && `${time} >= ${literal(micros(from.getTime()))}`,
+    before && `${time} < ${literal(micros(before.getTime()))}`,
   ])
 }

@@ -12,7 +12,7 @@ import type { NewMessage } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { binary, inChunks, isAmong, literal, unionOf } from '../sql/literals.ts'
 import { nameOrNull, uuid, type Row, type Run } from '../sql/rows.ts'
-import { keyNameOf, learn, type KnownMessages } from './slots.ts'
+import { keyNameOf, learn, sentBody, type KnownMessages } from './slots.ts'
 
 const doing = 'look for duplicates'
 
@@ -51,7 +51,7 @@ export async function findDuplicates(
   ]
   for (const read of readers)
     for (const ids of inChunks([...new Set(written.values())].filter((id) => !known.has(id))))
-      for (const row of await read(`SELECT created_at, digest, metadata, body FROM ${t.message} FORCE INDEX (PRIMARY)
+      for (const row of await read(`SELECT created_at, digest, metadata, ${sentBody} AS body FROM ${t.message} FORCE INDEX (PRIMARY)
         WHERE ${isAmong('id', ids, binary)} LIMIT ${literal(ids.length)}`))
         learn(known, row)
   const isInFlight = (name: string | undefined): boolean => {

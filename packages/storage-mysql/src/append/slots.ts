@@ -68,6 +68,9 @@ export function metadataOf(message: NewMessage): Metadata {
   } as Metadata
 }
 
+/** The body with which a duplicate is compared. The sender repeats what it has sent, and not an operator's correction. */
+export const sentBody = 'COALESCE(original, body)'
+
 /** Adds a row of the table `message`. */
 export function learn(known: KnownMessages, row: Row): Known {
   const metadata = parsed(row.metadata) as Metadata

@@ -26,7 +26,16 @@ import {
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, nameOrNull, text, uuid, type Run } from '../sql/rows.ts'
-import { laneOf, learn, metadataOf, planSlots, receiptOf, type KnownMessages, type Slot } from './slots.ts'
+import {
+  laneOf,
+  learn,
+  metadataOf,
+  planSlots,
+  receiptOf,
+  sentBody,
+  type KnownMessages,
+  type Slot,
+} from './slots.ts'
 
 /** Where a batch is written. */
 export interface Destination {
@@ -169,7 +178,7 @@ class Batch {
         const terms = [orderingKey, correlationId, causationId, sourceId].map((term) =>
           binary(searchName(term)),
         )
-        const content = `${jsonLiteral(known.metadata)}, ${literal(body)}`
+        const content = `${jsonLiteral(known.metadata)}, ${literal(body)}, NULL`
         return {
           message,
           values: `(${binary(id)}, ${this.#token}, ${writtenAt}, NULL, ${content}, ${terms.join()})`,
@@ -238,7 +247,7 @@ class Batch {
     const { t, run } = this.#to
     // Only a locking read sees what was committed after the snapshot of the transaction.
     const { rows } =
-      await run(`SELECT created_at, digest, metadata, body FROM ${t.message} FORCE INDEX (PRIMARY)
+      await run(`SELECT created_at, digest, metadata, ${sentBody} AS body FROM ${t.message} FORCE INDEX (PRIMARY)
       WHERE ${isAmong('id', ids, binary)} AND token <> ${this.#token} ${sharing(ids)}`)
     // IGNORE hides other faults too. Without this check, a key whose message somebody has deleted would loop for ever.
     if (rows.length === 0)

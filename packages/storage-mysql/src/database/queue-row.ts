@@ -1,12 +1,14 @@
 /* The rows of the tables `queue`, `side` and `message` as objects. `schema/tables.ts` describes the columns. */
 import type { StoredMessage } from '@litebus/core'
-import type {
-  CurrentStep,
-  FailureRecord,
-  Lease,
-  RefundedRun,
-  SagaJob,
-  WorkflowRecord,
+import {
+  cancelledByOperator,
+  type CurrentStep,
+  type FailureRecord,
+  type Lease,
+  type RefundedRun,
+  type RerunTerms,
+  type SagaJob,
+  type WorkflowRecord,
 } from '@litebus/core/adapter'
 import { Line, State } from '../schema/tables.ts'
 import {
@@ -31,6 +33,7 @@ export interface JobDocument extends Partial<Record<RefundedRun, number | undefi
   hasSteps?: boolean | undefined
   /** Whether its last step was saved with a `writer`. */
   hasWriter?: boolean | undefined
+  /** Its first member is `name`, by which `selection-sql.ts` finds it. */
   current?: (Omit<CurrentStep, 'until'> & { readonly until?: number | undefined }) | undefined
   workflow?: WorkflowRecord | undefined
   /** The `seq` of the job that its end wakes. */
@@ -41,6 +44,7 @@ export interface JobDocument extends Partial<Record<RefundedRun, number | undefi
   isKeyReleased?: boolean | undefined
   /** The instance that waits for its report. */
   saga?: SagaJob | undefined
+  rerunTerms?: RerunTerms | undefined
 }
 
 /** A queue row with its side row. Rules change its members, and a `Unit` writes the differences. */
@@ -75,10 +79,15 @@ export interface QueueRow {
   endedAt: number | null
   /** An {@link Ending} as JSON. */
   ending: string | null
+  /** See `Timing`. */
+  waitMs: number | null
+  runMs: number | null
   renewedUntil: number | null
   job: JobDocument
   /** Set, only in memory, on an unfinished row or dead letter that is being deleted. */
   isPurged?: boolean
+  /** Set, only in memory, if an operator sets it aside and has chosen that its descendants do not clean up. */
+  skipsCleanup?: boolean
 }
 
 /** How a row that is `done` has ended. */
@@ -86,6 +95,8 @@ export interface Ending extends Pick<Lease, 'result' | 'resultVersion' | 'movedT
   readonly isCancelled?: boolean | undefined
   /** Set if the transaction of its handler has written the report to its saga. */
   readonly isReported?: boolean | undefined
+  /** Set if `movedTo` is the copy of a rerun. */
+  readonly wasRerun?: boolean | undefined
 }
 
 /** The column of each member that can change in the table `queue`. */
@@ -105,6 +116,8 @@ export const changingColumns = {
   firstFailureAt: 'first_failure_at',
   endedAt: 'ended_at',
   ending: 'ending',
+  waitMs: 'wait_ms',
+  runMs: 'run_ms',
 } as const
 
 export function queueRowOf(row: Row): QueueRow {
@@ -132,6 +145,8 @@ export function queueRowOf(row: Row): QueueRow {
     firstFailureAt: integerOrNull(row.first_failure_at),
     endedAt: integerOrNull(row.ended_at),
     ending: textOrNull(row.ending),
+    waitMs: integerOrNull(row.wait_ms),
+    runMs: integerOrNull(row.run_ms),
     renewedUntil: integerOrNull(row.renewed_until),
     job: parsed(row.job) ?? {},
   }
@@ -162,8 +177,9 @@ export function failuresOf(row: QueueRow): readonly FailureRecord[] {
 }
 
 /** The column `ending` for a success. */
-export function endingOf({ result, resultVersion, movedTo, isCancelled, isReported }: Ending): string | null {
-  const ending = JSON.stringify({ result, resultVersion, movedTo, isCancelled, isReported })
+export function endingOf(given: Ending): string | null {
+  const { result, resultVersion, movedTo, isCancelled, isReported, wasRerun } = given
+  const ending = JSON.stringify({ result, resultVersion, movedTo, isCancelled, isReported, wasRerun })
   return ending === '{}' ? null : ending
 }
 
@@ -191,6 +207,16 @@ export function isAsleep({ line }: Pick<QueueRow, 'line'>): boolean {
 
 export function isDeadLetter({ state }: QueueRow): boolean {
   return state === State.dead || state === State.aside
+}
+
+/** Whether a row is a dead letter because an operator has cancelled it. */
+export function isCancelledByOperator(row: QueueRow): boolean {
+  return isDeadLetter(row) && row.failureCode === cancelledByOperator.code
+}
+
+/** Whether the cancellation of a row is stored for its workflow, instead of ending the row. */
+export function cleansUp(row: QueueRow): boolean {
+  return isQueued(row) && row.job.workflow?.terms.onCancel === 'throw'
 }
 
 export function seqOf({ sequence }: Lease): number {

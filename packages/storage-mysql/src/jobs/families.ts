@@ -1,9 +1,23 @@
 /* What a step, a cancellation or a wake-up means for a job and its children. `WorkflowLifetime` states these rules. */
-import { resetsAttempts, stoppingRestMs, wakeDelayMs, type StepRecord } from '@litebus/core/adapter'
-import { endingIn, isQueued, type QueueRow } from '../database/queue-row.ts'
+import {
+  cancelledByOperator,
+  resetsAttempts,
+  stoppingRestMs,
+  wakeDelayMs,
+  type StepRecord,
+} from '@litebus/core/adapter'
+import {
+  cleansUp,
+  endingIn,
+  isCancelledByOperator,
+  isDeadLetter,
+  isQueued,
+  type QueueRow,
+} from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { State } from '../schema/tables.ts'
-import { binary, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
+import { keepFailure } from '../admin/past-failures.ts'
+import { binary, inChunks, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
 import { homeOf, readRows, readSteps, readUnreceived } from './job-rows.ts'
 
 /** A step that has been written, without its value. */
@@ -16,11 +30,21 @@ export function stepsOf(unit: Unit, row: QueueRow): Promise<StepRecord[]> {
   return readSteps(unit.read, unit.t, row)
 }
 
-/** Replaces a step of a locked row. */
+/** Adds or replaces a step of a locked row. */
 export function rewriteStep(unit: Unit, row: QueueRow, step: StepRecord): void {
+  const ended = literal(Number(step.endedAt !== undefined))
   unit.own
-    .defer(`UPDATE ${unit.t.step} SET ended = ${literal(Number(step.endedAt !== undefined))}, doc = ${jsonLiteral(step)}
-    WHERE home = ${binary(homeOf(row))} AND name = ${binary(nameOf(step.name))}`)
+    .defer(`INSERT INTO ${unit.t.step} VALUES (${binary(homeOf(row))}, ${binary(nameOf(step.name))}, ${ended}, ${jsonLiteral(step)})
+    ON DUPLICATE KEY UPDATE ended = VALUES(ended), doc = VALUES(doc)`)
+  row.job.hasSteps = true
+}
+
+/** Lets operators find a row as the parent of these jobs. */
+export function recordChildren(unit: Unit, row: QueueRow, ids: readonly string[]): void {
+  for (const some of inChunks(ids)) {
+    const values = some.map((id) => `(${binary(id)}, ${binary(homeOf(row))}, ${binary(nameOf(id))})`)
+    unit.own.defer(`INSERT IGNORE INTO ${unit.t.child} VALUES ${values.join()}`)
+  }
 }
 
 /** Applies a step that has been written to the row of its job. */
@@ -33,6 +57,7 @@ export async function afterStep(unit: Unit, row: QueueRow, step: SavedStep): Pro
   job.hasSteps = true
   job.hasWriter = step.writer !== undefined
   if (step.endedAt !== undefined && job.current?.name === step.name) job.current = undefined
+  if (isNew) recordChildren(unit, row, step.children ?? [])
   if (isNew) await watchChildren(unit, row, step.children ?? [])
   // The run may not have seen the cancellation yet.
   if (isNew && job.workflow?.cancelledAt !== undefined && step.mustFinish !== true)
@@ -41,21 +66,53 @@ export async function afterStep(unit: Unit, row: QueueRow, step: SavedStep): Pro
 
 /** See `WorkflowStore.watchChildren`. */
 export async function watchChildren(unit: Unit, parent: QueueRow, ids: readonly string[]): Promise<boolean> {
-  const rows = (await unit.lockIds(ids)).filter(isQueued)
+  const rows = (await unit.lockIds(ids)).filter(
+    (row) => isQueued(row) || (parent.job.workflow !== undefined && isCancelledByOperator(row)),
+  )
   for (const row of rows) row.job.parent = parent.seq
   return rows.length === ids.length
 }
 
-/** Ends a waiting or leased row as cancelled. */
+/** Ends a row as cancelled, for good. */
 export function endAsCancelled(unit: Unit, row: QueueRow): void {
+  if (isDeadLetter(row)) keepFailure(unit, row)
   row.ending = JSON.stringify({ isCancelled: true })
   unit.leave(row, State.done)
+}
+
+/** Makes a waiting or leased row a dead letter that blocks nothing, as the cancellation by an operator does. */
+export function setAside(unit: Unit, row: QueueRow, skipsCleanup: boolean): void {
+  row.skipsCleanup = skipsCleanup
+  unit.fail(row, cancelledByOperator)
+  unit.leave(row, State.aside)
+}
+
+/** Sets aside the unfinished children of a row that an operator has set aside. */
+export async function setChildrenAside(unit: Unit, parent: QueueRow): Promise<void> {
+  const { skipsCleanup = false } = parent
+  for await (const row of childrenOf(unit, await stepsOf(unit, parent))) {
+    if (!isQueued(row)) continue
+    if (skipsCleanup || !(row.job.isStopping === true || (await storeCancellation(unit, row))))
+      setAside(unit, row, skipsCleanup)
+  }
+}
+
+/** Locks the children of some steps, and the rows that have replaced them. */
+async function* childrenOf(
+  unit: Unit,
+  steps: readonly Pick<StepRecord, 'children'>[],
+): AsyncGenerator<QueueRow> {
+  for (let ids = steps.flatMap(({ children = [] }) => children); ids.length > 0;) {
+    const rows = await unit.lockIds(ids)
+    ids = rows.flatMap((row) => endingIn(row).movedTo ?? [])
+    yield* rows
+  }
 }
 
 /** Stores the cancellation of an unfinished job with `onCancel: 'throw'`. Returns false for any other row. */
 export async function storeCancellation(unit: Unit, row: QueueRow): Promise<boolean> {
   const { workflow } = row.job
-  if (!isQueued(row) || workflow?.terms.onCancel !== 'throw') return false
+  if (workflow === undefined || !cleansUp(row)) return false
   if (workflow.cancelledAt !== undefined) return true
   workflow.cancelledAt = unit.now / 1000
   const steps = await stepsOf(unit, row)
@@ -74,19 +131,17 @@ export async function cancelChildren(
   steps: readonly Pick<StepRecord, 'children'>[],
   waiting?: QueueRow,
 ): Promise<void> {
-  for (let ids = steps.flatMap(({ children = [] }) => children); ids.length > 0;) {
-    const rows = await unit.lockIds(ids)
-    ids = rows.flatMap((row) => endingIn(row).movedTo ?? [])
-    for (const row of rows.filter(isQueued)) {
-      if (waiting !== undefined) row.job.parent = waiting.seq
-      if (row.job.isStopping === true || (await storeCancellation(unit, row))) continue
-      if (waiting === undefined || (row.state !== State.leased && row.job.hasSteps !== true))
-        endAsCancelled(unit, row)
-      else {
-        row.job.isStopping = true
-        await cancelChildren(unit, await stepsOf(unit, row), row)
-        if (row.state !== State.leased) unit.lineUp(row)
-      }
+  for await (const row of childrenOf(unit, steps)) {
+    if (isCancelledByOperator(row)) endAsCancelled(unit, row)
+    if (!isQueued(row)) continue
+    if (waiting !== undefined) row.job.parent = waiting.seq
+    if (row.job.isStopping === true || (await storeCancellation(unit, row))) continue
+    if (waiting === undefined || (row.state !== State.leased && row.job.hasSteps !== true))
+      endAsCancelled(unit, row)
+    else {
+      row.job.isStopping = true
+      await cancelChildren(unit, await stepsOf(unit, row), row)
+      if (row.state !== State.leased) unit.lineUp(row)
     }
   }
 }

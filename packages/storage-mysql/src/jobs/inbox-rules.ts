@@ -1,7 +1,7 @@
 /* The rules that only the inbox has. A unit calls them for its rows; on PostgreSQL, triggers do this work. */
 import { reopenedStep } from '@litebus/core/adapter'
 import type { Rules } from '../database/context.ts'
-import { endingIn, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
+import { endingIn, isCancelledByOperator, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { passDeadLetters } from '../sagas/successors.ts'
 import { State } from '../schema/tables.ts'
@@ -13,6 +13,7 @@ import {
   applyWakeUp,
   cancelChildren,
   rewriteStep,
+  setChildrenAside,
   stepsOf,
   stopOrRest,
   type SavedStep,
@@ -31,8 +32,10 @@ export const inboxRules: Rules = {
     }
     if (row.isPurged === true || isCancelled) {
       if (job.hasSteps === true) await cancelChildren(unit, await stepsOf(unit, row))
-    } else if (isDeadLetter(row)) await announceFailure(unit, row)
-    else if (movedTo !== undefined) await passOn(unit, row, movedTo)
+    } else if (isDeadLetter(row)) {
+      if (job.hasSteps === true && isCancelledByOperator(row)) await setChildrenAside(unit, row)
+      await announceFailure(unit, row)
+    } else if (movedTo !== undefined) await passOn(unit, row, movedTo)
   },
 
   stopping: stopOrRest,
@@ -61,16 +64,23 @@ export const inboxRules: Rules = {
   },
 
   async requeued(unit, row) {
+    if (row.job.parent !== undefined) unit.note(row.job.parent)
+    row.job.parent = undefined
+    // The children of a cancelled row were cancelled with it, so that time does not count towards their timeout.
+    const pauseMs = isCancelledByOperator(row) ? (unit.now - (row.endedAt ?? unit.now)) / 1000 : 0
     for (const step of row.job.hasSteps === true ? await stepsOf(unit, row) : []) {
-      const reopened = reopenedStep(step)
-      if (reopened !== undefined) rewriteStep(unit, row, reopened)
+      const { kind, endedAt, dueAt } = step
+      const isTimed = kind === 'children' && endedAt === undefined && dueAt !== undefined && pauseMs > 0
+      const extended = isTimed ? { ...step, dueAt: dueAt + Math.round(pauseMs) } : undefined
+      const changed = reopenedStep(extended ?? step) ?? extended
+      if (changed !== undefined) rewriteStep(unit, row, changed)
     }
   },
 
   stripped(unit, rows) {
-    const { step, signal, cell } = unit.t
+    const { step, signal, child, cell } = unit.t
     const homes = rows.filter(({ job }) => job.hasMoved !== true)
-    for (const table of [step, signal])
+    for (const table of [step, signal, child])
       unit.own.defer(
         deleteFrom(
           table,
@@ -94,7 +104,7 @@ async function passOn(unit: Unit, row: QueueRow, movedTo: string): Promise<void>
   if (successor === undefined || successor.job.hasSteps === true) return
   const { hasSteps, hasWriter, workflow, saga, isKeyReleased } = row.job
   Object.assign(successor.job, { hasSteps, hasWriter, workflow, saga, isKeyReleased, home: homeOf(row) })
-  row.job = { hasMoved: true }
+  row.job = { hasMoved: true, rerunTerms: row.job.rerunTerms }
   if (isKeyReleased === true) await unit.releaseKey(successor)
   if (workflow?.cancelledAt !== undefined && successor.state === State.waiting)
     unit.note(successor.seq, { isForced: true })

@@ -24,7 +24,7 @@ import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } 
 import { findByKey } from './job-store.ts'
 
 /** The cell of a job's signals. */
-interface Mailbox {
+export interface Mailbox {
   /** The ids of the signals, by position. */
   readonly ids?: readonly string[]
   /** The total size of their values. */
@@ -45,55 +45,6 @@ export function createSignals<TTransaction>(
   const read = readerOf(context, 'read the signals of a job')
   const doing = 'send a signal'
 
-  /** `readers` show what is committed now, and then what the caller's transaction has written. */
-  async function store(
-    run: Run,
-    readers: readonly Read[],
-    signal: NewSignal,
-  ): Promise<SignalOutcome | 'full'> {
-    const { id, jobKeys, jobName, tenantId = '', name, value, limits } = signal
-    const find = async (jobId: string | undefined): Promise<SeenRow | undefined> => {
-      for (const reader of readers) {
-        const found = jobId ?? (await findByKey(reader, t, jobName, tenantId, jobKeys ?? []))
-        const [row] = await readRows(reader, t, found === undefined ? [] : [found])
-        if (row !== undefined) return row
-      }
-      return undefined
-    }
-    const first = await find(jobKeys === undefined ? signal.jobId : undefined)
-    if (first?.contractName !== jobName || first.tenantId !== tenantId) return 'notFound'
-    const follow = (jobId: string) => store(run, readers, { ...signal, jobId, jobKeys: undefined })
-    const { movedTo } = endingIn(first)
-    if (movedTo !== undefined) return follow(movedTo)
-    // Retention has deleted the mailbox, and would not delete a new one.
-    if (first.line === Line.stripped) return 'alreadyEnded'
-    const { doc, now } = await lockCell(run, t, mailboxOf(first), { isTransient: true })
-    const mailbox = (doc ?? {}) as Mailbox
-    const { ids = [], bytes = 0, closed = [] } = mailbox
-    if (ids.includes(id)) return 'alreadySent'
-    // The job may have ended or moved while this call waited for its turn.
-    const row = await find(first.id)
-    if (row === undefined) return 'notFound'
-    if (endingIn(row).movedTo !== undefined) return follow(row.id)
-    const isOpen = isQueued(row) || (signal.keepIfFailed === true && isFailed(row))
-    if (!isOpen || closed.some(([, names]) => names.includes(name))) return 'alreadyEnded'
-    const total = bytes + Buffer.byteLength(value)
-    if (ids.length >= limits.count || total > limits.bytes) return 'full'
-    const record = jsonLiteral({
-      position: ids.length + 1,
-      name,
-      sentAt: now / 1000,
-      value,
-    } satisfies SignalRecord)
-    assertFits('a signal', record, (await context.ready()).packetBytes)
-    await run(saveCell(t, mailboxOf(row), { ...mailbox, ids: [...ids, id], bytes: total }))
-    await run(
-      `INSERT INTO ${t.signal} VALUES (${binary(homeOf(row))}, ${literal(ids.length + 1)}, ${record})`,
-    )
-    await run(noteOf(t, row.seq, false))
-    return 'sent'
-  }
-
   /** Fails if an open transaction has the mailbox. */
   const tryMailbox = (run: Run, row: QueueRow): Promise<unknown> =>
     run(
@@ -110,7 +61,7 @@ export function createSignals<TTransaction>(
           afterCommit(() => {
             context.wake()
           })
-          return store(run, readers, signal)
+          return storeSignal(context, run, readers, signal)
         },
       ),
     async readSignals(id, { names, limit }) {
@@ -139,6 +90,56 @@ export function createSignals<TTransaction>(
         return true
       }).catch(ifBusy(false)),
   }
+}
+
+/** Stores a signal with `run`. `readers` show what is committed now, and then what the caller's transaction has written. */
+export async function storeSignal(
+  context: Context,
+  run: Run,
+  readers: readonly Read[],
+  signal: NewSignal,
+): Promise<SignalOutcome | 'full'> {
+  const { t } = context
+  const { id, jobKeys, jobName, tenantId = '', name, value, limits } = signal
+  const find = async (jobId: string | undefined): Promise<SeenRow | undefined> => {
+    for (const reader of readers) {
+      const found = jobId ?? (await findByKey(reader, t, jobName, tenantId, jobKeys ?? []))
+      const [row] = await readRows(reader, t, found === undefined ? [] : [found])
+      if (row !== undefined) return row
+    }
+    return undefined
+  }
+  const first = await find(jobKeys === undefined ? signal.jobId : undefined)
+  if (first?.contractName !== jobName || first.tenantId !== tenantId) return 'notFound'
+  const follow = (jobId: string) =>
+    storeSignal(context, run, readers, { ...signal, jobId, jobKeys: undefined })
+  const { movedTo } = endingIn(first)
+  if (movedTo !== undefined) return follow(movedTo)
+  // Retention has deleted the mailbox, and would not delete a new one.
+  if (first.line === Line.stripped) return 'alreadyEnded'
+  const { doc, now } = await lockCell(run, t, mailboxOf(first), { isTransient: true })
+  const mailbox = (doc ?? {}) as Mailbox
+  const { ids = [], bytes = 0, closed = [] } = mailbox
+  if (ids.includes(id)) return 'alreadySent'
+  // The job may have ended or moved while this call waited for its turn.
+  const row = await find(first.id)
+  if (row === undefined) return 'notFound'
+  if (endingIn(row).movedTo !== undefined) return follow(row.id)
+  const isOpen = isQueued(row) || (signal.keepIfFailed === true && isFailed(row))
+  if (!isOpen || closed.some(([, names]) => names.includes(name))) return 'alreadyEnded'
+  const total = bytes + Buffer.byteLength(value)
+  if (ids.length >= limits.count || total > limits.bytes) return 'full'
+  const record = jsonLiteral({
+    position: ids.length + 1,
+    name,
+    sentAt: now / 1000,
+    value,
+  } satisfies SignalRecord)
+  assertFits('a signal', record, (await context.ready()).packetBytes)
+  await run(saveCell(t, mailboxOf(row), { ...mailbox, ids: [...ids, id], bytes: total }))
+  await run(`INSERT INTO ${t.signal} VALUES (${binary(homeOf(row))}, ${literal(ids.length + 1)}, ${record})`)
+  await run(noteOf(t, row.seq, false))
+  return 'sent'
 }
 
 /** Whether a row is a dead letter that no operator has cancelled. */

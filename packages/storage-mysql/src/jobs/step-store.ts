@@ -93,7 +93,8 @@ export function createStepStore<TTransaction>(
     async setCurrent(lease, step) {
       await Unit.run(context, { doing: 'record the current step', isSingle: true }, async (unit) => {
         const row = await unit.lockLeased(lease)
-        if (row !== undefined) row.job.current = step && { ...step, until: step.until?.getTime() }
+        if (row !== undefined)
+          row.job.current = step && { name: step.name, activity: step.activity, until: step.until?.getTime() }
       }).catch(ifBusy(undefined))
     },
     wake: (leases) =>

@@ -4,37 +4,28 @@
  */
 import {
   isUuid,
-  keyIdOf,
   lacksSagaKey,
   type ListRange,
   type SagaFilter,
-  type SagaJob,
-  type SagaKey,
   type SagaRecord,
   type SagaStore,
 } from '@litebus/core/adapter'
 import { laneOf } from '../append/slots.ts'
-import { assertFits } from '../append/write-batch.ts'
 import { deleteNamed } from '../admin/forget.ts'
 import { unfinishedLines } from '../admin/selection-sql.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, messageOf, type Metadata } from '../database/queue-row.ts'
 import { readRows } from '../jobs/job-rows.ts'
 import { State } from '../schema/tables.ts'
-import { allOf, binary, inChunks, isAmong, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
+import { allOf, binary, isAmong, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { integer, parsed, uuid, type Row, type Run } from '../sql/rows.ts'
+import { integer, parsed, uuid, type Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn } from '../transaction/write-in.ts'
-import { sagaNameOf } from './saga-name.ts'
+import { isKey, lockSaga, sagaOf, saveSaga } from './saga-rows.ts'
 
 /** How many older rows a search examines. */
 const searchDepth = 1000
-
-function recordOf(row: Row | undefined): SagaRecord | undefined {
-  const doc = parsed(row?.doc) as SagaRecord | undefined
-  return doc && { ...doc, body: row?.body ? Buffer.from(row.body) : undefined }
-}
 
 export function createSagaStore<TTransaction>(
   context: Context,
@@ -47,49 +38,6 @@ export function createSagaStore<TTransaction>(
     writeIn({ context, transactions, doing: 'change a saga' }, transaction, undefined, ({ run }) =>
       perform(run),
     )
-  const isKey = (key: SagaKey): string => `name = ${binary(sagaNameOf(key))}`
-
-  /** It inserts first, since locking a missing row would lock a gap. */
-  const lock = (run: Run, key: SagaKey): Promise<unknown> =>
-    run(`INSERT INTO ${t.saga} (name, saga, ended_at) VALUES (${binary(sagaNameOf(key))}, ${literal(key.saga)}, 0)
-      ON DUPLICATE KEY UPDATE name = name`)
-
-  async function save(run: Run, record: SagaRecord, jobIds: readonly string[]): Promise<void> {
-    const { saga, key, tenantId, id: instanceId, status, body } = record
-    // A savepoint may have undone some of the jobs.
-    const sent: Row[] = []
-    for (const some of inChunks(jobIds))
-      sent.push(
-        ...(
-          await run(
-            `SELECT seq, id FROM ${t.queue} FORCE INDEX (id) WHERE ${isAmong('id', some, binary)} LIMIT 500`,
-          )
-        ).rows,
-      )
-    const progress = {
-      ...record.progress,
-      pendingJobs: record.progress.pendingJobs - jobIds.length + sent.length,
-    }
-    const keys = body === undefined ? [] : [keyIdOf(body), ...(progress.keptKeys ?? [])]
-    const hasEnded = status === 'completed' || status === 'aborted'
-    const update = `UPDATE ${t.saga} FORCE INDEX (PRIMARY) SET id = ${binary(instanceId)}, business_key = ${literal(key)},
-      tenant = ${literal(tenantId ?? '')}, lane = ${binary(laneOf({ group: saga, tenantId: tenantId ?? '', orderingKey: key }))},
-      status = ${literal(status)}, ended_at = ${hasEnded ? `COALESCE(NULLIF(ended_at, 0), ${now})` : 'NULL'},
-      encryption_keys = ${jsonLiteral(keys)}, doc = ${jsonLiteral({ ...record, progress, body: undefined })}, body = ${literal(body)}
-      WHERE ${isKey(record)}`
-    assertFits('the state of a saga', update, (await context.ready()).packetBytes)
-    // The engine also saves a predecessor under a key that it has not locked.
-    await lock(run, record)
-    await run(update)
-    for (const some of inChunks(sent)) {
-      const values = some.map(({ seq, id }) => {
-        const job: SagaJob = { saga, key, tenantId, instanceId, messageId: uuid(id) }
-        return `(${literal(integer(seq))}, NULL, ${binary(instanceId)}, ${jsonLiteral({ saga: job })})`
-      })
-      await run(`INSERT IGNORE INTO ${t.side} VALUES ${values.join()}`)
-    }
-  }
-
   /** The unfinished rows that meet a condition, have the group and tenant of a row, and are older than it. */
   async function olderThan(
     id: string,
@@ -152,25 +100,16 @@ export function createSagaStore<TTransaction>(
 
   return {
     reportsEveryEnd: true,
-    lock: (key, transaction) =>
-      change(transaction, async (run) => {
-        await lock(run, key)
-        return recordOf(
-          (
-            await run(
-              `SELECT doc, body FROM ${t.saga} FORCE INDEX (PRIMARY) WHERE ${isKey(key)} LIMIT 1 FOR UPDATE`,
-            )
-          ).rows[0],
-        )
-      }),
-    save: (record, jobIds, transaction) => change(transaction, (run) => save(run, record, jobIds)),
+    lock: (key, transaction) => change(transaction, (run) => lockSaga(run, t, key)),
+    save: (record, jobIds, transaction) =>
+      change(transaction, (run) => saveSaga(context, run, record, jobIds)),
     remove: (key, transaction) =>
       change(transaction, async (run) => {
         await run(
           `UPDATE ${t.saga} FORCE INDEX (PRIMARY) SET id = NULL, business_key = NULL, doc = NULL, body = NULL, ended_at = 0 WHERE ${isKey(key)}`,
         )
       }),
-    read: async (key) => recordOf((await read(`SELECT doc, body FROM ${t.saga} WHERE ${isKey(key)}`))[0]),
+    read: async (key) => sagaOf((await read(`SELECT doc, body FROM ${t.saga} WHERE ${isKey(key)}`))[0]),
     listUnkeyed,
     findUnkeyed: async (id) => (await listUnkeyed(id))[0],
     readPayloads: async (ids) =>

@@ -53,11 +53,11 @@ export function createTable(definition: string): string {
 function tablesOfAxis(t: Tables): readonly string[] {
   return [
     // The part of a message that never changes. The binary log copies a whole row for each update, so bodies are apart
-    // from the queue. `token` tells an append which rows it has inserted itself. `digest` replaces a deleted body. The
-    // last four columns are names, by which operators search.
+    // from the queue. `token` tells an append which rows it has inserted itself. `digest` replaces a deleted body, and
+    // `original` is the body before its first correction. The last four columns are names, by which operators search.
     `${t.message} (
   id BINARY(16) PRIMARY KEY, token BIGINT NOT NULL, created_at BIGINT NOT NULL, digest VARBINARY(200),
-  metadata LONGBLOB NOT NULL, body LONGBLOB,
+  metadata LONGBLOB NOT NULL, body LONGBLOB, original LONGBLOB,
   ordering_key BINARY(16), correlation BINARY(16), causation BINARY(16), source BINARY(16),
   KEY ordering_key (ordering_key), KEY correlation (correlation), KEY causation (causation), KEY source (source))`,
     // The idempotency keys, by the name of tenant and key.
@@ -80,9 +80,10 @@ function tablesOfAxis(t: Tables): readonly string[] {
     `${t.mutex} (n SMALLINT PRIMARY KEY)`,
     // The wake-ups of jobs, and the steps that a transaction of the application has saved. A lease call acts on them.
     `${t.note} (n BIGINT PRIMARY KEY, seq BIGINT NOT NULL, step LONGBLOB, forced TINYINT NOT NULL, KEY seq (seq))`,
-    // The history of dead letters that were redriven or purged.
-    `${t.failure} (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BINARY(16) NOT NULL, at BIGINT NOT NULL,
-  doc MEDIUMBLOB NOT NULL, KEY id (id), KEY at (at))`,
+    // The history of dead letters that were redriven or purged. Their error texts are deleted with the payload.
+    `${t.failure} (n BIGINT AUTO_INCREMENT PRIMARY KEY, id BINARY(16) NOT NULL, grp VARBINARY(64) NOT NULL,
+  contract VARBINARY(1024) NOT NULL, code VARBINARY(200) NOT NULL, at BIGINT NOT NULL, failures MEDIUMBLOB NOT NULL,
+  texts MEDIUMBLOB, KEY id (id), KEY at (at))`,
   ]
 }
 
@@ -116,6 +117,9 @@ function tablesOfJobs(t: Tables): readonly string[] {
     `${t.schedule} (id BINARY(16) PRIMARY KEY, name BINARY(16) NOT NULL, next_at BIGINT NOT NULL, doc MEDIUMBLOB NOT NULL)`,
     `${t.step} (home BINARY(16), name BINARY(16), ended TINYINT NOT NULL, doc LONGBLOB NOT NULL, PRIMARY KEY (home, name))`,
     `${t.signal} (home BINARY(16), position INT, doc LONGBLOB NOT NULL, PRIMARY KEY (home, position))`,
+    // The jobs that a step has named as its children. `name` is the name of `id`, as in the column `source` of a message.
+    `${t.child} (id BINARY(16), home BINARY(16), name BINARY(16) NOT NULL, PRIMARY KEY (id, home), KEY home (home),
+  KEY name (name))`,
     `${t.saga} (name BINARY(16) PRIMARY KEY, id BINARY(16), saga VARBINARY(64), business_key VARBINARY(2048),
   tenant VARBINARY(512), lane BINARY(16), status VARBINARY(16), ended_at BIGINT, encryption_keys BLOB, doc LONGBLOB,
   body LONGBLOB, KEY id (id), KEY ended (saga, ended_at), KEY business_key (business_key(100)))`,
@@ -124,15 +128,23 @@ function tablesOfJobs(t: Tables): readonly string[] {
 
 function tablesOfOperators(t: Tables): readonly string[] {
   return [
-    `${t.action} (n BIGINT AUTO_INCREMENT PRIMARY KEY, action_id BINARY(16), id BINARY(16), at BIGINT NOT NULL,
-  doc LONGBLOB NOT NULL, KEY action_id (action_id), KEY id (id), KEY at (at))`,
+    // One row for each batch of an action. `erasure` is the name of the selection of an erasure.
+    `${t.action} (n BIGINT AUTO_INCREMENT PRIMARY KEY, action_id BINARY(16), erasure BINARY(16), at BIGINT NOT NULL,
+  count INT NOT NULL, doc MEDIUMBLOB NOT NULL, KEY action_id (action_id), KEY erasure (erasure), KEY at (at))`,
+    // The messages of each batch. Those on the trail of an erasure, which it has not changed, have a negative position.
+    `${t.subject} (n BIGINT, position INT, id BINARY(16) NOT NULL, PRIMARY KEY (n, position), KEY id (id))`,
     `${t.control} (n BIGINT AUTO_INCREMENT PRIMARY KEY, kind TINYINT NOT NULL, scope VARBINARY(2048) NOT NULL,
   at BIGINT NOT NULL, doc MEDIUMBLOB NOT NULL, KEY scope (kind, scope))`,
     `${t.redrive} (n BIGINT AUTO_INCREMENT PRIMARY KEY, redrive BINARY(16) NOT NULL, place BINARY(16) NOT NULL,
   message BINARY(16) NOT NULL, family BINARY(16) NOT NULL, step VARBINARY(16) NOT NULL, at BIGINT NOT NULL,
   doc MEDIUMBLOB NOT NULL, KEY redrive (redrive), KEY message (message), KEY family (family, place), KEY at (at))`,
     `${t.replay} (id BINARY(16) PRIMARY KEY, at BIGINT NOT NULL, doc LONGBLOB NOT NULL, KEY at (at))`,
-    `${t.history} (axis TINYINT, at BIGINT, grp VARBINARY(64), doc MEDIUMBLOB NOT NULL, PRIMARY KEY (axis, at, grp))`,
+    // What happened in each minute. `timed` counts the successes that the four columns after it describe.
+    `${t.history} (axis VARBINARY(6), at BIGINT, grp VARBINARY(64), succeeded BIGINT NOT NULL DEFAULT 0,
+  dead_lettered BIGINT NOT NULL DEFAULT 0, cancelled BIGINT NOT NULL DEFAULT 0, timed BIGINT NOT NULL DEFAULT 0,
+  wait_ms BIGINT NOT NULL DEFAULT 0, run_ms BIGINT NOT NULL DEFAULT 0, attempts BIGINT NOT NULL DEFAULT 0,
+  max_run_ms BIGINT NOT NULL DEFAULT 0, backlog BIGINT NOT NULL DEFAULT 0, oldest_age_ms BIGINT NOT NULL DEFAULT 0,
+  PRIMARY KEY (axis, at, grp))`,
   ]
 }
 

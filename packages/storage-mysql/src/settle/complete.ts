@@ -5,6 +5,7 @@
 import { systemClock, type StoredMessage } from '@litebus/core'
 import {
   reportTo,
+  runTimeOf,
   withTimeoutOr,
   type CausedMessage,
   type SagaJob,
@@ -69,7 +70,8 @@ export function createCompleting<TTransaction>(
         `CASE seq ${some.map((lease) => `WHEN ${literal(seqOf(lease))} THEN ${valueOf(lease)}`).join(' ')} END`
       const update = `UPDATE ${t.queue} FORCE INDEX (PRIMARY)
         SET state = ${literal(State.done)}, line = ${literal(Line.ended)}, owner = NULL, ended_at = ${now},
-          ending = ${each(ending)}
+          ending = ${each(ending)}, run_ms = ${each((lease) => literal(runTimeOf(lease)))},
+          wait_ms = GREATEST(0, (ended_at - due_at) DIV 1000 - run_ms)
         WHERE ${isAmong('seq', some.map(seqOf), literal)} AND owner = ${each(({ owner }) => literal(owner))}
           AND generation = ${each(({ generation }) => literal(Number(generation)))} AND id = ${each(({ id }) => binary(id))}`
       assertFits('the result of a job', update, packetBytes)

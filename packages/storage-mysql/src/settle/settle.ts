@@ -1,13 +1,13 @@
 /* Renews and ends leases in transactions of the store. */
 import type { MessageStore } from '@litebus/core'
-import { type Lease, type RenewResult } from '@litebus/core/adapter'
+import { runTimeOf, type Lease, type NewMessage, type RenewResult } from '@litebus/core/adapter'
 import { appendIn } from '../jobs/caused-messages.ts'
 import { readRows, type SeenRow } from '../jobs/job-rows.ts'
 import { readerOf, type Context } from '../database/context.ts'
-import { endingOf, isHeldBy, seqOf, type Ending, type QueueRow } from '../database/queue-row.ts'
+import { endingOf, isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit, type UnitOptions } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
-import { micros } from '../sql/literals.ts'
+import { binary, isAmong, literal, micros } from '../sql/literals.ts'
 import type { Read } from '../sql/rows.ts'
 
 export type Settling = Required<
@@ -40,8 +40,11 @@ export function createSettling(context: Context, rewind: () => void): Settling {
   const alone = (leases: readonly Lease[]): (readonly [Lease, Lease])[] =>
     leases.map((lease) => [lease, lease])
 
-  function succeed(unit: Unit, row: QueueRow, ending: Ending): 'applied' {
-    row.ending = endingOf(ending)
+  function succeed(unit: Unit, row: QueueRow, lease: Lease): 'applied' {
+    row.ending = endingOf(lease)
+    row.runMs = runTimeOf(lease) ?? null
+    row.waitMs =
+      row.runMs === null ? null : Math.max(0, Math.round((unit.now - row.dueAt) / 1000) - row.runMs)
     unit.leave(row, State.done)
     return 'applied'
   }
@@ -131,6 +134,7 @@ export function createSettling(context: Context, rewind: () => void): Settling {
         alone([lease]),
         async (unit, row) => {
           await appendIn(unit, messages)
+          await inherit(unit, row, messages)
           return succeed(unit, row, { ...lease, movedTo: messages[0]?.id })
         },
       )
@@ -145,4 +149,17 @@ export function createSettling(context: Context, rewind: () => void): Settling {
       return counts.map((count) => count ?? 0)
     },
   }
+}
+
+/** Gives the copies of a forwarded row the terms of its rerun, and the body that a repeat of its sender would have. */
+async function inherit(unit: Unit, row: QueueRow, copies: readonly NewMessage[]): Promise<void> {
+  const ids = copies.map(({ id }) => id)
+  const { rerunTerms } = row.job
+  if (rerunTerms !== undefined) for (const copy of await unit.lockIds(ids)) copy.job.rerunTerms ??= rerunTerms
+  const [{ original } = {}] = await unit.read(
+    `SELECT original FROM ${unit.t.message} WHERE id = ${binary(row.id)}`,
+  )
+  if (original)
+    unit.own.defer(`UPDATE ${unit.t.message} FORCE INDEX (PRIMARY) SET original = ${literal(original)}
+      WHERE ${isAmong('id', ids, binary)} AND body IS NOT NULL AND original IS NULL`)
 }

@@ -96,3 +96,12 @@ export function* bySize<T>(items: readonly T[], sizeOf: (item: T) => number, lim
 export function deleteFrom(table: string, condition: string): string {
   return `DELETE ${table} FROM ${table} FORCE INDEX (PRIMARY) WHERE ${condition}`
 }
+
+/** The condition that a column is beyond the position after which a page begins. Undefined for the first page. */
+export function beyond(
+  column: string,
+  order: '<' | '>',
+  after: readonly string[] | undefined,
+): string | undefined {
+  return after && `${column} ${order} ${literal(Number(after[0]))}`
+}

@@ -1,0 +1,255 @@
+/* Lists and counts messages. */
+import {
+  selectionOfWork,
+  type Axis,
+  type GroupLoad,
+  type ListRange,
+  type WorkCount,
+  type WorkFilter,
+  type WorkItem,
+  type WorkStore,
+} from '@litebus/core/adapter'
+import {
+  firstMessages,
+  operatorsReader,
+  readFound,
+  readMessages,
+  scanMessages,
+  sourceOf,
+  type Scan,
+} from '../admin/seen-messages.ts'
+import {
+  conditionOf,
+  groupName,
+  hasJson,
+  joined,
+  stateName,
+  unfinishedLines,
+} from '../admin/selection-sql.ts'
+import type { Context } from '../database/context.ts'
+import { isQueued, messageOf } from '../database/queue-row.ts'
+import { Line, State } from '../schema/tables.ts'
+import { allOf, binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
+import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
+import { itemsOf, readFronts, readSetAsideChildren } from './work-items.ts'
+
+export type Browsing = Required<
+  Pick<
+    WorkStore,
+    | 'browse'
+    | 'scanPayloads'
+    | 'count'
+    | 'countRetryingSteps'
+    | 'loads'
+    | 'heldKeys'
+    | 'front'
+    | 'behindWorkflows'
+  >
+>
+
+export const isUnfinished: string = isAmong('line', unfinishedLines, literal)
+const readyAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), GREATEST(place, due_at))`
+/** Whether an unfinished row is due, or its lease has expired. */
+export const isDue: string = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at) <= ${now}`
+const queuedTurns = isAmong('turn', [State.leased, State.waiting], literal)
+
+/** A scan of payloads loads about this much at a time. */
+const scannedBytes = 8 * 1024 * 1024
+
+export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing {
+  const { inbox } = axes
+  const scanOf = (filter: WorkFilter, { after }: ListRange): Scan => ({
+    selection: selectionOfWork(filter),
+    isNewestFirst: filter.state === 'succeeded',
+    after: after && Number(after[0]),
+  })
+  return {
+    async browse(axis, filter, range) {
+      const page = await firstMessages(axes[axis], scanOf(filter, range), range.limit)
+      const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
+      return (await itemsOf(axes[axis], page)).map((item, index) => ({
+        item: { ...item, ...selected },
+        position: [String(page[index]?.row.seq)],
+      }))
+    },
+    async scanPayloads(axis, filter, _text, range) {
+      const context = axes[axis]
+      const page = await firstMessages(context, scanOf(filter, range), Math.min(range.limit, 500))
+      const [some = []] = bySize(
+        page,
+        ({ row, digest }) => (digest === undefined ? row.size : 0),
+        scannedBytes,
+      )
+      const rows = await operatorsReader(context)(`SELECT created_at, metadata, body FROM ${context.t.message}
+        WHERE ${isAmong('id', some, ({ row }) => binary(row.id))} AND body IS NOT NULL`)
+      const stored = new Map(rows.map(messageOf).map((message) => [message.id, message]))
+      return some.map(({ row, record }) => {
+        const message = stored.get(row.id)
+        const content = message === undefined ? { expired: 1 } : { expired: 0, message }
+        return {
+          item: { at: record.message.createdAt, selected: 1, ...content },
+          position: [String(row.seq)],
+        }
+      })
+    },
+    count: (axis, filter, by) => count(axes[axis], filter, by),
+    async countRetryingSteps() {
+      const [row] = await operatorsReader(
+        inbox,
+      )(`SELECT COUNT(*) AS count FROM ${inbox.t.queue} FORCE INDEX (line)
+        STRAIGHT_JOIN ${inbox.t.side} USING (seq) WHERE ${isUnfinished} AND due_at > ${now} AND ${hasJson('job', '"activity":"retry"')}`)
+      return integer(row?.count)
+    },
+    loads: async (axis) => (await readLoads(axes[axis])).map(({ load }) => load),
+    async heldKeys(axis, { limit, after }) {
+      const context = axes[axis]
+      const lanes = await operatorsReader(
+        context,
+      )(`SELECT lane, MIN(IF(${queuedTurns}, seq, NULL)) AS seq, SUM(${queuedTurns}) AS count
+        FROM ${context.t.queue} FORCE INDEX (line) WHERE line <= ${literal(Line.dead)} AND turn <= ${literal(State.waiting)}
+          AND ${allOf([after && `lane > ${binary(after[1])}`])}
+        GROUP BY lane HAVING COUNT(*) > 1 AND SUM(${queuedTurns}) > 0 ORDER BY lane LIMIT ${literal(limit)}`)
+      return (await withCounts(context, lanes)).map(([item, { lane }]) => ({
+        item,
+        position: ['0', nameOrNull(lane) ?? ''],
+      }))
+    },
+    front: (axis) => readFront(axes[axis]),
+    behindWorkflows: () => behindWorkflows(inbox),
+  }
+}
+
+async function count(
+  context: Context,
+  filter: WorkFilter,
+  by: Parameters<WorkStore['count']>[2],
+): Promise<WorkCount[]> {
+  const selection = selectionOfWork(filter)
+  if (selection.encryptionKey === undefined) {
+    const name = { state: stateName, group: groupName, contract: 'contract', tenant: 'tenant' }[by]
+    const rows = await operatorsReader(
+      context,
+    )(`SELECT ${name} AS named, COUNT(*) AS count FROM ${sourceOf(context, selection)}
+      WHERE ${conditionOf(selection)} GROUP BY named ORDER BY count DESC, named LIMIT 100`)
+    return rows.map((row) => ({ name: text(row.named), count: integer(row.count) }))
+  }
+  const counts = new Map<string, number>()
+  for await (const page of scanMessages(context, { selection }))
+    for (const { row, record } of page) {
+      const name = {
+        state: record.state,
+        group: row.group,
+        contract: row.contractName,
+        tenant: row.tenantId,
+      }[by]
+      counts.set(name, (counts.get(name) ?? 0) + 1)
+    }
+  return largestFirst(counts).slice(0, 100)
+}
+
+/** Sorts counts by their size, and then by name. */
+export function largestFirst(counts: ReadonlyMap<string, number>): WorkCount[] {
+  return [...counts]
+    .map(([name, count]) => ({ name, count }))
+    .sort((a, b) => b.count - a.count || (a.name < b.name ? -1 : 1))
+}
+
+/** The load of each group, and the number of its rows that are due or have been attempted. */
+export async function readLoads(context: Context): Promise<{ load: GroupLoad; backlog: number }[]> {
+  const { t } = context
+  const read = operatorsReader(context)
+  const isBacklog = `(attempts > 0 OR ${isDue})`
+  const states = ['awaiting', 'leased', 'retryScheduled'].map(
+    (state) => `SUM(${stateName} = '${state}') AS ${state}`,
+  )
+  const groups = await read(`SELECT loads.*, COALESCE(${now} - created_at, 0) AS age FROM (
+      SELECT grp, ${states.join()}, SUM(${isBacklog}) AS backlog, MIN(IF(${isBacklog}, seq, NULL)) AS oldest
+      FROM ${t.queue} FORCE INDEX (line) LEFT JOIN ${t.side} USING (seq) WHERE ${isUnfinished} GROUP BY grp) loads
+    LEFT JOIN ${t.queue} q ON q.seq = oldest LEFT JOIN ${t.message} m ON m.id = q.id ORDER BY loads.grp`)
+  const largest = await read(`SELECT * FROM (SELECT grp, tenant, COUNT(*) AS count,
+        ROW_NUMBER() OVER (PARTITION BY grp ORDER BY COUNT(*) DESC, tenant) AS position
+      FROM ${t.queue} FORCE INDEX (line) WHERE ${isUnfinished} AND tenant <> '' GROUP BY grp, tenant) tenants
+    WHERE position <= 5 ORDER BY position`)
+  const tenantsOf = Map.groupBy(largest, ({ grp }) => text(grp))
+  return groups.map((row) => ({
+    backlog: integer(row.backlog),
+    load: {
+      group: text(row.grp),
+      awaiting: integer(row.awaiting),
+      leased: integer(row.leased),
+      retryScheduled: integer(row.retryScheduled),
+      oldestAgeMs: integer(row.age) / 1000,
+      tenants: (tenantsOf.get(text(row.grp)) ?? []).map(({ tenant, count }) => ({
+        name: text(tenant),
+        count: integer(count),
+      })),
+    },
+  }))
+}
+
+/** The items of the rows that have the columns `seq` and `count`, each with its row. */
+async function withCounts(
+  context: Context,
+  rows: readonly Row[],
+): Promise<[WorkItem & { count: number }, Row][]> {
+  const bySeq = new Map(rows.map((row) => [integer(row.seq), row]))
+  const page = await readMessages(context, [...bySeq.keys()])
+  return (await itemsOf(context, page)).map((item, index) => {
+    const row = bySeq.get(page[index]?.row.seq ?? 0) ?? {}
+    return [{ ...item, count: integer(row.count) }, row]
+  })
+}
+
+async function readFront(context: Context): Promise<(WorkItem & { count: number })[]> {
+  const { queue, side } = context.t
+  const waitsForChild = isAmong(
+    'seq',
+    [...(await readSetAsideChildren(context)).keys()].slice(0, 500),
+    literal,
+  )
+  const inLane = (condition: string): string =>
+    `EXISTS (SELECT 1 FROM ${queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND ${condition})`
+  const kind = `grp, contract, version, ${waitsForChild}, ${inLane(`o.turn = ${literal(State.dead)}`)}`
+  // A row that is asleep has a predecessor.
+  const rows = await operatorsReader(context)(`SELECT seq, count FROM (
+      SELECT seq, COUNT(*) OVER kind AS count, ROW_NUMBER() OVER (kind ORDER BY ${readyAt}, seq) AS position
+      FROM ${queue} q FORCE INDEX (line) LEFT JOIN ${side} USING (seq)
+      WHERE ${isUnfinished} AND line <> ${literal(Line.asleep)} AND (${isDue} OR ${waitsForChild})
+        AND NOT ${inLane(`o.${queuedTurns} AND o.seq < q.seq`)}
+      WINDOW kind AS (PARTITION BY ${kind})) kinds WHERE position = 1 ORDER BY seq LIMIT 1000`)
+  return (await withCounts(context, rows)).map(([item]) => item)
+}
+
+async function behindWorkflows(context: Context): Promise<WorkItem[]> {
+  const { t } = context
+  const isWaiting = ['sleep', 'signal', 'children'].map((activity) =>
+    hasJson('job', `"activity":"${activity}"`),
+  )
+  const jobs = await readFound(
+    context,
+    `SELECT seq FROM ${joined(t, 'line')} WHERE ${isUnfinished} AND lane IS NOT NULL AND due_at > ${now}
+      AND ${hasJson('job', '"workflow":')} AND NOT ${hasJson('job', '"onWait":')} AND (${isWaiting.join(' OR ')})
+      AND EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.waiting)}
+        AND o.seq > q.seq AND o.due_at <= ${now}) LIMIT 500`,
+  )
+  const fronts = await readFronts(
+    context,
+    jobs.flatMap(({ row }) => row.lane ?? []),
+  )
+  const heads = jobs.map(({ row }) => row).filter(({ lane, seq }) => fronts.get(lane)?.first === seq)
+  const items: WorkItem[] = []
+  for (const { lane, seq } of new Map(heads.map((row) => [row.contractName, row])).values()) {
+    const next = await readFound(
+      context,
+      `SELECT seq FROM ${t.queue} FORCE INDEX (lane) WHERE lane = ${binary(lane)} AND turn = ${literal(State.waiting)}
+        AND seq > ${literal(seq)} ORDER BY seq LIMIT 1`,
+    )
+    items.push(
+      ...(await itemsOf(
+        context,
+        next.filter(({ row, seenAt }) => isQueued(row) && row.dueAt <= seenAt),
+      )),
+    )
+  }
+  return items
+}

@@ -1,0 +1,164 @@
+/* Assembles the queries of operators. */
+import {
+  isUuid,
+  type BlockedKey,
+  type Listed,
+  type ListRange,
+  type MessageSummary,
+  type OperationsStore,
+  type ServiceInstance,
+} from '@litebus/core/adapter'
+import { groupsOf } from '../admin/groups.ts'
+import { listRedrives } from '../admin/redrive-audit.ts'
+import {
+  bareSummaryOf,
+  operatorsReader,
+  readFound,
+  readMessages,
+  withOutcome,
+} from '../admin/seen-messages.ts'
+import { stateName } from '../admin/selection-sql.ts'
+import { keyNameOf } from '../append/slots.ts'
+import type { Context } from '../database/context.ts'
+import { isQueued } from '../database/queue-row.ts'
+import type { Installation } from '../installation.ts'
+import { readRows } from '../jobs/job-rows.ts'
+import { Line, State } from '../schema/tables.ts'
+import { allOf, beyond, binary, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'
+import { dateOf, integer, parsed, text, type Cell } from '../sql/rows.ts'
+import { readActivity } from './activity.ts'
+import { isDue, isUnfinished } from './browse.ts'
+import { diagnose } from './diagnose.ts'
+import { createFamilies } from './families.ts'
+import { listTimers } from './pending-timers.ts'
+import { createReruns } from './reruns.ts'
+import { readFronts } from './work-items.ts'
+import { createWorkStore } from './work-store.ts'
+
+type Search = Parameters<OperationsStore['find']>[1]
+
+const columnOf = {
+  sourceId: 'source',
+  orderingKey: 'ordering_key',
+  correlationId: 'correlation',
+  causationId: 'causation',
+} as const
+
+/** The name of an account without its host, as a connection string has it. */
+const userOf = (account: Cell): string => text(account).replace(/@[^@]*$/u, '')
+
+export function createOperationsStore(installation: Installation): OperationsStore {
+  const { inbox, outbox } = installation
+  const read = operatorsReader(inbox)
+  return {
+    listsByEncryptionKey: true,
+    listsByOutcome: true,
+    work: createWorkStore(installation),
+    reruns: createReruns(inbox, outbox),
+    families: createFamilies(inbox),
+    find: (axis, search, range) => find(installation[axis], search, range),
+    async waitsFor(axis, id) {
+      const context = installation[axis]
+      const [row] = await readRows(read, context.t, [id])
+      if (row === undefined || row.lane === null || !isQueued(row)) return undefined
+      const { letter, first = row.seq } = (await readFronts(context, [row.lane])).get(row.lane) ?? {}
+      const [seen] = await readMessages(context, (letter ?? first) === row.seq ? [] : [letter ?? first])
+      return seen && bareSummaryOf(context, seen)
+    },
+    blockedKeys: (axis, range) => blockedKeys(installation[axis], range),
+    async backlogs(axis) {
+      const { queue, side } = installation[axis].t
+      const rows = await read(`SELECT grp, SUM(${isDue}) AS due, SUM(${stateName} = 'leased') AS leased
+        FROM ${queue} FORCE INDEX (line) LEFT JOIN ${side} USING (seq) WHERE ${isUnfinished} GROUP BY grp`)
+      return rows.map(({ grp, due, leased }) => ({
+        group: text(grp),
+        due: integer(due),
+        hasProcessor: integer(leased) > 0,
+      }))
+    },
+    activity: (axis, windowMs, intervals) => readActivity(installation[axis], windowMs, intervals),
+    async oldestPayloadAgeMs(axis) {
+      const { t } = installation[axis]
+      let ageMs = 0
+      for await (const group of groupsOf(read, t, Line.done)) {
+        const [row] = await read(`SELECT ${now} - MIN(place) AS age FROM ${t.queue} FORCE INDEX (line)
+          WHERE line = ${literal(Line.done)} AND grp = ${literal(group)}`)
+        ageMs = Math.max(ageMs, integer(row?.age) / 1000)
+      }
+      return ageMs
+    },
+    instances: async () =>
+      (await read(`SELECT * FROM ${inbox.t.instance} WHERE expires_at > ${now} ORDER BY id LIMIT 1000`)).map(
+        (row) => ({
+          ...(parsed(row.profile) as ServiceInstance),
+          seenAt: dateOf(integer(row.seen_at)),
+          user: userOf(row.user),
+        }),
+      ),
+    timers: (key, range, withVersions) => listTimers(inbox, key, range, withVersions),
+    redrives: (range) => listRedrives(inbox, range),
+    user: async () =>
+      userOf((await inbox.database.read('read the user', 'SELECT CURRENT_USER() AS user'))[0]?.user),
+    diagnose: () => diagnose(installation),
+  }
+}
+
+/** Each field is read from its own index. */
+async function find(
+  context: Context,
+  search: Search,
+  { limit, after }: ListRange,
+): Promise<Listed<MessageSummary>[]> {
+  const { queue, message, key } = context.t
+  const { text: wanted, by, idempotencyKeys = [] } = search
+  const pageOf = (
+    table: string,
+    condition: string,
+  ): string => `(SELECT seq FROM ${table} STRAIGHT_JOIN ${queue} USING (id)
+    WHERE ${allOf([condition, beyond('seq', '<', after)])} ORDER BY seq DESC LIMIT ${literal(limit)})`
+  const pages = by.map((field) =>
+    pageOf(
+      message,
+      field === 'id'
+        ? isAmong('id', [wanted].filter(isUuid), binary)
+        : `${columnOf[field]} = ${binary(nameOf(wanted))}`,
+    ),
+  )
+  // An idempotency key is found by a name that includes its tenant.
+  const tenants =
+    idempotencyKeys.length === 0 ? [] : await operatorsReader(context)(`SELECT DISTINCT tenant FROM ${queue}`)
+  const names = tenants.flatMap(({ tenant }) => idempotencyKeys.map((one) => keyNameOf(text(tenant), one)))
+  for (const some of inChunks(names)) pages.push(pageOf(key, isAmong('name', some, binary)))
+  if (pages.length === 0) return []
+  const found = await readFound(
+    context,
+    `SELECT DISTINCT seq FROM (${pages.join(' UNION ALL ')}) found ORDER BY seq DESC LIMIT ${literal(limit)}`,
+  )
+  return found.map((seen) => ({
+    item: withOutcome(bareSummaryOf(context, seen), seen),
+    position: [String(seen.row.seq)],
+  }))
+}
+
+async function blockedKeys(context: Context, { limit, after }: ListRange): Promise<Listed<BlockedKey>[]> {
+  const { queue } = context.t
+  const rows = await operatorsReader(
+    context,
+  )(`SELECT first_seq, letters, (SELECT COUNT(*) FROM ${queue} q FORCE INDEX (lane)
+      WHERE q.lane = page.lane AND ${isAmong('turn', [State.leased, State.waiting], literal)}) AS waiting
+    FROM (SELECT lane, MIN(seq) AS first_seq, COUNT(*) AS letters FROM ${queue} FORCE INDEX (line)
+      WHERE line BETWEEN ${literal(Line.ended)} AND ${literal(Line.dead)} AND turn = ${literal(State.dead)} GROUP BY lane
+      HAVING ${allOf([beyond('first_seq', '>', after)])} ORDER BY first_seq LIMIT ${literal(limit)}) page ORDER BY first_seq`)
+  const counts = new Map(rows.map((row) => [integer(row.first_seq), row]))
+  return (await readMessages(context, [...counts.keys()])).map((seen) => {
+    const { letters, waiting } = counts.get(seen.row.seq) ?? {}
+    return {
+      item: {
+        blockedBy: bareSummaryOf(context, seen),
+        deadLetters: integer(letters),
+        waiting: integer(waiting),
+      },
+      position: [String(seen.row.seq)],
+    }
+  })
+}

@@ -1,0 +1,76 @@
+/* Follows the messages of an erasure to their copies and follow-ups, by the indexes on their ids. */
+import type { StoredMessage } from '@litebus/core'
+import {
+  isSelected,
+  startsTrail,
+  trailIdsOf,
+  type Axis,
+  type ErasureSelection,
+  type ErasureTrail,
+} from '@litebus/core/adapter'
+import { operatorsReader, scanMessages } from '../admin/seen-messages.ts'
+import type { Context } from '../database/context.ts'
+import { messageOf } from '../database/queue-row.ts'
+import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../sql/literals.ts'
+import { erasedBy } from './actions.ts'
+
+/** See `WorkStore.trailOf`. */
+export async function trailOf(
+  { inbox, outbox }: Readonly<Record<Axis, Context>>,
+  selection: ErasureSelection,
+  maxIds: number,
+  from?: readonly string[],
+): Promise<ErasureTrail | undefined> {
+  const ids = new Set(from ?? (await erasedBy(inbox, selection)))
+  const add = (message: StoredMessage): void => {
+    for (const id of trailIdsOf(message)) ids.add(id)
+  }
+  for (const context of [inbox, outbox])
+    for await (const page of scanMessages(context, { selection: {}, where: mayStart(selection) })) {
+      for (const { record } of page) if (startsTrail(selection, record.message)) add(record.message)
+      if (ids.size > maxIds) return undefined
+    }
+  for (let followed = 0; followed < ids.size;) {
+    const next = [...ids].slice(followed)
+    followed = ids.size
+    for (const context of [inbox, outbox])
+      for (const some of inChunks(next)) {
+        for (const message of await readLinked(context, some, maxIds + 1))
+          if (isSelected({ tenant: selection.tenant }, message)) add(message)
+        if (ids.size > maxIds) return undefined
+      }
+  }
+  const published = new Set<string>()
+  for (const some of inChunks([...ids]))
+    for (const row of await operatorsReader(outbox)(
+      `SELECT created_at, metadata, digest FROM ${outbox.t.message} WHERE ${isAmong('id', some, binary)}`,
+    ))
+      if (row.digest !== null || !isSelected(selection, messageOf(row))) published.add(messageOf(row).id)
+  return { ids, published: [...ids].filter((id) => published.has(id)) }
+}
+
+/** A condition that every message meets at which the trail begins. */
+function mayStart({ tenant, orderingKey, correlationId, ids }: ErasureSelection): string {
+  const mentions = (text: string): string => `LOCATE(${literal(JSON.stringify(text))}, metadata) > 0`
+  return allOf([
+    'digest IS NULL',
+    tenant !== undefined && `tenant = ${literal(tenant)}`,
+    ...[orderingKey, correlationId].map((text) => text !== undefined && mentions(text)),
+    ids && `(${isAmong('q.id', ids, binary)} OR ${isAmong('source', ids, (id) => binary(nameOf(id)))})`,
+  ])
+}
+
+/** The messages with a payload that have one of these ids, or name one as their source, cause or correlation. */
+async function readLinked(context: Context, ids: readonly string[], limit: number): Promise<StoredMessage[]> {
+  const conditions = [
+    isAmong('id', ids, binary),
+    ...['source', 'causation', 'correlation'].map((column) =>
+      isAmong(column, ids, (id) => binary(nameOf(id))),
+    ),
+  ]
+  const queries = conditions.map(
+    (condition) =>
+      `SELECT created_at, metadata FROM ${context.t.message} WHERE ${condition} AND digest IS NULL LIMIT ${literal(Math.min(limit, 1e9))}`,
+  )
+  return (await operatorsReader(context)(unionOf(queries))).map(messageOf)
+}
