@@ -23,8 +23,14 @@ export async function findByKey(
   return row && uuid(row.id)
 }
 
-/** Builds the jobs of the inbox. `timers` answers for the jobs that have not entered the inbox yet. */
-export function createJobStore(context: Context, timers: Pick<JobStore, 'read' | 'cancel'>): JobStore {
+/** The jobs that have not entered the inbox yet. */
+export interface PendingJobs extends Pick<JobStore, 'read' | 'cancel'> {
+  /** Merges the requests that have joined a job of the inbox. After its end, they would start another. */
+  absorbJoined(id: string): Promise<void>
+}
+
+/** Builds the jobs of the inbox. */
+export function createJobStore(context: Context, timers: PendingJobs): JobStore {
   const { t } = context
   const read = readerOf(context, 'read jobs')
   const records = async (ids: readonly string[]): Promise<JobRecord[]> =>
@@ -59,8 +65,10 @@ export function createJobStore(context: Context, timers: Pick<JobStore, 'read' |
         if (row !== undefined) row.job.progress = progress
       })
     },
-    cancel: async (id) =>
-      (await cancelRow(id)) ?? ((await timers.cancel(id)) || ((await cancelRow(id)) ?? false)),
+    async cancel(id) {
+      await timers.absorbJoined(id)
+      return (await cancelRow(id)) ?? ((await timers.cancel(id)) || ((await cancelRow(id)) ?? false))
+    },
   }
 }
 

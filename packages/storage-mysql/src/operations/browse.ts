@@ -101,19 +101,7 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
       return integer(row?.count)
     },
     loads: async (axis) => (await readLoads(axes[axis])).map(({ load }) => load),
-    async heldKeys(axis, { limit, after }) {
-      const context = axes[axis]
-      const lanes = await operatorsReader(
-        context,
-      )(`SELECT lane, MIN(IF(${queuedTurns}, seq, NULL)) AS seq, SUM(${queuedTurns}) AS count
-        FROM ${context.t.queue} FORCE INDEX (line) WHERE line <= ${literal(Line.dead)} AND turn <= ${literal(State.waiting)}
-          AND ${allOf([after && `lane > ${binary(after[1])}`])}
-        GROUP BY lane HAVING COUNT(*) > 1 AND SUM(${queuedTurns}) > 0 ORDER BY lane LIMIT ${literal(limit)}`)
-      return (await withCounts(context, lanes)).map(([item, { lane }]) => ({
-        item,
-        position: ['0', nameOrNull(lane) ?? ''],
-      }))
-    },
+    heldKeys: (axis, range) => heldKeys(axes[axis], range),
     front: (axis) => readFront(axes[axis]),
     behindWorkflows: () => behindWorkflows(inbox),
   }
@@ -198,6 +186,22 @@ async function withCounts(
     const row = bySeq.get(page[index]?.row.seq ?? 0) ?? {}
     return [{ ...item, count: integer(row.count) }, row]
   })
+}
+
+/** The keys are sorted by their beginning. */
+async function heldKeys(context: Context, { limit, after }: ListRange): ReturnType<WorkStore['heldKeys']> {
+  const { queue, message } = context.t
+  const start = `LEFT(CAST(JSON_EXTRACT(CONVERT(metadata USING utf8mb4), '$.orderingKey') AS BINARY), 200)`
+  const rest =
+    after && `(${start}, held.lane) > (${literal(Buffer.from(after[1] ?? '', 'hex'))}, ${binary(after[2])})`
+  const lanes = await operatorsReader(context)(`SELECT seq, count, held.lane, ${start} AS start FROM (
+      SELECT lane, MIN(IF(${queuedTurns}, seq, NULL)) AS seq, SUM(${queuedTurns}) AS count FROM ${queue} FORCE INDEX (line)
+      WHERE line <= ${literal(Line.dead)} AND turn <= ${literal(State.waiting)} GROUP BY lane HAVING COUNT(*) > 1) held
+    JOIN ${queue} USING (seq) JOIN ${message} USING (id) WHERE ${allOf([rest])} ORDER BY start, held.lane LIMIT ${literal(limit)}`)
+  return (await withCounts(context, lanes)).map(([item, row]) => ({
+    item,
+    position: ['0', nameOrNull(row.start) ?? '', nameOrNull(row.lane) ?? ''],
+  }))
 }
 
 async function readFront(context: Context): Promise<(WorkItem & { count: number })[]> {

@@ -9,13 +9,12 @@ import {
   type ScheduleRow,
 } from '@litebus/core/adapter'
 import { operatorsReader } from '../admin/seen-messages.ts'
-import { hasJson } from '../admin/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'
 import { allOf, binary, jsonLiteral, literal, nameOf, now } from '../sql/literals.ts'
 import { integer, nameOrNull, parsed, rowsOf, text } from '../sql/rows.ts'
 import { decoded, type Timer, type TimerDocument } from '../timers/timer-document.ts'
-import { lockDocuments, savingOf } from '../timers/timer-table.ts'
+import { keyStartOf, lockDocuments, savingOf } from '../timers/timer-table.ts'
 import { freeing, lockMerged } from '../timers/triggers.ts'
 
 /** A timer that has not fired, or a trigger that is going to become one. */
@@ -29,7 +28,7 @@ export interface SeenTimer {
 const pageSize = 200
 
 const hasKey = (key: string | undefined): string | undefined =>
-  key === undefined ? undefined : hasJson('doc', `"key":${JSON.stringify(key)}`)
+  key === undefined ? undefined : `key_start = ${keyStartOf(key)}`
 
 /** Reads the pending timers, earliest first. A name occurs once for its timer, and once for each of its triggers. */
 export async function* scanTimers(
@@ -38,20 +37,29 @@ export async function* scanTimers(
 ): AsyncGenerator<SeenTimer> {
   const { timer, trigger } = context.t
   for (let last = after, isFull = true; isFull;) {
-    const rest = last && `(due_at, name) > (${literal(Number(last[0]))}, ${binary(last[1])})`
-    const first = `ORDER BY due_at, name LIMIT ${literal(pageSize)}`
+    const rest =
+      last &&
+      `(due_at, key_start, name) > (${literal(Number(last[0]))}, ${literal(Buffer.from(last[1] ?? '', 'hex'))}, ${binary(last[2])})`
+    const first = `ORDER BY due_at, key_start, name LIMIT ${literal(pageSize)}`
     // The inner query sorts only the keys of the timers, and not their documents.
-    const rows = await operatorsReader(context)(`(SELECT name, due_at, doc, FALSE AS is_trigger FROM ${timer}
+    const rows = await operatorsReader(
+      context,
+    )(`(SELECT name, due_at, key_start, doc, FALSE AS is_trigger FROM ${timer}
         JOIN (SELECT name FROM ${timer} WHERE ${allOf([`share > ''`, hasKey(key), rest])} ${first}) page USING (name))
-      UNION ALL (SELECT name, due_at, doc, TRUE FROM ${trigger} WHERE ${allOf([hasKey(key), rest])} ${first})`)
+      UNION ALL (SELECT name, due_at, key_start, doc, TRUE FROM ${trigger} WHERE ${allOf([hasKey(key), rest])} ${first})`)
     const page = rows
-      .map((row) => ({ row, name: nameOrNull(row.name) ?? '', dueAt: integer(row.due_at) }))
-      .sort((a, b) => a.dueAt - b.dueAt || (a.name < b.name ? -1 : 1))
+      .map((row) => ({
+        row,
+        name: nameOrNull(row.name) ?? '',
+        start: nameOrNull(row.key_start) ?? '',
+        dueAt: integer(row.due_at),
+      }))
+      .sort((a, b) => a.dueAt - b.dueAt || (`${a.start} ${a.name}` < `${b.start} ${b.name}` ? -1 : 1))
       .slice(0, pageSize)
-    for (const { row, name, dueAt } of page) {
+    for (const { row, name, start, dueAt } of page) {
       const doc = parsed(row.doc)
       const found = text(row.is_trigger) === '1' ? (doc as Timer) : (doc as TimerDocument).timer
-      last = [String(dueAt), name]
+      last = [String(dueAt), start, name]
       if (found?.message !== undefined && found.key === (key ?? found.key))
         yield { name, timer: found, message: decoded(found.message), position: last }
     }

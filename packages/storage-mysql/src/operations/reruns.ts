@@ -22,6 +22,7 @@ import { readRows } from '../jobs/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, inChunks, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import { integer, parsed, uuid, type Read } from '../sql/rows.ts'
+import { timerNamesOf } from '../timers/timer-document.ts'
 import { readDocuments } from '../timers/timer-table.ts'
 import { audit } from './actions.ts'
 import { largestFirst } from './browse.ts'
@@ -151,7 +152,7 @@ async function kindOf(
   if (isCancelled || movedTo !== undefined) return 'unhandled'
   if (timerId === undefined) return 'handled'
   if (time > micros(createdAt.getTime() + timerLimits.firedMs)) return 'unhandled'
-  const [doc] = (await readDocuments(read, t, /^[0-9a-f]{32}(?=\.)/u.exec(timerId) ?? [])).values()
+  const [doc] = (await readDocuments(read, t, timerNamesOf([timerId]))).values()
   return doc?.firings.some((one) => one.id === timerId && one.isCancelled) === true ? 'unhandled' : 'handled'
 }
 

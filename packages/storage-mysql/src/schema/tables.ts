@@ -108,11 +108,13 @@ function tablesOfService(t: Tables): readonly string[] {
 
 function tablesOfJobs(t: Tables): readonly string[] {
   return [
-    // `id` and `contract` are those of the pending message.
+    // `id` and `contract` are those of the pending message. `key_start` is the beginning of the business key.
     `${t.timer} (name BINARY(16) PRIMARY KEY, share VARBINARY(1100) NOT NULL DEFAULT '', due_at BIGINT NOT NULL DEFAULT 0,
-  set_at BIGINT, id BINARY(16), contract VARBINARY(1024), doc LONGBLOB, KEY due (share, due_at, set_at), KEY id (id))`,
+  set_at BIGINT, id BINARY(16), contract VARBINARY(1024), key_start VARBINARY(200), doc LONGBLOB,
+  KEY due (share, due_at, set_at), KEY id (id), KEY key_start (key_start))`,
     `${t.trigger} (n BIGINT AUTO_INCREMENT PRIMARY KEY, name BINARY(16) NOT NULL, id BINARY(16) NOT NULL,
-  contract VARBINARY(1024) NOT NULL, due_at BIGINT NOT NULL, doc LONGBLOB NOT NULL, KEY name (name), KEY id (id))`,
+  contract VARBINARY(1024) NOT NULL, due_at BIGINT NOT NULL, key_start VARBINARY(200) NOT NULL, doc LONGBLOB NOT NULL,
+  KEY name (name), KEY id (id))`,
     // One row for each expression of a schedule.
     `${t.schedule} (id BINARY(16) PRIMARY KEY, name BINARY(16) NOT NULL, next_at BIGINT NOT NULL, doc MEDIUMBLOB NOT NULL)`,
     `${t.step} (home BINARY(16), name BINARY(16), ended TINYINT NOT NULL, doc LONGBLOB NOT NULL, PRIMARY KEY (home, name))`,

@@ -35,6 +35,7 @@ import {
   endingJob,
   forgetting,
   isUniqueSend,
+  keyStartOf,
   lockDocuments,
   readDocuments,
   readRowStates,
@@ -246,7 +247,7 @@ export function createTimerCalls<TTransaction>(
         const stored = { ...timer, receiptId, isJob: call.isJob === true } as Trigger
         lastOwn.set(name, stored)
         rows.push(
-          `(${binary(name)}, ${binary(stored.message.id)}, ${literal(stored.message.contractName)}, ${literal(micros(stored.at))}, ${jsonLiteral(stored)})`,
+          `(${binary(name)}, ${binary(stored.message.id)}, ${literal(stored.message.contractName)}, ${literal(micros(stored.at))}, ${keyStartOf(stored.key)}, ${jsonLiteral(stored)})`,
         )
       }
       return { found: waiting === undefined ? 'notFound' : 'cancelled', messageId: receiptId }
@@ -256,7 +257,9 @@ export function createTimerCalls<TTransaction>(
       outcomes.push(outcomeOf(await once(writer, { ...one.call, rerunMark: undefined }, () => add(one))))
     await keepingInsertId(writer, async () => {
       for (const some of bySize(rows, ({ length }) => length, 256 * 1024))
-        await writer.run(`INSERT INTO ${t.trigger} (name, id, contract, due_at, doc) VALUES ${some.join()}`)
+        await writer.run(
+          `INSERT INTO ${t.trigger} (name, id, contract, due_at, key_start, doc) VALUES ${some.join()}`,
+        )
     })
     return outcomes
   }

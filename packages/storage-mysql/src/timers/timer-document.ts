@@ -59,6 +59,11 @@ export function timerNameOf({ key, contractName, tenantId = '' }: TimerKey): str
   return nameOf(key, contractName, tenantId)
 }
 
+/** The names of the timers that have fired under these ids. An id begins with that name. */
+export function timerNamesOf(firingIds: readonly string[]): string[] {
+  return [...new Set(firingIds.flatMap((id) => /^[0-9a-f]{32}(?=\.)/u.exec(id) ?? []))]
+}
+
 export function decoded({ body, ...message }: EncodedMessage): NewMessage {
   return { ...message, body: Buffer.from(body, 'base64') }
 }

@@ -4,7 +4,6 @@ import {
   sleep,
   timerLimits,
   type JobRecord,
-  type JobStore,
   type ScheduleRow,
   type TimerInbox,
   type TimerStore,
@@ -14,7 +13,9 @@ import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
 import { ifBusy } from '../errors/server-errors.ts'
+import type { Metadata } from '../database/queue-row.ts'
 import { appendIn } from '../jobs/caused-messages.ts'
+import type { PendingJobs } from '../jobs/job-store.ts'
 import {
   binary,
   deleteFrom,
@@ -31,6 +32,7 @@ import { integer, integerOrNull, nameOrNull, parsed, rowsOf, text, uuid } from '
 import type { Transactions } from '../transaction/transactions.ts'
 import { createFire, firingCell, readShares } from './fire.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
+import { timerNamesOf } from './timer-document.ts'
 import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf } from './timer-table.ts'
 import { lockMerged, merge, mergeInto } from './triggers.ts'
 
@@ -39,7 +41,7 @@ export interface Timers<TTransaction> {
   readonly store: TimerStore<TTransaction>
   readonly inbox: Required<TimerInbox>
   /** The jobs that have not entered the inbox. */
-  readonly jobs: Pick<JobStore, 'read' | 'cancel'>
+  readonly jobs: PendingJobs
 }
 
 const pruneSize = 1000
@@ -152,18 +154,19 @@ const startAttempts = 3
 
 function createTimerInbox(context: Context): Required<TimerInbox> {
   const { t, database } = context
-  const nameIn = (timerId: string): string => timerId.slice(0, 32)
   const start = (timerIds: readonly string[]): Promise<string[]> =>
     database.transaction(
       'start timers',
       async (own) => {
         const ids = new Set(timerIds)
-        const names = [...new Set(timerIds.filter((id) => /^[0-9a-f]{32}\./u.test(id)).map(nameIn))]
-        const documents = await lockMerged(own, t, names, 'NOWAIT')
+        const documents = await lockMerged(own, t, timerNamesOf(timerIds), 'NOWAIT')
         for (const doc of documents.values())
           doc.firings = doc.firings.filter(({ id, isCancelled }) => isCancelled === true || !ids.has(id))
         ;(await savingOf(context, documents)).forEach(own.defer)
-        return timerIds.filter((id) => documents.get(nameIn(id))?.firings.some((firing) => firing.id === id))
+        const cancelled = new Set(
+          [...documents.values()].flatMap(({ firings }) => firings.map(({ id }) => id)),
+        )
+        return timerIds.filter((id) => cancelled.has(id))
       },
       { isSingle: true },
     )
@@ -188,7 +191,7 @@ function createTimerInbox(context: Context): Required<TimerInbox> {
   }
 }
 
-function createPendingJobs(context: Context): Pick<JobStore, 'read' | 'cancel'> {
+function createPendingJobs(context: Context): PendingJobs {
   const { t, database } = context
   const read = readerOf(context, 'read pending jobs')
 
@@ -212,6 +215,11 @@ function createPendingJobs(context: Context): Pick<JobStore, 'read' | 'cancel'> 
     }))
   }
   return {
+    async absorbJoined(id) {
+      const [row] = await read(`SELECT metadata FROM ${t.message} WHERE id = ${binary(id)}`)
+      const { timerId } = (parsed(row?.metadata) ?? {}) as Partial<Metadata>
+      await mergeInto(context, timerNamesOf(timerId === undefined ? [] : [timerId]))
+    },
     async read(ids) {
       const pending = (await find(ids)).map(({ id, contractName }): JobRecord => ({
         id,

@@ -40,6 +40,11 @@ function shareOf(timer: Timer | undefined): string {
     : orderedShares.series
 }
 
+/** The literal for the column `key_start`, by which operators find and sort timers. */
+export function keyStartOf(key: string | undefined): string {
+  return literal(key === undefined ? undefined : Buffer.from(key).subarray(0, 200))
+}
+
 export function documentsOf(rows: readonly Row[]): Documents {
   return new Map(
     rows.map(({ name, doc }) => [nameOrNull(name) ?? '', (parsed(doc) ?? { firings: [] }) as TimerDocument]),
@@ -78,14 +83,14 @@ export async function savingOf(
 ): Promise<string[]> {
   const { packetBytes } = await ready()
   const rows = [...documents].map(([name, doc]) => {
-    const { message, at = 0, setAt = 0 } = doc.timer ?? {}
+    const { key, message, at = 0, setAt = 0 } = doc.timer ?? {}
     const dueAt =
       message === undefined ? `${now} + ${literal(micros(timerLimits.firedMs))}` : literal(micros(at))
     const content = jsonLiteral(doc)
     assertFits('a timer', content, packetBytes)
-    return `(${binary(name)}, ${literal(shareOf(doc.timer))}, ${dueAt}, ${literal(micros(setAt))}, ${binary(message?.id)}, ${literal(message?.contractName)}, ${content})`
+    return `(${binary(name)}, ${literal(shareOf(doc.timer))}, ${dueAt}, ${literal(micros(setAt))}, ${binary(message?.id)}, ${literal(message?.contractName)}, ${keyStartOf(key)}, ${content})`
   })
-  const columns = ['share', 'due_at', 'set_at', 'id', 'contract', 'doc']
+  const columns = ['share', 'due_at', 'set_at', 'id', 'contract', 'key_start', 'doc']
   return [...bySize(rows, ({ length }) => length, 256 * 1024)].map(
     (some) => `INSERT INTO ${t.timer} (name, ${columns.join()}) VALUES ${some.join()}
       ON DUPLICATE KEY UPDATE ${columns.map((column) => `${column} = VALUES(${column})`).join()}`,
