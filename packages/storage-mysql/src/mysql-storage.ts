@@ -14,8 +14,8 @@
  * 3. What changes often while a row is leased, such as renewals and progress, goes to its side row. The queue row, with
  *    its four indexes, changes only when its state does.
  * 4. Every row ends in one method, `Unit.leave`, which does what triggers would do.
- * 5. Every locking statement names the primary key as its index. The optimizer would otherwise scan a small table, and
- *    lock all of it.
+ * 5. Every locking statement names its index, and a DELETE from a table that senders write goes through `deleteFrom`. The optimizer would otherwise
+ *    scan a small table, and lock all of it.
  *
  * Senders take no lock on an ordering key. The lease calls and settlements of one key exclude each other with a row of
  * the table `mutex`, which they only try to lock. Whoever does wait takes its locks in this order: cells, idempotency keys

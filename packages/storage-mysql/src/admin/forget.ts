@@ -47,8 +47,9 @@ export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<re
   const keys = messages.flatMap(({ metadata }) => keyNameOf(metadata.tenantId, metadata.idempotencyKey) ?? [])
   if (keys.length > 0) {
     const isOwnKey = isAmong('name', keys, binary)
-    await unit.read(`SELECT 1 FROM ${t.key} FORCE INDEX (PRIMARY) WHERE ${isOwnKey} FOR UPDATE NOWAIT`)
-    own.defer(deleteFrom(t.key, isOwnKey))
+    // Without a column that is not in the key, the server may scan the index.
+    await unit.read(`SELECT id FROM ${t.key} FORCE INDEX (PRIMARY) WHERE ${isOwnKey} FOR UPDATE NOWAIT`)
+    own.defer(deleteFrom(t.key, 'name', keys.map(binary)))
   }
   const lanes = await unit.lockLanes(
     rows.flatMap(({ lane, line }) => (lane !== null && line < Line.done ? lane : [])),
@@ -68,7 +69,8 @@ export async function forget(unit: Unit, given: readonly QueueRow[]): Promise<re
   own.defer(
     deleteFrom(
       t.message,
-      isAmong('id', rows, ({ id }) => binary(id)),
+      'id',
+      rows.map(({ id }) => binary(id)),
     ),
   )
   unit.remove(rows)
@@ -84,17 +86,16 @@ export async function deleteNamed(
   limit: number,
 ): Promise<number> {
   const doing = 'delete old rows'
-  const among = (rows: readonly Row[]): string =>
-    isAmong('name', rows, ({ name }) => binary(nameOrNull(name)))
+  const nameIn = ({ name }: Row): string => binary(nameOrNull(name))
   let count = 0
   for (const some of inChunks(
     await database.read(doing, `SELECT name FROM ${table} WHERE ${isOld} LIMIT ${literal(limit)}`),
   ))
     count += await database.transaction(doing, async ({ run }) => {
       const { rows } = await run(
-        `SELECT name FROM ${table} FORCE INDEX (PRIMARY) WHERE ${among(some)} AND ${isOld} FOR UPDATE SKIP LOCKED`,
+        `SELECT name FROM ${table} FORCE INDEX (PRIMARY) WHERE ${isAmong('name', some, nameIn)} AND ${isOld} FOR UPDATE SKIP LOCKED`,
       )
-      return (await run(deleteFrom(table, among(rows)))).affected
+      return (await run(deleteFrom(table, 'name', rows.map(nameIn)))).affected
     })
   return count
 }

@@ -89,8 +89,8 @@ export function createRedriveAudit(context: Context): RedriveAudit {
       let count = 0
       for await (const rows of pages(`at < ${literal(micros(before.getTime()))}`))
         for (const some of inChunks(rows)) {
-          const isOld = isAmong('n', some, ({ n }) => literal(integer(n)))
-          count += (await maintenance.write(doing, deleteFrom(t.redrive, isOld))).affected
+          const old = some.map(({ n }) => literal(integer(n)))
+          count += (await maintenance.write(doing, deleteFrom(t.redrive, 'n', old))).affected
         }
       return count
     },

@@ -132,8 +132,8 @@ class Batch {
     const kept = new Set(fresh.map(({ message }) => message))
     const keys = [...this.#keys].filter(([key, id]) => idOfKey.get(key) !== id).map(([key]) => key)
     const ids = [...this.#ids].filter(([, message]) => !kept.has(message)).map(([id]) => id)
-    for (const some of inChunks(keys)) await run(deleteFrom(t.key, isAmong('name', some, binary)))
-    for (const some of inChunks(ids)) await run(deleteFrom(t.message, isAmong('id', some, binary)))
+    for (const some of inChunks(keys)) await run(deleteFrom(t.key, 'name', some.map(binary)))
+    for (const some of inChunks(ids)) await run(deleteFrom(t.message, 'id', some.map(binary)))
     for (const key of keys) this.#keys.delete(key)
     for (const id of ids) this.#ids.delete(id)
   }

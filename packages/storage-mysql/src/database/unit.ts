@@ -238,9 +238,9 @@ export class Unit {
   /** Deletes locked rows with their side rows and notes. */
   remove(rows: readonly QueueRow[]): void {
     for (const { seq } of rows) this.#entries.delete(seq)
-    const isRemoved = isAmong('seq', rows, ({ seq }) => literal(seq))
-    for (const table of [this.t.side, this.t.queue]) this.own.defer(deleteFrom(table, isRemoved))
-    this.own.defer(`DELETE FROM ${this.t.note} WHERE ${isRemoved}`)
+    const seqs = rows.map(({ seq }) => literal(seq))
+    for (const table of [this.t.side, this.t.queue]) this.own.defer(deleteFrom(table, 'seq', seqs))
+    this.own.defer(deleteFrom(this.t.note, 'seq', seqs, 'seq'))
   }
 
   /** Wakes the first row of each lane that has no run. The unit must hold the mutexes of these lanes. */

@@ -20,7 +20,7 @@ const findings: Readonly<Record<number | string, string>> = {
   1146: 'that a table is missing: start the bus with migrate: true, or call storage.schema.migrate()',
   1203: full,
   1205: locked,
-  1213: 'a deadlock, after which the server has rolled back the transaction: run the transaction again',
+  1213: 'a deadlock with another transaction, after which the server has rolled back the transaction: run the transaction again',
   1226: full,
   1290: readOnly,
   1665: 'a binary log in statement format: set binlog_format to ROW',

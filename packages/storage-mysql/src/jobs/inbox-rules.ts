@@ -5,7 +5,7 @@ import { endingIn, isCancelledByOperator, isDeadLetter, type QueueRow } from '..
 import type { Unit } from '../database/unit.ts'
 import { passDeadLetters } from '../sagas/successors.ts'
 import { State } from '../schema/tables.ts'
-import { binary, deleteFrom, isAmong, literal } from '../sql/literals.ts'
+import { binary, deleteFrom, inChunks, isAmong, literal } from '../sql/literals.ts'
 import { integer, parsed } from '../sql/rows.ts'
 import { announceFailure, reportEnd } from './caused-messages.ts'
 import {
@@ -60,7 +60,7 @@ export const inboxRules: Rules = {
         )
       used.push(...(row.owner === null ? own : saved).map(({ n }) => integer(n)))
     }
-    if (used.length > 0) unit.own.defer(deleteFrom(note, isAmong('n', used, literal)))
+    for (const some of inChunks(used)) unit.own.defer(deleteFrom(note, 'n', some.map(literal)))
   },
 
   async requeued(unit, row) {
@@ -80,17 +80,14 @@ export const inboxRules: Rules = {
   stripped(unit, rows) {
     const { step, signal, child, cell } = unit.t
     const homes = rows.filter(({ job }) => job.hasMoved !== true)
-    for (const table of [step, signal, child])
-      unit.own.defer(
-        deleteFrom(
-          table,
-          isAmong('home', homes, (row) => binary(homeOf(row))),
-        ),
-      )
+    const ids = homes.map((row) => binary(homeOf(row)))
+    for (const table of [step, signal]) unit.own.defer(deleteFrom(table, 'home', ids))
+    unit.own.defer(deleteFrom(child, 'home', ids, 'home'))
     unit.own.defer(
       deleteFrom(
         cell,
-        isAmong('name', homes, (row) => binary(mailboxOf(row))),
+        'name',
+        homes.map((row) => binary(mailboxOf(row))),
       ),
     )
   },

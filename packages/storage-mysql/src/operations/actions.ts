@@ -14,6 +14,7 @@ import {
   allOf,
   beyond,
   binary,
+  deleteFrom,
   inChunks,
   isAmong,
   jsonLiteral,
@@ -69,9 +70,9 @@ export async function pruneActions(context: Context): Promise<boolean> {
   const old = await operatorsReader(context)(
     `SELECT n FROM ${t.action} WHERE at < ${now} - ${literal(micros(controlRetentionMs))} LIMIT ${literal(limit)}`,
   )
-  const isOld = isAmong('n', old, ({ n }) => literal(integer(n)))
+  const batches = old.map(({ n }) => literal(integer(n)))
   for (const table of old.length === 0 ? [] : [t.subject, t.action])
-    await maintenance.write('delete old actions', `DELETE FROM ${table} WHERE ${isOld}`)
+    await maintenance.write('delete old actions', deleteFrom(table, 'n', batches))
   return old.length === limit
 }
 

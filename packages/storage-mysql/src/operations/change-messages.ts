@@ -19,7 +19,7 @@ import { Unit } from '../database/unit.ts'
 import { cancelChildren, rewriteStep, setAside, stepsOf, storeCancellation } from '../jobs/families.ts'
 import { homeOf } from '../jobs/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, binary, inChunks, isAmong, literal, micros, now } from '../sql/literals.ts'
+import { allOf, binary, deleteFrom, inChunks, isAmong, literal, micros, now } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'
 import { audit } from './actions.ts'
 
@@ -172,7 +172,7 @@ async function correct(unit: Unit, row: QueueRow, body: Uint8Array): Promise<voi
   if (steps.some(({ children, endedAt }) => children && endedAt === undefined))
     unit.note(row.seq, { isForced: true })
   row.job.hasWriter = undefined
-  own.defer(`DELETE FROM ${t.step} WHERE home = ${binary(homeOf(row))}`)
+  own.defer(deleteFrom(t.step, 'home', [binary(homeOf(row))]))
   const position = (steps.find(({ kind }) => kind === 'correction')?.position ?? 0) + 1
   rewriteStep(unit, row, { name: '', kind: 'correction', position, startedAt: Math.floor(unit.now / 1000) })
 }

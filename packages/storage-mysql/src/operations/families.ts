@@ -28,7 +28,7 @@ import { cancelChildren, recordChildren, rewriteStep, stepsOf } from '../jobs/fa
 import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from '../jobs/job-rows.ts'
 import type { Mailbox } from '../jobs/signals.ts'
 import { State } from '../schema/tables.ts'
-import { binary, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'
+import { binary, deleteFrom, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, parsed, uuid, type Read } from '../sql/rows.ts'
 import { audit } from './actions.ts'
@@ -202,14 +202,14 @@ async function changeSteps(
   { removed, reopened, usedSignals, repeated }: Rewind,
 ): Promise<void> {
   const { t, own } = unit
-  const isOwn = `home = ${binary(homeOf(row))}`
+  const home = [binary(homeOf(row))]
   const steps = new Map((await stepsOf(unit, row)).map((step) => [step.name, step]))
   await cancelChildren(
     unit,
     removed.flatMap((name) => steps.get(name) ?? []),
   )
   own.defer(
-    `DELETE FROM ${t.step} WHERE ${isOwn} AND ${isAmong('name', removed, (name) => binary(nameOf(name)))}`,
+    `${deleteFrom(t.step, 'home', home)} WHERE ${isAmong('name', removed, (name) => binary(nameOf(name)))}`,
   )
   const step = reopened === undefined || removed.includes(reopened) ? undefined : steps.get(reopened)
   if (step !== undefined)
@@ -224,7 +224,7 @@ async function changeSteps(
     }),
   )
   // The mailbox keeps their ids, so that a repeated send is still recognized.
-  own.defer(`DELETE FROM ${t.signal} WHERE ${isOwn} AND ${isAmong('position', usedSignals, literal)}`)
+  own.defer(`${deleteFrom(t.signal, 'home', home)} WHERE ${isAmong('position', usedSignals, literal)}`)
   const first = { name: '', kind: 'correction', position: 0, startedAt: Math.floor(unit.now / 1000) } as const
   rewriteStep(unit, row, { ...first, ...steps.get(''), rewind: repeated })
   row.job.current = undefined

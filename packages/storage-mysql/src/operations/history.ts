@@ -10,7 +10,7 @@ import { lockCell, saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import { looseEnds } from '../lease/tidy.ts'
 import { Line } from '../schema/tables.ts'
-import { allOf, binary, deleteFrom, isAmong, literal, micros, nameOf, now, unionOf } from '../sql/literals.ts'
+import { allOf, binary, deleteFrom, literal, micros, nameOf, now, unionOf } from '../sql/literals.ts'
 import { dateOf, integer, rowsOf, text, type Read, type Row } from '../sql/rows.ts'
 import { pruneActions } from './actions.ts'
 import { readLoads } from './browse.ts'
@@ -212,7 +212,8 @@ async function prune(context: Context): Promise<boolean> {
       doing,
       deleteFrom(
         t.failure,
-        isAmong('n', old, ({ n }) => literal(integer(n))),
+        'n',
+        old.map(({ n }) => literal(integer(n))),
       ),
     )
   return affected === limit || old.length === limit

@@ -1,6 +1,6 @@
 import type { InstanceRegistry, ServiceInstance } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
-import { binary, deleteFrom, isAmong, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
+import { binary, deleteFrom, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
 import { parsed, uuid } from '../sql/rows.ts'
 
 /** Builds the registry of the buses that use the tables. */
@@ -16,7 +16,8 @@ export function createInstanceRegistry({ t, database, ready }: Context): Instanc
           defer(
             deleteFrom(
               t.instance,
-              isAmong('id', rows, (row) => binary(uuid(row.id))),
+              'id',
+              rows.map((row) => binary(uuid(row.id))),
             ),
           )
         defer(`INSERT INTO ${t.instance}
@@ -31,7 +32,7 @@ export function createInstanceRegistry({ t, database, ready }: Context): Instanc
       return rows.map(({ profile }) => parsed(profile) as ServiceInstance)
     },
     async withdraw(id) {
-      await database.write('unregister an instance', deleteFrom(t.instance, `id = ${binary(id)}`))
+      await database.write('unregister an instance', deleteFrom(t.instance, 'id', [binary(id)]))
     },
   }
 }

@@ -10,7 +10,7 @@
  */
 import { inFreshContext, type LeaseGuard } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { deleteFrom, isAmong, literal, micros, now, randomKey } from '../sql/literals.ts'
+import { deleteFrom, literal, micros, now, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer } from '../sql/rows.ts'
 
@@ -59,7 +59,8 @@ export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: num
         defer(
           deleteFrom(
             t.session,
-            isAmong('id', rows, (row) => literal(integer(row.id))),
+            'id',
+            rows.map((row) => literal(integer(row.id))),
           ),
         )
       defer(`INSERT INTO ${t.session} VALUES (${id}, ${until})`)

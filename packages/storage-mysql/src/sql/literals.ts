@@ -92,9 +92,21 @@ export function* bySize<T>(items: readonly T[], sizeOf: (item: T) => number, lim
   if (some.length > 0) yield some
 }
 
-/** Deletes rows by their primary key. Only the form of DELETE for several tables takes an index hint. */
-export function deleteFrom(table: string, condition: string): string {
-  return `DELETE ${table} FROM ${table} FORCE INDEX (PRIMARY) WHERE ${condition}`
+/**
+ * Deletes the rows in which a column has one of some literals. The column has to be the first of `index`.
+ *
+ * With an `IN` list, both servers scan a small table despite an index hint, and so wait for each row that another
+ * transaction has inserted. A join looks each value up.
+ */
+export function deleteFrom(
+  table: string,
+  column: string,
+  literals: readonly string[],
+  index = 'PRIMARY',
+): string {
+  if (literals.length === 0) return 'DO 0'
+  const wanted = literals.map((value) => `SELECT ${value} AS wanted`).join(' UNION ALL ')
+  return `DELETE ${table} FROM (${wanted}) w STRAIGHT_JOIN ${table} FORCE INDEX (${index}) ON ${column} = wanted`
 }
 
 /** The condition that a column is beyond the position after which a page begins. Undefined for the first page. */

@@ -75,16 +75,7 @@ export function createTimers<TTransaction>(
         [...documents].filter(([, { firings }]) => firings.some(({ rowIds }) => rowIds.some(mayRun))),
       )
       ;(await savingOf(context, kept)).forEach(defer)
-      defer(
-        deleteFrom(
-          t.timer,
-          isAmong(
-            'name',
-            [...documents.keys()].filter((name) => !kept.has(name)),
-            binary,
-          ),
-        ),
-      )
+      defer(deleteFrom(t.timer, 'name', [...documents.keys()].filter((name) => !kept.has(name)).map(binary)))
     })
     return found.length
   }
@@ -184,7 +175,8 @@ function createTimerInbox(context: Context): Required<TimerInbox> {
           'forget the calls for timers',
           deleteFrom(
             t.cell,
-            isAmong('name', some, (id) => binary(cellOf.call(id))),
+            'name',
+            some.map((id) => binary(cellOf.call(id))),
           ),
         )
     },

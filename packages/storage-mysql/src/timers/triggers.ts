@@ -71,13 +71,17 @@ export async function triggersSeenBy(
   names: readonly string[],
 ): Promise<{ readonly committed: readonly StoredTrigger[]; readonly own: readonly StoredTrigger[] }> {
   if (claim === undefined) return { committed: (await readTriggers(own, t, names)).map(storedOf), own: [] }
+  const readExisting = async (): Promise<Set<number>> =>
+    new Set((await readTriggers(uncommitted, t, names, 'n')).map(({ n }) => integer(n)))
+  if ((await readExisting()).size === 0) return { committed: [], own: [] }
+  const seen = [await readTriggers(own, t, names), await readTriggers(latest, t, names)]
   // The caller's snapshot still has triggers that were merged since, and the committed ones include those that the caller
-  // has deleted. A read of uncommitted rows has neither.
-  const existing = new Set((await readTriggers(uncommitted, t, names, 'n')).map(({ n }) => integer(n)))
-  if (existing.size === 0) return { committed: [], own: [] }
-  const seenBy = async (read: Read): Promise<StoredTrigger[]> =>
-    (await readTriggers(read, t, names)).map(storedOf).filter(({ n }) => existing.has(n))
-  const [inTransaction, committed] = [await seenBy(own), await seenBy(latest)]
+  // has deleted. A read of uncommitted rows has neither. It comes last, or a trigger that is merged between the two other
+  // reads would pass for one of the caller's own.
+  const existing = await readExisting()
+  const [inTransaction = [], committed = []] = seen.map((rows) =>
+    rows.map(storedOf).filter(({ n }) => existing.has(n)),
+  )
   const isCommitted = new Set(committed.map(({ n }) => n))
   return { committed, own: inTransaction.filter(({ n }) => !isCommitted.has(n)) }
 }
@@ -113,7 +117,8 @@ export function deleting(t: Tables, triggers: readonly StoredTrigger[]): string[
   return [...inChunks(triggers)].map((some) =>
     deleteFrom(
       t.trigger,
-      isAmong('n', some, ({ n }) => literal(n)),
+      'n',
+      some.map(({ n }) => literal(n)),
     ),
   )
 }
