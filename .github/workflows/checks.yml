@@ -41,7 +41,22 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [compatibility, packages, versions, docs, transports, delivery, model, storage, bus, conditions]
+        area:
+          [
+            compatibility,
+            packages,
+            versions,
+            docs,
+            transports,
+            delivery,
+            model,
+            storage,
+            bus,
+            conditions,
+            mysql,
+            mysql-features,
+            mariadb-features,
+          ]
     runs-on: ubuntu-24.04
     timeout-minutes: 40
     steps:

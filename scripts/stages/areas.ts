@@ -1,4 +1,6 @@
 /* Divides the tests of the slower tiers between `.ci/run` and `.ci/full`. docs/contributing/ci.md says when to run an area. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { findFiles } from './find-files.ts'
 
 /** What `.ci/run` adds to the tiers `unit` and `integration` and the static checks, for every commit. */
@@ -10,6 +12,7 @@ export const gateFiles: readonly string[] = [
   'integration-tests/test/packaging/compatibility/result-shapes.test.ts',
   'integration-tests/test/packaging/compatibility/stored-data.test.ts',
   'integration-tests/test/packaging/packages/installs.test.ts',
+  'packages/storage-mysql/test/extended/conformance-mysql.test.ts',
   'packages/storage-postgres/test/extended/conformance.test.ts',
   'packages/storage-postgres/test/extended/upgrades.test.ts',
 ]
@@ -32,18 +35,34 @@ const folders = {
   delivery: [`integration-tests/test/${tiers}/{consumer,ingress,redrive,end-to-end}`],
   model: ['integration-tests/test/extended/model'],
   storage: [
-    `packages/{storage-*,saga,cli}/test/${tiers}`,
+    `packages/{storage-!(mysql),saga,cli}/test/${tiers}`,
     `integration-tests/test/${tiers}/{store,operations,encryption}`,
   ],
   bus: [`integration-tests/test/${tiers}/{bus,contracts,examples,telemetry}`],
   conditions: [`integration-tests/test/${tiers}/{conditions,kafka-clients}`],
+  mysql: [`packages/{storage-mysql,nestjs}/test/${tiers}`, `integration-tests/test/${tiers}/mysql`],
 }
 
-export type Area = keyof typeof folders
+/** These areas have no files of their own. They run the tests with `storageKinds` again, on another storage. */
+const storages = { 'mysql-features': 'MySQL', 'mariadb-features': 'MariaDB' }
 
-export const areas = Object.keys(folders) as readonly Area[]
+export type Area = keyof typeof folders | keyof typeof storages
+
+export const areas = Object.keys({ ...folders, ...storages }) as readonly Area[]
+
+function repeatsFeatures(area: Area): area is keyof typeof storages {
+  return area in storages
+}
+
+/** The variables with which the tests of an area run. */
+export function environmentOf(area: Area): Readonly<Record<string, string>> | undefined {
+  return repeatsFeatures(area) ? { LITEBUS_TEST_STORAGES: storages[area] } : undefined
+}
 
 /** The test files in the folders of an area, without those of the gate. */
 export function filesOf(area: Area): readonly string[] {
-  return findFiles(folders[area], gateFiles)
+  if (!repeatsFeatures(area)) return findFiles(folders[area], gateFiles)
+  return findFiles(['{packages/*,integration-tests}/test/{integration,extended}'], []).filter((file) =>
+    readFileSync(join(import.meta.dirname, '../..', file), 'utf8').includes('(storageKinds)'),
+  )
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { areas, filesOf, gateFiles } from './areas.ts'
+import { areas, environmentOf, filesOf, gateFiles } from './areas.ts'
 import { featureFiles, otherIntegrationFiles } from './features.ts'
 import type { Stage } from './stage.ts'
 import { slowTiers, type Part } from './selection.ts'
@@ -40,7 +40,10 @@ export function stagesOf(parts: readonly Part[], results: string): readonly Stag
     jest('integration:rest', '--runTestsByPath', ...otherIntegrationFiles()),
     check,
     files('gate', gateFiles),
-    ...areas.map((area) => files(`area:${area}`, filesOf(area))),
+    ...areas.map((area) => ({
+      ...files(`area:${area}`, filesOf(area)),
+      environment: environmentOf(area) ?? {},
+    })),
     ...slowTiers.map(tier),
   ].filter(({ name }) => parts.some((part) => part === name))
   // The unit and integration tests run on the sources, and need not wait for the build.

@@ -14,6 +14,9 @@ export const storageKinds = (process.env.LITEBUS_TEST_STORAGES?.split(',') ?? [
   'PostgreSQL',
 ]) as readonly StorageKind[]
 
+/** Whether a storage of this kind can be a partition. */
+export const canPartition = (kind: StorageKind): boolean => kind === 'memory' || kind === 'PostgreSQL'
+
 /** The data of one test, empty at first. */
 export interface TestStorage extends AsyncDisposable {
   /** Opens a storage on the data, as each instance of a service does. */

@@ -2,7 +2,8 @@ import { isLiteBusError } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import { combinePartitions } from '@litebus/operations'
 import { checkServiceName, locateService } from './catalog.ts'
-import { loadStorage, type ExportedStorage } from './exported-storage.ts'
+import { warningsTo } from './commands/migrate.ts'
+import { isMysqlUrl, loadStorage, openMysql, type ExportedStorage } from './exported-storage.ts'
 import type { PartitionStore } from './partitions/storage.ts'
 import type { Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
@@ -24,21 +25,15 @@ export class Locator implements AsyncDisposable {
     return this.#unavailable.size > 0
   }
 
-  /** Adds `schema` or, for a module, replaces `database` with `exported`. */
+  /** Adds `schema` or, for a module or a MySQL URL, replaces `database` with `exported`. */
   async locate(settings: Settings): Promise<Settings> {
-    const { storage: path, partition: only, schema, tablePrefix } = settings
-    if (path === undefined && only === undefined) return locateService(settings)
-    if (path === undefined) throw new UsageError('expected --storage MODULE with --partition, found none')
-    if ((schema ?? tablePrefix) !== undefined)
-      throw new UsageError(
-        'expected no --schema or --table-prefix with --storage, found one: set it in the module',
-      )
-    const given = await loadStorage(path)
+    const given = await this.#open(settings)
+    if (given === undefined) return locateService(settings)
     this.#opened.add(given)
     const exported = await (given.partitions === undefined
       ? this.#single(given, settings)
       : this.#combined(given.partitions, settings))
-    const located = { ...settings, exported }
+    const located = { ...settings, exported, ...(settings.storage === undefined && { isMysql: true }) }
     delete located.database
     return located
   }
@@ -46,6 +41,22 @@ export class Locator implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const storage of [...this.#opened].reverse())
       await Promise.allSettled([storage[Symbol.asyncDispose]?.()])
+  }
+
+  /** Undefined for a PostgreSQL database, which each command opens itself. */
+  async #open(settings: Settings): Promise<ExportedStorage | undefined> {
+    const { storage: path, database = '', partition, schema, tablePrefix } = settings
+    if (path === undefined && partition !== undefined)
+      throw new UsageError('expected --storage MODULE with --partition, found none')
+    if (path === undefined)
+      return isMysqlUrl(database)
+        ? openMysql(database, { schema, tablePrefix }, warningsTo(this.#terminal))
+        : undefined
+    if ((schema ?? tablePrefix) !== undefined)
+      throw new UsageError(
+        'expected no --schema or --table-prefix with --storage, found one: set it in the module',
+      )
+    return loadStorage(path)
   }
 
   async #single(given: ExportedStorage, { partition, service }: Settings): Promise<ExportedStorage> {

@@ -17,6 +17,11 @@ export function loadServiceBus(): Promise<{ azureServiceBusTransport: TransportF
   return onDemand('@litebus/transport-azure-service-bus', '@azure/service-bus')
 }
 
+/** Loads the storage for MySQL and MariaDB. */
+export function loadMysql(): Promise<{ mysqlStorage: (options: object) => unknown }> {
+  return onDemand('@litebus/storage-mysql', 'mysql2')
+}
+
 /** Loads the credentials of Microsoft Entra ID. */
 export async function loadAzureIdentity(): Promise<AzureIdentity> {
   // A variable, so that compilers and bundlers do not look for the package.
@@ -25,7 +30,7 @@ export async function loadAzureIdentity(): Promise<AzureIdentity> {
 }
 
 /**
- * Imports an optional transport. Its SDK is larger than all other dependencies together, so users install it only if
+ * Imports an optional transport or storage. Its SDK or driver is large, so users install it only if
  * they need it. `scripts/git-install.js` finds calls of this function by name, and rewrites their package names.
  */
 async function onDemand<T>(name: string, sdk: string): Promise<T> {

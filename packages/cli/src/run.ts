@@ -105,7 +105,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     })
     .configureHelp({ showGlobalOptions: true })
     .showHelpAfterError('See litebus help')
-    .option('--database <url>', 'PostgreSQL with inbox and outbox (LITEBUS_DATABASE_URL)')
+    .option('--database <url>', 'PostgreSQL or MySQL with inbox and outbox (LITEBUS_DATABASE_URL)')
     .option('--storage <module>', 'use the storage that it exports (LITEBUS_STORAGE_MODULE)')
     .option('--partition <name>', 'only the messages, timers and sagas of this partition')
     .option('--service <name>', 'use the schema of this service (LITEBUS_SERVICE)')

@@ -9,7 +9,7 @@ import type { Terminal } from './terminal.ts'
 
 /** Connection settings for the database and the brokers. */
 interface GivenSettings {
-  /** URL of the PostgreSQL database with the inbox and outbox. */
+  /** URL of the PostgreSQL or MySQL database with the inbox and outbox. */
   readonly database?: string
   /** Path of a module that exports the `storage` of the bus. It replaces `database`. */
   readonly storage?: string
@@ -51,6 +51,8 @@ interface GivenSettings {
 export interface Settings extends GivenSettings {
   /** What `storage` exports for this service. Partitions are combined into one view. */
   readonly exported?: ExportedStorage
+  /** Set if `exported` was opened from a MySQL URL in `database`. */
+  readonly isMysql?: boolean
 }
 
 /** The environment variable for each setting that has one. */

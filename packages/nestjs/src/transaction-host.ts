@@ -84,7 +84,7 @@ export async function checkHost(
   const refusal = (fault: string): Error => new OptionsError('LiteBusModule', [fault], { cause })
   if (isLiteBusError(cause, 'INVALID_OPERATION'))
     throw refusal(
-      "expected a storage that accepts the transactions of transactionHost, found one that refuses them; wrap it in your ORM's adapter, as in typeOrmStorage(postgresStorage(…))",
+      "expected a storage that accepts the transactions of transactionHost, found one that refuses them; wrap it in your ORM's adapter, as in typeOrmStorage(postgresStorage(…)) or typeOrmStorage(mysqlStorage(…), dataSource)",
     )
   if (!isLiteBusError(cause) || (await errorOf(timers.cancel(noTimer))) !== undefined) return
   // An outage may have ended between the two writes.

@@ -42,4 +42,4 @@ export function application(providers: Provider[], { options = {}, isForeign = f
   return { builder, storage, start: () => start(withTestBus(builder, { storage })) }
 }
 
-export { Propagation, Transactional, TransactionHost }
+export { ClsModule, ClsPluginTransactional, Propagation, Transactional, TransactionHost }

@@ -26,7 +26,7 @@ export async function noteOnEarlyStarts(
   const ofInbox = changes.filter(({ axis }) => axis === 'inbox')
   const found = await askFamilies(context, (family) => selectJobs(family, ofInbox)).catch(
     (error: unknown) => {
-      if (!isDenial(error)) throw error
+      if (!isDenial(context, error)) throw error
       return undefined
     },
   )

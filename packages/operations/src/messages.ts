@@ -82,7 +82,7 @@ async function readLineages(context: Context): Promise<string[]> {
     }
     return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
   }).catch((error: unknown) => {
-    if (isDenial(error)) return []
+    if (isDenial(context, error)) return []
     throw error
   })
   return [...new Set([defaultGroup, ...found.flat()])]

@@ -48,7 +48,7 @@ export async function stepFailureOf(
 ): Promise<ExplainedMessage['stepFailure']> {
   if (!isRetryingStep(message)) return undefined
   const steps = await context.reads.steps(message.axis, message.id).catch((error: unknown) => {
-    if (isDenial(error)) return []
+    if (isDenial(context, error)) return []
     throw error
   })
   const step = steps.find(({ name }) => name === message.step?.name)

@@ -80,6 +80,8 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   readonly operations: OperationsStore
   /** The audit of redrives and purges. */
   readonly redriveAudit: RedriveAudit
+  /** There is no SQL function that sends a message, so a bus refuses the option `fromSql`. */
+  readonly sendsFromSql: false
   /** For the test bus: makes all inbox messages and timers due this much earlier. */
   advanceTime(ms: number): Promise<void>
   /** Installs and migrates the tables, and returns the SQL of their migrations for review. */
@@ -160,6 +162,7 @@ function storageOf<TTransaction>(
     instances: createInstanceRegistry(installation.inbox),
     subscriptions: createSubscriptionStore(installation.inbox),
     timers: timers.store,
+    sendsFromSql: false,
     control: createControlLog(installation.inbox),
     operations: createOperationsStore(installation),
     redriveAudit: createRedriveAudit(installation.inbox),

@@ -207,7 +207,7 @@ function unexpected(what: string): never {
 
 /** Long enough for other branches to get ahead. No result depends on its length. */
 async function pause(kind: StorageKind): Promise<void> {
-  if (kind === 'PostgreSQL') await setTimeout(10)
+  if (kind !== 'memory') await setTimeout(10)
   else for (let turn = 0; turn < 15; turn++) await setImmediate()
 }
 

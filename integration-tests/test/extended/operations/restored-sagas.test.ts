@@ -11,7 +11,7 @@ import { memoryWorld } from '../../../support/model/worlds.ts'
 import { by } from '../../../support/operations/in-memory.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { postgres } from '../../../support/services/index.ts'
-import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
+import type { StorageKind } from '../../../support/storages/tested-storages.ts'
 
 const event = (name: string) => defineContract<string>({ name, version: 1, stream: 'billing' })
 const [placed, paid, rated] = [event('placed'), event('paid'), event('rated')]
@@ -173,7 +173,7 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
   return state
 }
 
-describe.each(storageKinds)('after a restore in %s, a reply', (kind) => {
+describe.each(['memory', 'PostgreSQL'] as const)('after a restore in %s, a reply', (kind) => {
   it.each<[string, Variant, Variant]>([
     ['waits for its request, with the later messages of its key', {}, {}],
     ['waits for a request that a timeout sends', { sender: 'timeout' }, { sender: 'timeout' }],

@@ -17,7 +17,7 @@ import {
   type Handle,
   type Options,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('resumable handlers in %s', (kind) => {
   it('keep finished steps through retries and a redrive, also one that ends after its sibling has failed', async () => {
@@ -274,29 +274,30 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     expect(ran.filter((name) => name !== 'plain')).toEqual(['one', 'two'])
   })
 
-  it('keep steps and children in the partition of their tenant', async () => {
-    await using home = await testStorage(kind)
-    await using east = await testStorage(kind)
-    const storage = partitionedStorage({
-      partitions: { home: home.open(), east: east.open() },
-      home: 'home',
-      partitionOf: () => 'east',
+  if (canPartition(kind))
+    it('keep steps and children in the partition of their tenant', async () => {
+      await using home = await testStorage(kind)
+      await using east = await testStorage(kind)
+      const storage = partitionedStorage({
+        partitions: { home: home.open(), east: east.open() },
+        home: 'home',
+        partitionOf: () => 'east',
+      })
+      const handler = resumable(({ transactionalStep, run, partition }, n): Promise<unknown> =>
+        n === 0
+          ? Promise.resolve(partition)
+          : transactionalStep('one', () => bus.send(parent, 0)).then(() => run('two', parent, 0)),
+      )
+      await using bus = await createTestBus({ storage, handlers: [handler] })
+      const { id } = await bus.deliver(parent, 1, { tenantId: 'acme' })
+      expect(await bus.jobOf(parent, id).status()).toMatchObject(succeeded(succeeded('east')))
+      const details = await createServiceOperations({ storage, logger }).message('inbox', id)
+      expect(details?.steps).toMatchObject([{ name: 'one' }, { name: 'two' }])
+      expect(details?.caused.items.filter(({ axis }) => axis === 'inbox')).toMatchObject([
+        { partition: 'east' },
+        { partition: 'east' },
+      ])
     })
-    const handler = resumable(({ transactionalStep, run, partition }, n): Promise<unknown> =>
-      n === 0
-        ? Promise.resolve(partition)
-        : transactionalStep('one', () => bus.send(parent, 0)).then(() => run('two', parent, 0)),
-    )
-    await using bus = await createTestBus({ storage, handlers: [handler] })
-    const { id } = await bus.deliver(parent, 1, { tenantId: 'acme' })
-    expect(await bus.jobOf(parent, id).status()).toMatchObject(succeeded(succeeded('east')))
-    const details = await createServiceOperations({ storage, logger }).message('inbox', id)
-    expect(details?.steps).toMatchObject([{ name: 'one' }, { name: 'two' }])
-    expect(details?.caused.items.filter(({ axis }) => axis === 'inbox')).toMatchObject([
-      { partition: 'east' },
-      { partition: 'east' },
-    ])
-  })
 
   it('finish with their children in one runOnce', async () => {
     await using data = await testStorage(kind)

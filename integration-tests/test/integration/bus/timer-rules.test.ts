@@ -140,7 +140,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
     expect(String(error)).toContain('found a deadlock with another transaction')
-    expect(classifyFailure(error)).toEqual({ category: 'CONFLICT', code: 'SQLSTATE_40P01' })
+    if (kind === 'memory' || kind === 'PostgreSQL')
+      expect(classifyFailure(error)).toEqual({ category: 'CONFLICT', code: 'SQLSTATE_40P01' })
+    else expect(bus.storage.inbox.explainError?.(error)).toMatchObject({ condition: 'deadlock' })
   })
 })
 

@@ -65,9 +65,9 @@ describe('.ci/run', () => {
 
 describe('the areas of scripts/stages/areas.ts', () => {
   test('leave no test file out: each belongs to the gate, to one area, or to the long tests', () => {
-    const named = stagesFor('gate', 'area:all').flatMap(({ args }) =>
-      args.filter((arg) => arg.endsWith('.test.ts')),
-    )
+    const named = stagesFor('gate', 'area:all')
+      .filter(({ environment }) => environment?.LITEBUS_TEST_STORAGES === undefined)
+      .flatMap(({ args }) => args.filter((arg) => arg.endsWith('.test.ts')))
     const files = globSync('{packages/*,examples/*,benchmarks,integration-tests,scripts}/**/*.test.ts', {
       cwd: root,
       exclude: (path) => /(?:^|\/)(?:node_modules|dist)$/.test(path),
@@ -85,6 +85,7 @@ describe('the areas of scripts/stages/areas.ts', () => {
   })
 
   test('all run on GitHub', () => {
-    expect(readPage('.github/workflows/checks.yml')).toContain(`area: [${areas.join(', ')}]`)
+    const listed = /^ +area:\s+\[([^\]]+)\]/m.exec(readPage('.github/workflows/checks.yml'))?.[1]
+    expect(listed?.match(/[\w-]+/g)).toEqual(areas)
   })
 })

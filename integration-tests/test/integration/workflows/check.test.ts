@@ -31,7 +31,7 @@ import {
   type Flow,
   type Options,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 
 type Handler = NonNullable<Options['handlers']>[number]
@@ -102,32 +102,33 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
     )
   })
 
-  it('reads each partition, and refuses a storage that lacks or confuses one', async () => {
-    await using home = await testStorage(kind)
-    await using east = await testStorage(kind)
-    await using empty = await testStorage(kind)
-    const storageOf = (second: typeof east) =>
-      partitionedStorage({
-        partitions: { home: home.open(), east: second.open() },
-        home: 'home',
-        partitionOf: (tenantId) => tenantId,
+  if (canPartition(kind))
+    it('reads each partition, and refuses a storage that lacks or confuses one', async () => {
+      await using home = await testStorage(kind)
+      await using east = await testStorage(kind)
+      await using empty = await testStorage(kind)
+      const storageOf = (second: typeof east) =>
+        partitionedStorage({
+          partitions: { home: home.open(), east: second.open() },
+          home: 'home',
+          partitionOf: (tenantId) => tenantId,
+        })
+      await using bus = await createTestBus({
+        storage: storageOf(east),
+        handlers: [workflow(checkout())],
+        logger,
       })
-    await using bus = await createTestBus({
-      storage: storageOf(east),
-      handlers: [workflow(checkout())],
-      logger,
+      for (const tenantId of ['home', 'east']) await bus.deliver(parent, 1, { tenantId })
+      const checkOn = async (given: BusStorage<unknown>) => {
+        await using scope = new AsyncDisposableStack()
+        scope.defer(async () => given[Symbol.asyncDispose]?.())
+        return await check({ storage: given }, workflow(checkout('bill card')))
+      }
+      expect(await checkOn(storageOf(east))).toMatchObject({ jobs: 2, findings: [{ count: 2 }] })
+      await expect(checkOn(home.open())).rejects.toThrow('partition')
+      await expect(checkOn(storageOf(home))).rejects.toThrow('found that of home')
+      await expect(checkOn(storageOf(empty))).rejects.toThrow('found one that is no partition')
     })
-    for (const tenantId of ['home', 'east']) await bus.deliver(parent, 1, { tenantId })
-    const checkOn = async (given: BusStorage<unknown>) => {
-      await using scope = new AsyncDisposableStack()
-      scope.defer(async () => given[Symbol.asyncDispose]?.())
-      return await check({ storage: given }, workflow(checkout('bill card')))
-    }
-    expect(await checkOn(storageOf(east))).toMatchObject({ jobs: 2, findings: [{ count: 2 }] })
-    await expect(checkOn(home.open())).rejects.toThrow('partition')
-    await expect(checkOn(storageOf(home))).rejects.toThrow('found that of home')
-    await expect(checkOn(storageOf(empty))).rejects.toThrow('found one that is no partition')
-  })
 
   it('reports a handler that the running instances know by another name', async () => {
     await using data = await testStorage(kind)

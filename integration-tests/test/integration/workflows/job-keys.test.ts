@@ -14,7 +14,7 @@ import {
   workflow,
   type Flow,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const waits: Flow = ({ receive }) => receive('answer', note, { timeoutMs: hour })
 const got = (payload: unknown) => succeeded({ state: 'received', payload })
@@ -51,19 +51,20 @@ describe.each(storageKinds)('a job in %s', (kind) => {
     },
   )
 
-  it('is found by its key in the partition of its tenant', async () => {
-    await using home = await testStorage(kind)
-    await using east = await testStorage(kind)
-    const partitions = { home: home.open(), east: east.open() }
-    const storage = partitionedStorage({ partitions, home: 'home', partitionOf: () => 'east' })
-    await using bus = await createTestBus({ storage, handlers: [workflow(waits)] })
-    const key = { idempotencyKey: 'order 1', tenantId: 'acme' }
-    await bus.deliver(job, 1, { tenantId: 'acme', idempotency: { key: 'order 1' } })
-    expect(await sendSignal(bus, note, 'paid', { job, ...key })).toBe('sent')
-    await bus.runUntilIdle()
-    expect(await bus.jobOf(job, key).status()).toEqual(got('paid'))
-    expect(await bus.jobOf(job, { ...key, tenantId: 'other' }).status()).toEqual({ state: 'unknown' })
-  })
+  if (canPartition(kind))
+    it('is found by its key in the partition of its tenant', async () => {
+      await using home = await testStorage(kind)
+      await using east = await testStorage(kind)
+      const partitions = { home: home.open(), east: east.open() }
+      const storage = partitionedStorage({ partitions, home: 'home', partitionOf: () => 'east' })
+      await using bus = await createTestBus({ storage, handlers: [workflow(waits)] })
+      const key = { idempotencyKey: 'order 1', tenantId: 'acme' }
+      await bus.deliver(job, 1, { tenantId: 'acme', idempotency: { key: 'order 1' } })
+      expect(await sendSignal(bus, note, 'paid', { job, ...key })).toBe('sent')
+      await bus.runUntilIdle()
+      expect(await bus.jobOf(job, key).status()).toEqual(got('paid'))
+      expect(await bus.jobOf(job, { ...key, tenantId: 'other' }).status()).toEqual({ state: 'unknown' })
+    })
 
   async function deadLetter() {
     let isBroken = true

@@ -14,7 +14,7 @@ import {
   workflow,
   type Flow,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const cleansUp = { onCancel: 'throw' } as const
 const mustFinish = { mustFinish: true }
@@ -294,7 +294,7 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
 describe.each(storageKinds)('the options of a lifetime in %s', (kind) => {
   const encryption = { keys: { one: randomBytes(32) }, currentKey: 'one', identityKey: 'one' }
 
-  it.each(['encryption', 'partitions'])('work with %s', async (feature) => {
+  it.each(['encryption', ...(canPartition(kind) ? ['partitions'] : [])])('work with %s', async (feature) => {
     await using home = await testStorage(kind)
     await using east = await testStorage(kind)
     const effects: unknown[] = []

@@ -15,7 +15,7 @@ import {
   succeeded,
   workflow,
 } from '../../../support/storages/resumable-service.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const amount = defineContract({ name: 'amount', version: 1, schema: z.number() })
 const waiting = workflow(({ receive }) => receive('answer', note, { timeoutMs: hour }))
@@ -227,23 +227,24 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     expect(await stored()).toEqual([])
   })
 
-  it('reaches the partition of its tenant', async () => {
-    await using home = await testStorage(kind)
-    await using east = await testStorage(kind)
-    const storage = partitionedStorage({
-      partitions: { home: home.open(), east: east.open() },
-      home: 'home',
-      partitionOf: () => 'east',
+  if (canPartition(kind))
+    it('reaches the partition of its tenant', async () => {
+      await using home = await testStorage(kind)
+      await using east = await testStorage(kind)
+      const storage = partitionedStorage({
+        partitions: { home: home.open(), east: east.open() },
+        home: 'home',
+        partitionOf: () => 'east',
+      })
+      await using bus = await createTestBus({ storage, handlers: [waiting] })
+      const { id } = await bus.deliver(job, 1, { tenantId: 'acme' })
+      for (const tenantId of [undefined, 'other'])
+        await expect(sendSignal(bus, note, 'no', { job, id, tenantId })).rejects.toThrow('pass its tenantId')
+      await bus.transaction(() => sendSignal(bus, note, 'yes', { job, id, tenantId: 'acme' }), {
+        tenantId: 'acme',
+      })
+      expect(await waitForProgress(bus.jobOf(job, id), () => true, { timeoutMs: 25_000 })).toEqual(got('yes'))
     })
-    await using bus = await createTestBus({ storage, handlers: [waiting] })
-    const { id } = await bus.deliver(job, 1, { tenantId: 'acme' })
-    for (const tenantId of [undefined, 'other'])
-      await expect(sendSignal(bus, note, 'no', { job, id, tenantId })).rejects.toThrow('pass its tenantId')
-    await bus.transaction(() => sendSignal(bus, note, 'yes', { job, id, tenantId: 'acme' }), {
-      tenantId: 'acme',
-    })
-    expect(await waitForProgress(bus.jobOf(job, id), () => true, { timeoutMs: 25_000 })).toEqual(got('yes'))
-  })
 })
 
 it('a caller waits for progress, which a replay does not move backwards', async () => {

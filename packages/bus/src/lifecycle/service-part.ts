@@ -92,7 +92,7 @@ export function createServicePart<TTransaction>(
       const other = others.find((instance) => isOtherService(own, instance))
       if (other !== undefined && !isShared) {
         logger.error(
-          "another service uses the same schema, so each takes messages of the other: name each with createBus({ service }), or give each its own with postgresStorage({ schema: 'billing' })",
+          "another service uses the same schema, so each takes messages of the other: name each with createBus({ service }), or give each its own with postgresStorage({ schema: 'billing' }) or mysqlStorage({ tablePrefix: 'billing_' })",
           { thisService: describe(own), otherService: describe(other) },
         )
       }

@@ -70,6 +70,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    * @defaultValue true
    */
   readonly lendsTransactions?: boolean
+  /** `false` if its database has no function `enqueue`. A bus then refuses the option `fromSql`. @defaultValue true */
+  readonly sendsFromSql?: boolean
   /** Runs `work` in a transaction. */
   transaction?<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /**

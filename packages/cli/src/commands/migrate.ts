@@ -35,7 +35,7 @@ export async function migrate(
   await migrateSchema(storage.schema, terminal, { json, sql })
 }
 
-/** Migrates the single store of a module. Only a schema with the members of PostgreSQL's tells its versions and its SQL. */
+/** Migrates the single store of a module. Only a schema with the members of PostgreSQL's and MySQL's tells its versions and its SQL. */
 async function migrateExported(
   { schema, claim }: ExportedStorage,
   terminal: Terminal,
@@ -90,7 +90,7 @@ async function migratePartitions(
 }
 
 /** A logger that prints what a migration waits for. */
-export function warningsTo(terminal: Terminal): Logger {
+export function warningsTo(terminal: Pick<Terminal, 'err'>): Logger {
   return {
     ...silentLogger,
     warn(text, fields = {}) {

@@ -81,7 +81,7 @@ async function applicationUsers(
  * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = postgresStorageDefaults.schema, exported }: Settings,
+  { application = [], schema = postgresStorageDefaults.schema, exported, isMysql = false }: Settings,
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
@@ -93,19 +93,19 @@ function refuseApplication(
       `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
     )
   }
-  terminal.err(
-    exported === undefined
-      ? roleSql(schema)
-      : exported.partitions === undefined
-        ? moduleRoleSql
-        : partitionRoleSql,
-  )
+  if (exported === undefined) terminal.err(roleSql(schema))
+  else if (isMysql) terminal.err(mysqlRoleSql)
+  else terminal.err(exported.partitions === undefined ? moduleRoleSql : partitionRoleSql)
   throw new UsageError(
     used === undefined
       ? `${noApplication}; no running instance reports it`
       : `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect as an admin, see the SQL above`,
   )
 }
+
+const mysqlRoleSql = `-- A separate user for operators who redrive. Replace the password, and the name of the database:
+CREATE USER litebus_admin IDENTIFIED BY 'PASSWORD';
+GRANT SELECT, INSERT, UPDATE, DELETE ON \`DATABASE\`.* TO litebus_admin;`
 
 function roleSql(schema: string): string {
   const quoted = `"${schema.replaceAll('"', '""')}"`

@@ -77,37 +77,40 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
     if (action === 'cancel') for (const one of final) ended.delete(one)
     return { cleaning, stopped, ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
   }
-  const notes = await askFamilies(context, examine).then((found) => {
-    const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
-    const [cleaning, stopped] = [found.flatMap((one) => one.cleaning), found.flatMap((one) => one.stopped)]
-    return [
-      ...noteOn(
-        'Workflows that clean up',
-        cleaning,
-        `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. Their functions run again to clean up, and decide how each workflow ends. Only steps with mustFinish can still begin.${action === 'cancel' ? ' To skip the cleanup and cancel them at once, pass cleanup: false (--no-cleanup).' : ''}`,
-      ),
-      ...noteOnSteps('Their finished steps', finishedSteps(cleaning)),
-      ...warnOfRemainingWork(cleaning),
-      ...noteOnSteps(
-        'Finished steps of jobs that run no cleanup',
-        finishedSteps(stopped),
-        'Their effects stay: no catch or finally runs.',
-      ),
-      ...noteOnSteps(
-        'Warning: unfinished steps of jobs that run no cleanup',
-        stopped.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
-        'They get no further attempt. But an attempt that is running, or whose answer was lost, may have its effect, and nothing undoes that.',
-      ),
-      ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
-      ...noteOn(
-        'Child jobs that have failed, and stay dead letters',
-        found.flatMap(({ failed }) => failed),
-      ),
-      ...(found.some(({ isCutOff }) => isCutOff)
-        ? [`Only the first ${String(maxMembers)} parents and children were examined.`]
-        : []),
-    ]
-  }, noteOnDenial)
+  const notes = await askFamilies(context, examine).then(
+    (found) => {
+      const [ended, parents] = [found.flatMap((one) => one.ended), found.flatMap((one) => one.parents)]
+      const [cleaning, stopped] = [found.flatMap((one) => one.cleaning), found.flatMap((one) => one.stopped)]
+      return [
+        ...noteOn(
+          'Workflows that clean up',
+          cleaning,
+          `Their cancellation is stored, also for their child jobs without mustFinish, and no redrive undoes it. Their functions run again to clean up, and decide how each workflow ends. Only steps with mustFinish can still begin.${action === 'cancel' ? ' To skip the cleanup and cancel them at once, pass cleanup: false (--no-cleanup).' : ''}`,
+        ),
+        ...noteOnSteps('Their finished steps', finishedSteps(cleaning)),
+        ...warnOfRemainingWork(cleaning),
+        ...noteOnSteps(
+          'Finished steps of jobs that run no cleanup',
+          finishedSteps(stopped),
+          'Their effects stay: no catch or finally runs.',
+        ),
+        ...noteOnSteps(
+          'Warning: unfinished steps of jobs that run no cleanup',
+          stopped.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
+          'They get no further attempt. But an attempt that is running, or whose answer was lost, may have its effect, and nothing undoes that.',
+        ),
+        ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
+        ...noteOn(
+          'Child jobs that have failed, and stay dead letters',
+          found.flatMap(({ failed }) => failed),
+        ),
+        ...(found.some(({ isCutOff }) => isCutOff)
+          ? [`Only the first ${String(maxMembers)} parents and children were examined.`]
+          : []),
+      ]
+    },
+    (error: unknown) => noteOnDenial(context, error),
+  )
   return { descendants, notes, cleaningUp }
 }
 

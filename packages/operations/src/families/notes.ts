@@ -1,5 +1,6 @@
 import type { FamilyMember } from '@litebus/core/adapter'
-import { hasSqlState } from '@litebus/core/internal'
+import { hasCondition } from '@litebus/core/internal'
+import type { Context } from '../options.ts'
 
 const maxNames = 20
 
@@ -39,12 +40,12 @@ export function noteOnSteps(
 }
 
 /** A role may be allowed to change messages, but not to read their steps. */
-export function isDenial(error: unknown): boolean {
-  return hasSqlState(error, ['42501'])
+export function isDenial({ storage }: Context, error: unknown): boolean {
+  return hasCondition(storage.inbox, error, 'denied')
 }
 
 /** The note for such a role. Any other error is thrown. */
-export function noteOnDenial(error: unknown): string[] {
-  if (!isDenial(error)) throw error
+export function noteOnDenial(context: Context, error: unknown): string[] {
+  if (!isDenial(context, error)) throw error
   return ['Parents and child jobs are not listed, since this database role may not read steps.']
 }

@@ -19,7 +19,7 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   let denial: readonly string[] = []
   const ask = <T>(question: (family: Family) => Promise<T>): Promise<T[]> =>
     askFamilies(context, question).catch((error: unknown) => {
-      denial = noteOnDenial(error)
+      denial = noteOnDenial(context, error)
       return []
     })
   const revive = async (letters: readonly DeadLetter[], isAlone: boolean) => {

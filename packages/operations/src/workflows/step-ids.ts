@@ -47,7 +47,7 @@ export async function currentStepIdOf(
     const { idOf, ...doubt } = ids
     return { stepId: idOf(step.name), ...doubt }
   } catch (error) {
-    if (isDenial(error)) return {}
+    if (isDenial(context, error)) return {}
     throw error
   }
 }

@@ -34,7 +34,7 @@ export function withSqlHandlers<TTransaction>(
 
 /** SQL can request only what the bus can send, and nothing that has to be encrypted at rest. */
 export const sqlRule: PlanRule = ({ options, local }) => {
-  const { fromSql = [], sends, publishes, transport, encryption } = options
+  const { fromSql = [], sends, publishes, transport, encryption, storage } = options
   const own = local.filter(({ stream }) => transport === undefined || stream === undefined)
   const sendable = [...publishes, ...sends, ...own]
   const faults = fromSql
@@ -42,6 +42,10 @@ export const sqlRule: PlanRule = ({ options, local }) => {
     .map(
       ({ name, version }) =>
         `expected contracts in fromSql that this bus sends, found ${name} version ${String(version)}; list it in publishes or sends too`,
+    )
+  if (fromSql.length > 0 && storage.sendsFromSql === false)
+    faults.push(
+      'expected a storage that can send from SQL for fromSql, found one that cannot, such as that for MySQL; send these messages from TypeScript',
     )
   if (fromSql.length > 0 && cipherOf(encryption).encrypts)
     faults.push(
