@@ -1,5 +1,6 @@
 import type { PoolOptions } from 'mysql2'
-import { ConnectionStringFault, parseConnectionString } from './connection-string.ts'
+import { parseConnectionString } from './connection-string.ts'
+import { ConnectionStringFault } from './string-settings.ts'
 
 /** The options of a `mysql2` pool. Those that are given beside `uri` override its settings. */
 export interface MysqlConnectionOptions extends Omit<PoolOptions, 'password' | 'uri'> {
@@ -25,15 +26,19 @@ export interface ConnectionConfig {
 const expected =
   "expected connection to be a string such as 'mysql://app:secret@db.example/shop', or the options of mysql2"
 
+const none = 'none: check the environment variable'
+
 /** Reads the option `connection`. Returns the fault as a sentence if it cannot be used. */
 export function connectionConfigOf(given: unknown): ConnectionConfig | string {
-  if (given === undefined || given === '') return `${expected}, found none: check the environment variable`
+  if (given === undefined || given === '') return `${expected}, found ${none}`
   if (typeof given === 'string') return connectionConfigOf({ uri: given })
   if (given instanceof URL) return connectionConfigOf(given.href)
   if (typeof given !== 'object' || given === null)
     return `${expected}, found ${given === null ? 'null' : typeof given}`
   if ('query' in given)
     return `${expected}, found a pool or a connection: pass its settings here, and the pool to mysql2Storage`
+  const fault = faultOf(given)
+  if (fault !== undefined) return `${expected}, found ${fault}`
   const { uri, ...explicit } = given as MysqlConnectionOptions
   try {
     const parsed = uri === undefined ? undefined : parseConnectionString(uri)
@@ -48,4 +53,17 @@ export function connectionConfigOf(given: unknown): ConnectionConfig | string {
     if (error instanceof ConnectionStringFault) return `${expected}, found ${error.message}`
     throw error
   }
+}
+
+/** Checks the options that the storage reads itself. `mysql2` checks the others. */
+function faultOf(given: Partial<Record<keyof MysqlConnectionOptions, unknown>>): string | undefined {
+  const { uri, host, socketPath, stream, password, connectionLimit = 0 } = given
+  // The driver would connect to localhost.
+  if ('uri' in given && (uri ?? host ?? socketPath ?? stream) === undefined) return none
+  if (!['undefined', 'string'].includes(typeof uri)) return 'a uri that is no string'
+  if (!['undefined', 'string', 'function'].includes(typeof password))
+    return 'a password that is neither a string nor a function'
+  if (!Number.isInteger(connectionLimit) || Number(connectionLimit) < 0)
+    return 'a connectionLimit that is no positive integer'
+  return undefined
 }

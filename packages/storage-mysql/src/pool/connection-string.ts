@@ -2,11 +2,9 @@
  * Reads connection strings in the forms in which hosting providers print them. `mysql2` itself reads only URLs, and
  * ignores the TLS settings of other clients, so that a string with `ssl-mode=REQUIRED` would connect without TLS.
  */
-import { readFileSync } from 'node:fs'
-import type { PoolOptions, SslOptions } from 'mysql2'
-
-/** A connection string that cannot be used. The text never quotes the string, which contains a password. */
-export class ConnectionStringFault extends Error {}
+import type { PoolOptions } from 'mysql2'
+import { ConnectionStringFault, isOn, settingOf, type Settings } from './string-settings.ts'
+import { tlsOf } from './tls-settings.ts'
 
 /** The settings of a connection string. */
 export interface ParsedConnection {
@@ -19,30 +17,6 @@ export interface ParsedConnection {
 
 type Setting = readonly [name: string, value: string]
 
-/** The spellings of each setting, in lower case and without separators. */
-const spellings = {
-  host: ['host', 'h', 'hostname', 'server', 'datasource', 'address'],
-  port: ['port'],
-  user: ['user', 'u', 'username', 'userid', 'uid'],
-  password: ['password', 'pwd'],
-  database: ['database', 'dbname', 'initialcatalog'],
-  socketPath: ['socketpath', 'socket', 'unixsocket'],
-  connectionLimit: ['connectionlimit'],
-  charset: ['charset'],
-  timezone: ['timezone'],
-  allowPublicKeyRetrieval: ['allowpublickeyretrieval', 'getserverpublickey'],
-  enableCleartextPlugin: ['enablecleartextplugin'],
-  sslMode: ['sslmode'],
-  sslAccept: ['sslaccept'],
-  ssl: ['ssl', 'tls', 'usessl', 'requiressl'],
-  verify: ['verifyservercertificate', 'sslverifyservercert'],
-  ca: ['sslca', 'sslrootcert', 'cacertificatefile'],
-  cert: ['sslcert'],
-  key: ['sslkey'],
-} as const
-
-type Settings = Partial<Record<keyof typeof spellings, string>>
-
 /**
  * Reads a URL, a JDBC URL, a list of keywords as in ADO.NET, or a command line of the client `mysql`.
  *
@@ -50,16 +24,23 @@ type Settings = Partial<Record<keyof typeof spellings, string>>
  */
 export function parseConnectionString(given: string): ParsedConnection {
   const settings: Settings = {}
-  const ignored: string[] = []
+  const ignored = new Set<string>()
+  let last: keyof Settings | undefined
   for (const [name, value] of settingsIn(unquoted(given.trim()))) {
-    const plain = name.toLowerCase().replaceAll(/[^a-z]/gu, '')
-    const known = Object.entries(spellings).find(([, names]) => (names as readonly string[]).includes(plain))
-    if (known === undefined) ignored.push(name.slice(0, 40))
-    else settings[known[0] as keyof Settings] = value
+    const known = settingOf(name)
+    if (known !== undefined) settings[(last = known)] = value
+    // A separator within a password makes the rest of it look like further settings.
+    else ignored.add(last === 'password' ? 'what stands directly after the password' : name.slice(0, 40))
   }
-  const { host, port, user, password, database, socketPath, connectionLimit, charset, timezone } = settings
-  if ((host ?? socketPath) === undefined) throw new ConnectionStringFault('a string that names no server')
+  // ADO.NET takes the path of a socket in place of the host.
+  const { host, socketPath } =
+    settings.host?.startsWith('/') === true ? { socketPath: settings.host } : settings
+  const { port, user, password, database, connectionLimit, charset, timezone } = settings
+  if (!host && !socketPath) throw new ConnectionStringFault('a string that names no server')
   if (host?.includes(',') === true) throw new ConnectionStringFault('several hosts: name only the source')
+  // The error of a failed lookup would quote such a host, and with it the password.
+  if (/[\s=]/u.test(host ?? ''))
+    throw new ConnectionStringFault('an invalid host: separate the settings with semicolons')
   const { ssl, isTlsOptional = false } = tlsOf(settings)
   const options = {
     ...{ host, user, password, database, socketPath, charset, timezone, ssl },
@@ -69,11 +50,11 @@ export function parseConnectionString(given: string): ParsedConnection {
     enableCleartextPlugin: isOn(settings.enableCleartextPlugin) || undefined,
   }
   const present = Object.entries(options).filter(([, value]) => value !== undefined && value !== '')
-  return { options: Object.fromEntries(present), isTlsOptional, ignored }
+  return { options: Object.fromEntries(present), isTlsOptional, ignored: [...ignored] }
 }
 
 function settingsIn(text: string): readonly Setting[] {
-  if (/^(?:jdbc:)?(?:mysql|mysql2|mariadb):\/\//iu.test(text))
+  if (/^(?:jdbc:)?(?:mysql|mysql2|mariadb)(?:\+\w+)?:\/\//iu.test(text))
     return settingsOfUrl(text.replace(/^jdbc:/iu, ''))
   if (/^(?:mysql|mariadb)\s/u.test(text)) return settingsOfCommand(text)
   if (/^[a-z][a-z _-]*=/iu.test(text)) return settingsOfKeywords(text)
@@ -82,16 +63,17 @@ function settingsIn(text: string): readonly Setting[] {
 
 function settingsOfUrl(text: string): readonly Setting[] {
   try {
-    const { hostname, port, username, password, pathname, searchParams, hash } = new URL(text)
-    // A password with a slash or a number sign has been read as a part of the path or as a fragment.
-    if (hash !== '' || pathname.includes('@')) throw new TypeError('the authority has ended early')
-    const parts = {
-      host: hostname.replace(/^\[|\]$/gu, ''),
-      port,
-      username,
-      password,
-      database: pathname.slice(1),
-    }
+    // Cloud SQL leaves the host out beside a socket, which `URL` does not allow after a user.
+    const hosted = text.replace(/^([^/]*\/\/[^/]*@)\//u, '$1localhost/')
+    const { hostname, port, username, password, pathname, searchParams, hash } = new URL(hosted)
+    // A slash, question mark or number sign in the password has moved the host into a later part.
+    const isInQuery = [...searchParams].some(
+      ([name, value]) => username === '' && settingOf(name) === undefined && `${name}${value}`.includes('@'),
+    )
+    if (hash !== '' || pathname.includes('@') || isInQuery)
+      throw new TypeError('the authority has ended early')
+    const host = hosted === text ? hostname.replace(/^\[|\]$/gu, '') : ''
+    const parts = { password, username, host, port, database: pathname.slice(1) }
     return Object.entries(parts)
       .map(([name, value]): Setting => [name, decodeURIComponent(value)])
       .filter(([, value]) => value !== '')
@@ -136,68 +118,10 @@ function settingsOfCommand(text: string): readonly Setting[] {
   return settings
 }
 
-/** What each value of `ssl-mode` verifies, as in the client `mysql`. The other names are those of other clients. */
-const modes: Readonly<Record<string, 'off' | 'optional' | 'nothing' | 'authority' | 'host'>> = {
-  ...{ disabled: 'off', disable: 'off', none: 'off', preferred: 'optional', prefer: 'optional' },
-  ...{ required: 'nothing', require: 'nothing', trust: 'nothing', acceptinvalidcerts: 'nothing' },
-  ...{ verifyca: 'authority', verifyidentity: 'host', verifyfull: 'host', strict: 'host' },
-} as const
-
-function tlsOf(settings: Settings): { readonly ssl?: SslOptions | string; readonly isTlsOptional?: boolean } {
-  const { sslMode, sslAccept, ssl, verify, key } = settings
-  // As in the URLs of `mysql2`: the options as JSON, or the name of a set of certificates.
-  if (ssl !== undefined && /^\{|^Amazon RDS$/u.test(ssl))
-    return { ssl: ssl.startsWith('{') ? jsonOf(ssl) : ssl }
-  // Prisma names the certificate authority `sslcert`. A certificate of the client always comes with a key.
-  const [ca, cert] = key === undefined ? [settings.ca ?? settings.cert] : [settings.ca, settings.cert]
-  const named = (sslMode ?? sslAccept)?.toLowerCase().replaceAll(/[^a-z]/gu, '')
-  if (ssl !== undefined && !/^(?:true|false|1|0)$/iu.test(ssl))
-    throw new ConnectionStringFault('an unknown value of ssl: use ssl-mode=VERIFY_IDENTITY')
-  const isWanted = isOn(ssl) || (ssl === undefined && (ca ?? cert ?? verify) !== undefined)
-  const implied = !isWanted ? 'off' : verify === undefined || isOn(verify) ? 'host' : 'nothing'
-  const mode = named === undefined ? implied : modes[named]
-  if (mode === undefined)
-    throw new ConnectionStringFault(
-      'an unknown ssl-mode: use DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY',
-    )
-  if (mode === 'off') return {}
-  const files = Object.entries({ ca, cert, key }).flatMap(([name, path]) =>
-    path === undefined ? [] : [[name, readPem(path)] as const],
-  )
-  return {
-    ssl: {
-      ...Object.fromEntries(files),
-      rejectUnauthorized: mode === 'authority' || mode === 'host',
-      verifyIdentity: mode === 'host',
-    },
-    isTlsOptional: mode === 'optional',
-  }
-}
-
-function readPem(path: string): Buffer {
-  try {
-    return readFileSync(path)
-  } catch {
-    throw new ConnectionStringFault(`that the file ${JSON.stringify(path)} of a TLS setting cannot be read`)
-  }
-}
-
-function jsonOf(value: string): SslOptions {
-  try {
-    return JSON.parse(value) as SslOptions
-  } catch {
-    throw new ConnectionStringFault('invalid JSON in the setting ssl')
-  }
-}
-
 function countOf(name: string, value: string | undefined): number | undefined {
   if (value === undefined) return undefined
   if (!/^[1-9]\d{0,4}$/u.test(value)) throw new ConnectionStringFault(`a ${name} that is no positive integer`)
   return Number(value)
-}
-
-function isOn(value: string | undefined): boolean {
-  return /^(?:true|1)$/iu.test(value ?? '')
 }
 
 function unquoted(text: string): string {
