@@ -130,6 +130,32 @@ export const callersTransactionCases: readonly StoreCase[] = [
   {
     concern,
     needs,
+    title: 'does not hold up unrelated sends while it is open and has met duplicates',
+    async run(fixture) {
+      const { outbox } = fixture
+      const keyed = (key: string): NewMessage => aMessage({ idempotency: { key } })
+      const known = keyed('known')
+      await outbox.append([known])
+      const [open, other] = [await fixture.begin(), await fixture.begin()]
+      // A store may undo a part of such a batch. In InnoDB, a rollback to a savepoint leaves locks on the gaps of indexes.
+      for (let round = 0; round < 4; round += 1)
+        await outbox.append([aMessage(), keyed(`open-${String(round)}`), keyed('known'), known], open)
+      const strict = aMessage({ idempotency: { key: 'known', mode: 'strict' } })
+      await rejects(outbox.append([aMessage(), keyed('refused'), strict], open), 'IDEMPOTENCY_CONFLICT')
+      // The first transaction stays open, so a send that waits for it fails or runs into the time limit of the case.
+      const unrelated = (): NewMessage[] => [aMessage(), aMessage({ idIsNew: true }), keyed(uuidV7())]
+      for (const options of [{}, other])
+        for (const message of unrelated())
+          deepStrictEqual(only(await outbox.append([message], options)).status, 'inserted')
+      await other.commit()
+      deepStrictEqual((await leaseAll(outbox)).length, 7)
+      await open.commit()
+      deepStrictEqual((await leaseAll(outbox)).length, 8)
+    },
+  },
+  {
+    concern,
+    needs,
     title: 'sees what it has written itself',
     async run(fixture) {
       const { outbox } = fixture
