@@ -74,7 +74,10 @@ export function createDatabase(
     const isClean =
       isUsable && !connections.isGivenUp(connection) && (await send(['ROLLBACK']).then(Boolean, () => false))
     if (isClean) pool.release(connection)
-    else if (!connections.isGivenUp(connection)) pool.discard(connection)
+    else if (!connections.isGivenUp(connection)) {
+      pool.discard(connection)
+      if (!isReadOnly(error)) void connections.end(connection.session, true)
+    }
   }
 
   async function borrow<T>(doing: string, work: (send: Send) => Promise<T>): Promise<T> {

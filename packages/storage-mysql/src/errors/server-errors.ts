@@ -14,13 +14,16 @@ export const errors = {
 /** The server is a replica, as a former source is after a failover. */
 const readOnly: readonly number[] = [1290, 1792, 1836]
 
+/** The server or the account has as many connections as it may have. */
+const full: readonly number[] = [1040, 1203, 1226]
+
 const conditions: Readonly<Record<DatabaseCondition, readonly number[]>> = {
   deadlock: [errors.deadlock],
   // A row has changed since the snapshot (MariaDB), or Group Replication has refused a commit.
   conflict: [1020, 3101],
   // MySQL answers a refused NOWAIT with 3572, and MariaDB with 1205.
   lockTimeout: [errors.lockWaitTimeout, 3572],
-  outage: [1021, 1040, 1053, 1114, 1203, 1226, 1317, 1927, 4031, ...readOnly],
+  outage: [1021, 1053, 1114, 1317, 1927, 4031, ...full, ...readOnly],
   denied: [1044, errors.tableAccessDenied, 1143, 1227],
   idleTransaction: [],
 }
@@ -62,6 +65,11 @@ export function explainError(error: unknown): DatabaseError | undefined {
 export function isBusy(error: unknown): boolean {
   const { condition } = explainError(error) ?? {}
   return condition === 'lockTimeout' || condition === 'deadlock' || condition === 'conflict'
+}
+
+/** Whether a login has failed because the server allows no further connection. */
+export function isFull(error: unknown): boolean {
+  return full.includes(errnoOf(error) ?? 0)
 }
 
 /** Whether the connection is to a server that refuses writes. */

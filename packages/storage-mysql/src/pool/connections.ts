@@ -8,13 +8,13 @@
  */
 import { StoreUnavailableError, systemClock } from '@litebus/core'
 import { sleep, withTimeout } from '@litebus/core/adapter'
-import { errors, ifServerSays } from '../errors/server-errors.ts'
+import { errors, ifServerSays, isFull } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { Run } from '../sql/rows.ts'
 import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
 import { Logins } from './logins.ts'
-import { Pool } from './pool.ts'
+import { Pool, type PoolOptions } from './pool.ts'
 import { endSession, sessionOf, type Session } from './sessions.ts'
 
 /** A connection that the storage has opened. */
@@ -50,8 +50,11 @@ export interface Connections extends Readonly<Record<'own' | 'probes' | 'lifelin
   readonly forApplication: (sql: string) => string
   /** Whether `within` has taken a connection from its caller. */
   isGivenUp(connection: OwnConnection): boolean
-  /** Ends a session that is not committing. If the server cannot be asked, it does nothing. */
-  end(session: Session): Promise<void>
+  /**
+   * Ends a session whose socket is closed, since the server may not have noticed that, and would keep its locks. If the
+   * server cannot be asked now, the next new connection does it. With `mayCommit`, a running statement is left alone.
+   */
+  end(session: Session, mayCommit?: boolean): Promise<void>
   close(): Promise<void>
 }
 
@@ -59,8 +62,12 @@ const ownSize = 5
 const probesSize = 2
 const lentSize = 10
 const idleMs = 10_000
+/** How long the pools stop growing after the server has refused a connection. */
+const shrunkMs = 10_000
 /** How long `close` waits for the connections that are in use. */
 const closeMs = 1000
+/** The most sessions that wait to be ended. Without a connection to the server, no further ones arise. */
+const maxOrphans = 1000
 
 /** Makes the store's own connections independent of the application's driver options. */
 const ownOptions = {
@@ -101,6 +108,8 @@ export function createConnections({
   const closing = new AbortController()
   const logins = new Logins(config, connectTimeoutMs, closing.signal)
   const givenUp = new WeakSet<OwnConnection>()
+  /** The sessions that could not be ended yet, and whether each may be committing. */
+  const orphans = new Map<Session, boolean>()
   let hasSnapshotIsolation = false
 
   async function open(overrides: object, settings?: string): Promise<OwnConnection> {
@@ -115,6 +124,11 @@ export function createConnections({
           ifServerSays([errors.unknownVariable], false),
         )
       }
+      for (const [session, mayCommit] of orphans) {
+        // The entry is removed first, so that a server which refuses KILL cannot make every login fail.
+        orphans.delete(session)
+        await endSession(run, session, mayCommit)
+      }
       return { driver, session: await sessionOf(run) }
     }
     return withTimeout(setUp(), { clock: systemClock, limitMs: connectTimeoutMs }).catch((error: unknown) => {
@@ -122,11 +136,28 @@ export function createConnections({
       throw translateError('set up a connection', error)
     })
   }
+  /** Work needs a connection of every pool. So if the server is full, the largest pool gives one up for an empty one. */
+  function makeRoom(refused: OwnPool, error: unknown): boolean {
+    if (!isFull(error)) return false
+    const largest = pools.reduce((most, pool) => (pool.count > most.count ? pool : most))
+    const canGive = refused.count === 0 && largest.count > 1
+    for (const pool of pools) pool.shrink(pool.count - Number(canGive && pool === largest), shrunkMs)
+    return canGive
+  }
+  const pools: OwnPool[] = []
+  function poolOf(options: Omit<PoolOptions<OwnConnection>, 'waitMs' | 'makeRoom'>): OwnPool {
+    const pool: OwnPool = new Pool({
+      ...options,
+      waitMs: connectTimeoutMs,
+      makeRoom: (error) => makeRoom(pool, error),
+    })
+    pools.push(pool)
+    return pool
+  }
   const ownPool = (size: number, idleLimitMs: number): OwnPool =>
-    new Pool({
+    poolOf({
       size,
       idleMs: idleLimitMs,
-      waitMs: connectTimeoutMs,
       remedy: 'the server is slow, or another session has locked a table of LiteBus',
       open: () => open(ownOptions, ownSettings(idleLimitMs)),
     })
@@ -134,10 +165,9 @@ export function createConnections({
   const probes = ownPool(probesSize, idleMs)
   // Its session shows that this process is alive, so it has to outlast a blocked event loop.
   const lifeline = ownPool(1, 1_200_000)
-  const lent: OwnPool = new Pool({
+  const lent = poolOf({
     size: config.options.connectionLimit || lentSize,
     idleMs,
-    waitMs: connectTimeoutMs,
     remedy: 'raise connectionLimit in the option connection, or shorten the transactions',
     open: () => open({}),
   })
@@ -145,7 +175,11 @@ export function createConnections({
   /** Returns true if the session has ended, or if the server cannot be asked. */
   async function tryToEnd(session: Session, mayCommit: boolean): Promise<boolean> {
     const connection = await lifeline.acquire().catch(() => undefined)
-    if (connection === undefined) return true
+    const postpone = (): true => {
+      if (orphans.size < maxOrphans) orphans.set(session, mayCommit)
+      return true
+    }
+    if (connection === undefined) return postpone()
     const ending = endSession((sql) => runOn(connection, sql), session, mayCommit)
     try {
       const hasEnded = await withTimeout(ending, { clock: systemClock, limitMs: statementTimeoutMs })
@@ -153,7 +187,7 @@ export function createConnections({
       return hasEnded
     } catch {
       lifeline.discard(connection)
-      return true
+      return postpone()
     }
   }
   async function giveUp(pool: OwnPool, connection: OwnConnection, mayCommit: boolean): Promise<void> {
@@ -185,11 +219,11 @@ export function createConnections({
       }),
     forApplication: (sql) => (hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation} FOR ${sql}` : sql),
     isGivenUp: (connection) => givenUp.has(connection),
-    end: async (session) => void (await tryToEnd(session, false)),
+    end: async (session, mayCommit = false) => void (await tryToEnd(session, mayCommit)),
     async close() {
-      const pools = [own, probes, lifeline, lent].map((pool) => pool.close(closeMs))
+      const closed = pools.map((pool) => pool.close(closeMs))
       closing.abort(new StoreUnavailableError('expected an open storage, found it closed'))
-      await Promise.all(pools)
+      await Promise.all(closed)
     },
   }
 }

@@ -1,20 +1,27 @@
+import { isIP } from 'node:net'
 import { StoreUnavailableError, systemClock } from '@litebus/core'
 import { inFreshContext, sleep, untilAborted, withTimeout } from '@litebus/core/adapter'
 import mysql, { type ConnectionOptions } from 'mysql2'
-import { errnoOf } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { ConnectionConfig } from './connection-config.ts'
 import type { DriverConnection } from './driver.ts'
 
 const doing = 'connect to MySQL'
 const firstPauseMs = 100
-/** The longest pause after the server or the password function has refused. Repeated logins can lock an account. */
+/** The longest pause after a refusal. Repeated logins can lock an account, and broken handshakes can block this host. */
 const refusedPauseMs = 5000
 /** The longest pause while the server cannot be reached. It is short, so that work resumes soon after a restart. */
 const unreachedPauseMs = 200
 
 /** The password function has thrown. Its text could contain a secret, so only `cause` has it. */
 class PasswordFailed extends StoreUnavailableError {}
+
+/** Whether a login has failed for the network or by its timeout, so that nobody has refused it. */
+function isUnreached(error: unknown): boolean {
+  const { code, name } = Object(error) as { readonly code?: unknown; readonly name?: unknown }
+  // The codes of the system, such as ECONNREFUSED and EAI_AGAIN. Those of the server begin with ER_.
+  return name === 'TimeoutError' || /^(?:E[A-Z]{2,}|EAI_\w+|PROTOCOL_CONNECTION_LOST)$/u.test(String(code))
+}
 
 /**
  * Opens the connections of one storage. After a login has failed, it tries one login at a time, with growing pauses,
@@ -45,14 +52,14 @@ export class Logins {
   }
 
   async #attempt(overrides: object): Promise<DriverConnection> {
+    // Logins that began together count as one failure.
+    const doubled = this.#backoff === undefined ? firstPauseMs : 2 * this.#backoff.pauseMs
     try {
       const connection = await this.#logIn(overrides)
       this.#backoff = undefined
       return connection
     } catch (error) {
-      const isRefused = error instanceof PasswordFailed || errnoOf(error) !== undefined
-      const doubled = this.#backoff === undefined ? firstPauseMs : 2 * this.#backoff.pauseMs
-      const pauseMs = Math.min(doubled, isRefused ? refusedPauseMs : unreachedPauseMs)
+      const pauseMs = Math.min(doubled, isUnreached(error) ? unreachedPauseMs : refusedPauseMs)
       this.#backoff = { pauseMs, until: performance.now() + pauseMs }
       throw translateError(doing, error)
     }
@@ -98,6 +105,8 @@ export class Logins {
   async #connect(options: ConnectionOptions): Promise<DriverConnection> {
     // A socket keeps the async context in which it was created, which may be that of a handler.
     const connection = inFreshContext(() => mysql.createConnection(options)) as unknown as DriverConnection
+    // For an IP address, `mysql2` gives TLS no name to verify. Node then takes this field, or else expects `localhost`.
+    if (isIP(options.host ?? '') !== 0) Object.assign(connection.stream, { _host: options.host })
     const connected = new Promise<void>((resolve, reject) => {
       // The listener for errors stays, since an error of an idle connection would otherwise end the process.
       connection.once('connect', resolve).on('error', reject)

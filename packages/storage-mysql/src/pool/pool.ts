@@ -18,6 +18,8 @@ export interface PoolOptions<T> {
   /** What to do if callers wait in vain, for the error. */
   readonly remedy: string
   readonly open: () => Promise<T>
+  /** Called when logins have failed. Returns true if it has made room on the server, so that another one can succeed. */
+  readonly makeRoom: (error: unknown) => boolean
 }
 
 interface Waiter<T> {
@@ -37,12 +39,29 @@ export class Pool<T extends Pooled> {
   readonly #busy = new Set<T>()
   readonly #waiters = new Set<Waiter<T>>()
   #opening = 0
+  /** Replaces `size` for a while, after the server has refused a connection. */
+  #limit = { size: 0, until: 0 }
   #failure: unknown
   #timer: NodeJS.Timeout | undefined
   #closing: PromiseWithResolvers<undefined> | undefined
 
   constructor(options: PoolOptions<T>) {
     this.#options = options
+  }
+
+  /** The number of open connections. */
+  get count(): number {
+    return this.#busy.size + this.#idle.length
+  }
+
+  get #size(): number {
+    return performance.now() < this.#limit.until ? this.#limit.size : this.#options.size
+  }
+
+  /** Makes do with fewer connections for a while, but with at least one. Surplus ones are closed when they are idle. */
+  shrink(size: number, forMs: number): void {
+    this.#limit = { size: Math.max(1, Math.min(size, this.#size)), until: performance.now() + forMs }
+    this.#retireIdle()
   }
 
   /**
@@ -52,9 +71,9 @@ export class Pool<T extends Pooled> {
    * @throws StoreUnavailableError
    */
   acquire(reserve = 0): Promise<T> {
-    const { size, waitMs, remedy } = this.#options
+    const { waitMs, remedy } = this.#options
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const waiter = { reserve: Math.min(reserve, size - 1), resolve, reject }
+    const waiter = { reserve, resolve, reject }
     this.#waiters.add(waiter)
     this.#serve()
     if (!this.#waiters.has(waiter)) return promise
@@ -101,9 +120,10 @@ export class Pool<T extends Pooled> {
     }
     // The number of waiters that may have a connection, but for which none is idle.
     let wanted = 0
+    const size = this.#size
     for (const waiter of this.#waiters) {
-      if (this.#busy.size + wanted >= this.#options.size) break
-      if (this.#busy.size + wanted >= this.#options.size - waiter.reserve) continue
+      if (this.#busy.size + wanted >= size) break
+      if (this.#busy.size + wanted >= Math.max(1, size - waiter.reserve)) continue
       const { connection } = this.#idle.pop() ?? {}
       if (connection === undefined) wanted += 1
       else {
@@ -125,11 +145,14 @@ export class Pool<T extends Pooled> {
       this.#failure = undefined
     } catch (error) {
       this.#failure = error
+      // Another login may still succeed, so the last one decides.
+      if (this.#opening > 1) return
       // While other connections are in use, callers wait for those. That is how work goes on if the server is full.
-      if (this.#busy.size === 0 && this.#opening === 1)
+      if (!this.#options.makeRoom(error) && this.#busy.size === 0)
         for (const waiter of this.#waiters) this.#refuse(waiter, error)
+    } finally {
+      this.#opening -= 1
     }
-    this.#opening -= 1
     this.#serve()
   }
 
@@ -140,10 +163,11 @@ export class Pool<T extends Pooled> {
   /** It compares times instead of relying on the timer, which fires too late in a process that was frozen. */
   #retireIdle(): void {
     const oldest = this.#closing === undefined ? performance.now() - this.#options.idleMs : Infinity
-    for (const entry of this.#idle.splice(0)) {
+    const surplus = this.count - this.#size
+    for (const [index, entry] of this.#idle.splice(0).entries()) {
       const { driver } = entry.connection
       if (isClosed(driver)) continue
-      if (entry.since > oldest) this.#idle.push(entry)
+      if (entry.since > oldest && index >= surplus) this.#idle.push(entry)
       // A goodbye keeps the server from logging an aborted connection.
       else driver.end(() => driver.stream.destroySoon())
     }

@@ -11,8 +11,6 @@ export interface ServerFacts {
   readonly faults: readonly string[]
   /** The application's tables in the same database whose writes a rollback does not undo. */
   readonly untransactional: readonly string[]
-  /** The tables of the storage that exist. */
-  readonly ownTables: readonly string[]
   /** The size of the largest statement that the server accepts. */
   readonly packetBytes: number
 }
@@ -69,7 +67,6 @@ export async function examineServer(database: Database, names: Names): Promise<S
   return {
     faults,
     untransactional: tables.filter(({ isSafe }) => !isSafe).map(({ name }) => name),
-    ownTables: own.map(({ name }) => name),
     packetBytes: integer(server?.packet),
   }
 }

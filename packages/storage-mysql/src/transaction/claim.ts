@@ -25,6 +25,8 @@ export class Claim {
   endedAs: Outcome | undefined
   /** Why the transaction has ended without a commit. */
   failure: Error | undefined
+  /** The connection has broken before the server confirmed the end, so the server may still hold the locks. */
+  isCutOff = false
   /** The number of rollbacks to a savepoint so far. Each may have undone a write. */
   partialRollbacks = 0
   /** A procedure has run, which may have committed and begun another transaction. */

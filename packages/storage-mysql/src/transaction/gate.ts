@@ -146,6 +146,7 @@ export class Gate implements ClaimedGate {
 
   /** To be called when the socket has closed. The server rolls back a transaction that was not committing. */
   disconnect(error: Error): void {
+    this.#noteCutOff()
     this.#end(this.#isCommitting ? 'unknown' : 'rolledBack', error)
   }
 
@@ -315,6 +316,7 @@ export class Gate implements ClaimedGate {
     })
     this.#isCommitting = false
     if (claim === undefined || claim !== this.#claim) return
+    if ((error as { fatal?: unknown } | undefined)?.fatal === true) this.#noteCutOff()
     if (isWatched && !(await this.#link.run('RELEASE SAVEPOINT litebus').then(Boolean, () => false))) {
       const reason = error === undefined ? new TransactionEndedByHandlerError() : rolledBackByServer(error)
       await this.#abandon(reason, 'unknown')
@@ -391,8 +393,12 @@ export class Gate implements ClaimedGate {
   }
 
   async #abandon(reason: Error, outcome: Outcome = 'rolledBack'): Promise<void> {
-    await this.#link.run('ROLLBACK AND NO CHAIN').catch(() => undefined)
+    await this.#link.run('ROLLBACK AND NO CHAIN').catch(this.#noteCutOff)
     this.#end(outcome, reason)
+  }
+
+  readonly #noteCutOff = (): void => {
+    if (this.#claim !== undefined) this.#claim.isCutOff = true
   }
 
   #end(outcome: Outcome, reason?: Error): void {

@@ -149,6 +149,7 @@ export function createTransactions<TTransaction extends object>(
     const isTimedOut = isLiteBusError(failure, 'STORE_UNAVAILABLE') && state.thrown === undefined
     const outcome = claim.endedAs ?? (isTimedOut ? 'unknown' : await claim.outcome)
     if (outcome === 'committed') return 'applied'
+    if (claim.isCutOff) void connections.end(state.lent.session, outcome === 'unknown')
     if (claim.failure instanceof LeaseLost) return 'leaseLost'
     // Without a completion, the outcome is unknown only if a procedure has committed. A retry could repeat its writes.
     if (outcome === 'unknown' && claim.completion === undefined) throw claim.failure ?? failure
