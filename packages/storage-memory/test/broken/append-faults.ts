@@ -89,6 +89,21 @@ export const appendFaults: readonly BrokenStore[] = [
     ],
   },
   {
+    name: 'blocks other senders once a transaction has met a duplicate',
+    damage: (store, shared) => ({
+      async append(messages, options) {
+        const blockers = noted<unknown>(shared, 'blockers')
+        if (blockers.size > 0 && !blockers.has(options?.transaction)) await new Promise(() => undefined)
+        const results = await store.append(messages, options)
+        if (results.some(({ status }) => status === 'existing')) blockers.add(options?.transaction)
+        return results
+      },
+    }),
+    foundBy: [
+      "caller's transaction: does not hold up unrelated sends while it is open and has met duplicates",
+    ],
+  },
+  {
     name: 'shares ids with the other axis',
     damage(store, shared) {
       const seen = notedMap<AppendResult>(shared, 'seen')

@@ -18,9 +18,9 @@ class PasswordFailed extends StoreUnavailableError {}
 
 /** Whether a login has failed for the network or by its timeout, so that nobody has refused it. */
 function isUnreached(error: unknown): boolean {
-  const { code, name } = Object(error) as { readonly code?: unknown; readonly name?: unknown }
+  const { code } = Object(error) as { readonly code?: unknown }
   // The codes of the system, such as ECONNREFUSED and EAI_AGAIN. Those of the server begin with ER_.
-  return name === 'TimeoutError' || /^(?:E[A-Z]{2,}|EAI_\w+|PROTOCOL_CONNECTION_LOST)$/u.test(String(code))
+  return /^(?:E[A-Z]{2,}|EAI_\w+|PROTOCOL_CONNECTION_LOST)$/u.test(String(code))
 }
 
 /**
@@ -115,6 +115,7 @@ export class Logins {
       await withTimeout(untilAborted(connected, this.#closed), {
         clock: systemClock,
         limitMs: this.#timeoutMs,
+        onLate: () => Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' }),
       })
       return connection
     } catch (error) {
