@@ -23,5 +23,11 @@ export function mysqlShop(options: MysqlStorageOptions, { ship, ...ofBus }: Shop
     },
   })
   const bus = createBus({ service: 'shop', storage: mysqlStorage(options), handlers: [handler], ...ofBus })
-  return { bus, shipped, [Symbol.asyncDispose]: async () => void (await bus.stop()) }
+  return {
+    bus,
+    shipped,
+    [Symbol.asyncDispose]: async () => {
+      await bus.stop()
+    },
+  }
 }

@@ -16,6 +16,8 @@ export async function createAccount(adminUrl: string, terms = '') {
         adminUrl,
         tables.map((table) => `GRANT ${rights} ON ${database}.${table} TO ${user}`).join(';'),
       ),
-    [Symbol.asyncDispose]: async () => void (await queryMysql(adminUrl, `DROP USER ${user}`)),
+    [Symbol.asyncDispose]: async () => {
+      await queryMysql(adminUrl, `DROP USER ${user}`)
+    },
   }
 }

@@ -4,7 +4,11 @@ import { queryMysql } from '../../../integration-tests/support/services/mysql/qu
 /** A session of the application. Disposing of it rolls its transaction back. */
 export async function openSession(url: string) {
   const connection = await createConnection(url)
-  return Object.assign(connection, { [Symbol.dispose]: () => connection.destroy() })
+  return Object.assign(connection, {
+    [Symbol.dispose]: () => {
+      connection.destroy()
+    },
+  })
 }
 
 /** The ids of the other sessions in the database of `url` that meet a condition on the process list. */

@@ -219,7 +219,9 @@ export function createConnections({
       }),
     forApplication: (sql) => (hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation} FOR ${sql}` : sql),
     isGivenUp: (connection) => givenUp.has(connection),
-    end: async (session, mayCommit = false) => void (await tryToEnd(session, mayCommit)),
+    end: async (session, mayCommit = false) => {
+      await tryToEnd(session, mayCommit)
+    },
     async close() {
       const closed = pools.map((pool) => pool.close(closeMs))
       closing.abort(new StoreUnavailableError('expected an open storage, found it closed'))

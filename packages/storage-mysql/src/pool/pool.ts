@@ -169,7 +169,10 @@ export class Pool<T extends Pooled> {
       if (isClosed(driver)) continue
       if (entry.since > oldest && index >= surplus) this.#idle.push(entry)
       // A goodbye keeps the server from logging an aborted connection.
-      else driver.end(() => driver.stream.destroySoon())
+      else
+        driver.end(() => {
+          driver.stream.destroySoon()
+        })
     }
     if (this.#idle.length === 0) return
     this.#timer ??= setTimeout(() => {

@@ -43,7 +43,9 @@ await describeMysql('the connections of an instance', (server) => {
       `CREATE TRIGGER slow BEFORE INSERT ON ${shopPrefix}inbox_message FOR EACH ROW
       BEGIN SET innodb_lock_wait_timeout = 600; UPDATE shipment SET id = 'late'; END`,
     )
-    undo.defer(async () => void (await queryMysql(database.url, 'DROP TRIGGER slow')))
+    undo.defer(async () => {
+      await queryMysql(database.url, 'DROP TRIGGER slow')
+    })
     undo.use(await holdShipment(database.url))
     await using shop = mysqlShop({ connection: database.url, statementTimeoutMs: 1000 })
     // On a busy machine, an earlier statement can time out instead.
@@ -56,7 +58,7 @@ await describeMysql('the connections of an instance', (server) => {
 
   it('end the waiting statement of a handler that is given up', async () => {
     await using database = await openOrders()
-    using _holder = await holdShipment(database.url)
+    using holder = await holdShipment(database.url)
     await using shop = mysqlShop(
       { connection: database.url },
       {
@@ -72,6 +74,8 @@ await describeMysql('the connections of an instance', (server) => {
     await until(async () => (await waitingIn(database.url)) === 1)
     await shop.bus.stop()
     await until(async () => (await waitingIn(database.url)) === 0)
+    await holder.query('COMMIT')
+    expect(await database.shipments()).toEqual(['held'])
   })
 
   it('are at most connectionLimit and eight under load, and are all closed by the stop', async () => {
@@ -115,7 +119,8 @@ await describeMysql('the connections of an instance', (server) => {
     )
     await shop.bus.start()
     await Promise.all(ids(30).map((id) => shop.bus.send(shipOrder, { id }, { idempotency: { key: id } })))
-    await until(async () => (await database.shipments()).length === 30)
+    await until(async () => (await database.shipments()).length >= 30)
+    expect((await database.shipments()).toSorted()).toEqual(ids(30).toSorted())
   })
 
   it('are replaced after the server has killed them, and the interrupted handler commits once', async () => {
@@ -160,5 +165,6 @@ await describeMysql('the connections of an instance', (server) => {
     await until(() => runs > 0 && logger.lines.length > 0)
     proxy.accept()
     await until(async () => (await database.shipments()).length > 0)
+    expect(runs).toBe(2)
   })
 })

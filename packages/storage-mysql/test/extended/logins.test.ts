@@ -3,6 +3,7 @@ import { eventually, until } from '../../../../integration-tests/support/service
 import { describeMysql } from '../../../../integration-tests/support/services/mysql/describe-mysql.ts'
 import { queryMysql } from '../../../../integration-tests/support/services/mysql/query-mysql.ts'
 import type { TestDatabase } from '../../../../integration-tests/support/services/services.ts'
+import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
 import {
   mysqlShop,
   shipOrder,
@@ -36,7 +37,10 @@ await describeMysql('logins', (server) => {
     password = 'second-secret'
     await queryMysql(database.url, `ALTER USER ${account.user} IDENTIFIED BY '${password}'`)
     await killSessions(database.url)
-    await eventually(() => storage.schema.version(), { expectation: 'a login with the new password' })
+    const version = await eventually(() => storage.schema.version(), {
+      expectation: 'a login with the new password',
+    })
+    expect(version).toEqual({ installed: 0, expected: 1 })
   })
 
   it.each([
@@ -79,6 +83,22 @@ await describeMysql('logins', (server) => {
       expect(Number(asked[index + 1]) - Number(asked[index])).toBeGreaterThan(0.9 * pauseMs)
   })
 
+  it('work with ssl-mode=PREFERRED whether or not the server has TLS', async () => {
+    await using storage = mysqlStorage({ connection: `${database.url}?ssl-mode=PREFERRED` })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 1 })
+  })
+
+  it('give up on a server that does not answer, and close their sockets', async () => {
+    const { hostname: host, port } = new URL(database.url)
+    await using proxy = await startTcpProxy({ host, port: Number(port) })
+    proxy.stall()
+    await using storage = mysqlStorage({ connection: proxy.through(database.url), connectTimeoutMs: 200 })
+    await expect(storage.schema.version()).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+    await storage.close()
+    proxy.resume()
+    await until(() => proxy.connections === 0)
+  })
+
   it('need only the rights on the tables of LiteBus, and CREATE to migrate them', async () => {
     await using own = await server.createDatabase()
     const tables = namesOf('', shopPrefix).all
@@ -106,6 +126,7 @@ await describeMysql('logins', (server) => {
     const logger = recordingLogger()
     await using shop = mysqlShop({ connection: account.url }, { logger })
     await shop.bus.start()
-    await until(() => logger.lines.join().includes('CREATE to migrate'))
+    await until(() => logger.lines.length > 0)
+    expect(logger.lines.join()).toContain('CREATE to migrate')
   })
 })

@@ -14,6 +14,7 @@ import {
 } from '../../../../integration-tests/support/storages/mysql-shop.ts'
 import { mysqlStorage, type MysqlStorageOptions } from '../../src/index.ts'
 import { createAccount } from '../accounts.ts'
+import { sessionsIn } from '../sessions.ts'
 
 const packetBytes = 2 ** 20
 
@@ -93,7 +94,9 @@ await describeWithServices('a server of its own', ['startMysqlNode'], ({ startMy
 
     it('refuses to start with a binary log in statement format', async () => {
       await using undo = new AsyncDisposableStack()
-      undo.defer(async () => void (await node.ctl(["SET GLOBAL binlog_format = 'MIXED'"])))
+      undo.defer(async () => {
+        await node.ctl(["SET GLOBAL binlog_format = 'MIXED'"])
+      })
       await node.ctl(["SET GLOBAL binlog_format = 'STATEMENT'"])
       await using shop = mysqlShop({ connection: url })
       await expect(shop.bus.start()).rejects.toThrow('set binlog_format to ROW')
@@ -147,6 +150,22 @@ await describeWithServices('a server of its own', ['startMysqlNode'], ({ startMy
       const after = await reads()
       expect(after - before - ((await reads()) - after)).toBeLessThan(300)
       await queryMysql(url, `TRUNCATE ${shopPrefix}outbox_queue`)
+    })
+
+    it('leaves the connections to a server that has become a replica', async () => {
+      await using account = await createAccount(url)
+      await account.grant('SELECT, INSERT, UPDATE, DELETE')
+      await using storage = mysqlStorage({ connection: account.url, tablePrefix: shopPrefix })
+      await storage.inbox.probe()
+      await using undo = new AsyncDisposableStack()
+      undo.defer(async () => {
+        await node.ctl(['SET GLOBAL read_only = OFF'])
+      })
+      await node.ctl(['SET GLOBAL read_only = ON'])
+      await expect(storage.inbox.probe()).rejects.toThrow('read-only')
+      await until(async () => (await sessionsIn(url, `user = '${account.user}'`)).length === 0)
+      await undo.disposeAsync()
+      await storage.inbox.probe()
     })
 
     it('goes on after a crash of the server, and the interrupted handler commits once', async () => {
