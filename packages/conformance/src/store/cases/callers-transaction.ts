@@ -137,20 +137,20 @@ export const callersTransactionCases: readonly StoreCase[] = [
       const known = keyed('known')
       await outbox.append([known])
       const [open, other] = [await fixture.begin(), await fixture.begin()]
-      // A store may undo a part of such a batch. In InnoDB, a rollback to a savepoint leaves locks on the gaps of indexes.
-      for (let round = 0; round < 4; round += 1)
-        await outbox.append([aMessage(), keyed(`open-${String(round)}`), keyed('known'), known], open)
+      // A store may undo a part of these batches. In InnoDB, a rollback to a savepoint leaves locks on the gaps of indexes.
+      const some = (name: string): NewMessage[] => [0, 1, 2, 3].map((n) => keyed(`${name}-${String(n)}`))
       const strict = aMessage({ idempotency: { key: 'known', mode: 'strict' } })
-      await rejects(outbox.append([aMessage(), keyed('refused'), strict], open), 'IDEMPOTENCY_CONFLICT')
+      await rejects(outbox.append([aMessage(), ...some('refused'), strict], open), 'IDEMPOTENCY_CONFLICT')
+      await outbox.append([aMessage(), ...some('open'), keyed('known'), known], open)
       // The first transaction stays open, so a send that waits for it fails or runs into the time limit of the case.
-      const unrelated = (): NewMessage[] => [aMessage(), aMessage({ idIsNew: true }), keyed(uuidV7())]
+      const unrelated = (): NewMessage[] => [aMessage(), aMessage({ idIsNew: true }), ...some(uuidV7())]
       for (const options of [{}, other])
         for (const message of unrelated())
           deepStrictEqual(only(await outbox.append([message], options)).status, 'inserted')
       await other.commit()
-      deepStrictEqual((await leaseAll(outbox)).length, 7)
+      deepStrictEqual((await leaseAll(outbox)).length, 13)
       await open.commit()
-      deepStrictEqual((await leaseAll(outbox)).length, 8)
+      deepStrictEqual((await leaseAll(outbox)).length, 5)
     },
   },
   {
