@@ -1,13 +1,22 @@
 /* `@litebus/storage-mysql/kysely` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
-import { memberOf } from '../transaction/hooks.ts'
+import { hook, memberOf } from '../transaction/hooks.ts'
 import { sendInKysely } from '../transaction/kysely-handles.ts'
 import { trackPool } from '../transaction/mysql2-gate.ts'
+import { trackCallbacks } from '../transaction/scopes.ts'
 
 /** A `Kysely` object. */
 export interface KyselyDatabase<TTransaction> {
   /** Begins a transaction. */
   transaction(): { execute(work: (transaction: TTransaction) => Promise<void>): Promise<void> }
+}
+
+/** Kysely queues the statements of a transaction, and its COMMIT overtakes them. The scope makes it wait for a ticket. */
+function track(builder: unknown): unknown {
+  for (const name of ['setIsolationLevel', 'setAccessMode'])
+    if (memberOf(builder, name) !== undefined) hook(builder, name, (set, values) => track(set(...values)))
+  trackCallbacks(builder, 'execute', { keyOf: (trx) => trx as object, outerOf: () => undefined })
+  return builder
 }
 
 /**
@@ -20,6 +29,7 @@ export function kyselyStorage<TTransaction extends object>(
   db: KyselyDatabase<TTransaction>,
   pool: object,
 ): MysqlStorage<TTransaction> {
+  hook(db, 'transaction', (begin) => track(begin()))
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     remedy: 'pass its database and the pool of its dialect to kyselyStorage(storage, db, pool)',
