@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll } from '@jest/globals'
-import { createBus, type LiteBus } from '@litebus/bus'
-import { defineContract, silentLogger, type MessageHandler } from '@litebus/core'
+import { createBus, type BusOptions, type LiteBus } from '@litebus/bus'
+import { defineContract, silentLogger } from '@litebus/core'
 import { mysqlStorage, type MysqlStorage } from '@litebus/storage-mysql'
 import type { ShopDatabase } from './shop-database.ts'
 import type { OpenLibrary, TestedLibrary, Work } from './tested-library.ts'
@@ -49,7 +49,7 @@ export const newName = (): string => randomUUID()
 export function useShop(
   database: () => ShopDatabase,
   library: TestedLibrary,
-  handlers: readonly MessageHandler<string>[] = [],
+  options: Pick<BusOptions<unknown>, 'handlers' | 'worker'> = {},
 ): () => Shop {
   const scope = new AsyncDisposableStack()
   let shop: Shop
@@ -58,7 +58,7 @@ export function useShop(
     const wire = scope.use(await startWire(url))
     const opened = scope.adopt(await library.open(wire.url), ({ close }) => close())
     const storage = opened.storage(mysqlStorage({ connection: url }))
-    const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship], handlers }))
+    const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship], ...options }))
     await bus.start()
     const send: Shop['send'] = (transaction, name, validation) => {
       if (validation !== undefined) validations.set(name, validation)

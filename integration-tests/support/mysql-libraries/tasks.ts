@@ -33,7 +33,7 @@ export const plainTask = defineContract<string>({ name: 'plain-task', version: 1
 
 export const taskHandlers = [
   defineTransactionalHandler({ contract: task, handle }),
-  defineTransactionalHandler({ contract: hastyTask, handle, timeoutMs: 300 }),
+  defineTransactionalHandler({ contract: hastyTask, handle, timeoutMs: 200 }),
   defineHandler({ contract: plainTask, handle }),
 ]
 

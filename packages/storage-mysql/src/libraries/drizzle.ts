@@ -40,7 +40,7 @@ export function drizzleStorage<TTransaction extends object>(
   track(db, false)
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of db.transaction(async (tx) => …) of Drizzle',
-    remedy: 'pass its database to drizzleStorage(storage, db)',
+    entry: 'drizzle',
     sources: new WeakSet([source]),
     // Only a transaction that the tracked database has begun has a key.
     keyOf: (tx) => memberOf(tx, scopeKey),

@@ -31,7 +31,7 @@ export function knexStorage<TTransaction extends object>(
   trackCallbacks(root, 'transaction', how)
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
-    remedy: "pass its instance to knexStorage(storage, knex), with client: 'mysql2'",
+    entry: 'knex',
     sources: new WeakSet([client]),
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? how.keyOf(trx) : undefined),
     send: (trx, sql) => invoke(trx, 'raw', sql),

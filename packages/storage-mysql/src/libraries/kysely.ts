@@ -32,7 +32,7 @@ export function kyselyStorage<TTransaction extends object>(
   hook(db, 'transaction', (begin) => track(begin()))
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
-    remedy: 'pass its database and the pool of its dialect to kyselyStorage(storage, db, pool)',
+    entry: 'kysely',
     sources: new WeakSet([trackPool(pool)]),
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? trx : undefined),
     send: sendInKysely,

@@ -37,7 +37,7 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   })
   return storageFor<TManager>(storage, {
     expected: 'the em of em.transactional(async (em) => …) of MikroORM',
-    remedy: 'pass its ORM to mikroOrmStorage(storage, orm)',
+    entry: 'mikro-orm',
     sources,
     defersWrites: true,
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),

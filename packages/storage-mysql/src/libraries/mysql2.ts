@@ -28,8 +28,7 @@ export function mysql2Storage(storage: MysqlStorage, pool: Pool): MysqlStorage<P
   })
   return storageFor<PoolConnection>(storage, {
     expected: 'a connection from getConnection() of the pool that mysql2Storage was given',
-    remedy:
-      'pass that pool to mysql2Storage(storage, pool), and take the connection from its getConnection()',
+    entry: 'mysql2',
     sources: new WeakSet([source]),
     keyOf: (handle) => (checkouts.has(handle) ? handle : undefined),
     send(handle, sql) {

@@ -44,8 +44,7 @@ export function prismaStorage<TTransaction extends object>(
   trackCallbacks(prisma, '$transaction', { keyOf: (tx) => keyOf(tx) ?? (tx as object), outerOf: keyOf })
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
-    remedy:
-      'call prismaStorage(storage, prisma, adapter) with its client, before the first query and before $connect()',
+    entry: 'prisma',
     sources: new WeakSet([adapter]),
     keyOf: (tx) =>
       typeof memberOf(tx, '$executeRawUnsafe') === 'function' && memberOf(tx, '$connect') === undefined

@@ -32,7 +32,7 @@ export function sequelizeStorage<TTransaction extends object>(
   })
   return storageFor<TTransaction>(storage, {
     expected: 'the transaction of sequelize.transaction(async (transaction) => …) of Sequelize',
-    remedy: "pass its instance to sequelizeStorage(storage, sequelize), with the dialect 'mysql'",
+    entry: 'sequelize',
     sources: new WeakSet([sequelize]),
     keyOf: (transaction) =>
       typeof memberOf(transaction, 'afterCommit') === 'function' ? transaction : undefined,

@@ -36,7 +36,7 @@ export function typeOrmStorage<TManager extends object>(
   })
   return storageFor<TManager>(storage, {
     expected: 'the manager of dataSource.transaction(async (manager) => …) of TypeORM',
-    remedy: 'pass its data source to typeOrmStorage(storage, dataSource), on the driver mysql2',
+    entry: 'typeorm',
     sources: new WeakSet([driver]),
     keyOf: (manager) => how.keyOf(manager),
     send: (manager, sql) => invoke(manager, 'query', sql),

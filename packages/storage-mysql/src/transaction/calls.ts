@@ -25,8 +25,8 @@ export interface Call {
   readonly untracked: () => Error
   /** Absent while its messages are being prepared. */
   write?: Write<unknown>
-  /** The gate that has taken it. */
-  gate?: { advance(): void; withdraw(call: Call): void }
+  /** Where it waits, once a gate has taken it. */
+  turns?: { advance(): void; withdraw(call: Call): void }
   resolve(value: unknown): void
   reject(error: unknown): void
 }
@@ -81,7 +81,7 @@ export function startCall<T>({ send, sources, untracked }: Route, ready: Promise
   const call: Call = { startedAt: tick(), sources, untracked, resolve, reject }
   const giveUp = (error: unknown): void => {
     tickets.delete(call.startedAt)
-    call.gate?.withdraw(call)
+    call.turns?.withdraw(call)
     reject(error)
   }
   const timer = setTimeout(() => {
@@ -94,7 +94,7 @@ export function startCall<T>({ send, sources, untracked }: Route, ready: Promise
   void ready
     .then((write) => {
       call.write = write
-      call.gate?.advance()
+      call.turns?.advance()
     }, giveUp)
     .finally(() => {
       clearTimeout(timer)

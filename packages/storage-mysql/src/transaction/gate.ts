@@ -27,41 +27,12 @@ import { sessionOf, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { redeem, tick, ticketIn, transactionEnded, type Call, type Write } from './calls.ts'
 import { Claim, type ClaimedGate, type Outcome } from './claim.ts'
+import type { Link, Reply, Statement } from './link.ts'
 import { isBoundary, kindOf, type Kind } from './statement-kind.ts'
-
-/** What the gate learns from the answer to a statement. */
-export interface Reply {
-  readonly status?: number | undefined
-  readonly error?: unknown
-}
-
-/** A command of the application, in the form that both drivers share. */
-export interface Statement {
-  readonly sql: string
-  /** For commands without SQL, and for texts that may hold several statements. @defaultValue the kind of `sql` */
-  readonly kind?: Kind | undefined
-  /** Sends it, and calls `done` before the application gets the answer. */
-  send(done: (reply: Reply) => void): void
-  /** Hands it to the driver, as a sleeping gate does. */
-  forward(): void
-  refuse(error: Error): void
-  /** Answers with success, and sends nothing. */
-  acknowledge(): void
-}
-
-/** What a gate needs of its driver. */
-export interface Link {
-  /** Runs a statement of LiteBus, ahead of the gate's queue and regardless of the application's driver options. */
-  readonly run: Run
-  /** Closes the socket. */
-  destroy(): void
-}
+import { Turns } from './turns.ts'
 
 /** The flag SERVER_STATUS_IN_TRANS of the protocol. */
 const inTransaction = 1
-
-/** These do not wait for calls that are being prepared: they either cannot end the transaction, or undo those calls. */
-const passing: ReadonlySet<Kind> = new Set(['command', 'plain', 'rollback', 'rollbackTo'])
 
 /** Carries the codes of the original error, so that the application can still recognize a deadlock. */
 function rolledBackByServer(error: unknown): Error {
@@ -73,10 +44,7 @@ function rolledBackByServer(error: unknown): Error {
 
 export class Gate implements ClaimedGate {
   readonly #link: Link
-  readonly #queue: { readonly waits: boolean; readonly step: () => Promise<void> }[] = []
-  /** The calls that are bound to the open transaction and have not written yet, in the order of their tickets. */
-  #calls: Call[] = []
-  #isBusy = false
+  readonly #turns = new Turns((call, write) => this.#write(call, write))
   #isCommitting = false
   /** The open transaction, if LiteBus takes part in it. */
   #claim: Claim | undefined
@@ -105,7 +73,7 @@ export class Gate implements ClaimedGate {
   }
 
   get #isAwake(): boolean {
-    return this.#claim !== undefined || this.#refusal !== undefined || this.#isBusy
+    return this.#claim !== undefined || this.#refusal !== undefined || this.#turns.isBusy
   }
 
   /** Whether a statement has to be submitted. Otherwise it goes to the driver untouched. */
@@ -122,8 +90,8 @@ export class Gate implements ClaimedGate {
     const ticket = ticketIn(statement.sql)
     const kind = statement.kind ?? kindOf(statement.sql)
     const enqueue = (): Promise<void> => {
-      if (ticket === undefined) this.#enqueue(!passing.has(kind), () => this.#pass(statement, kind))
-      else this.#enqueue(false, () => this.#bind(statement, ticket))
+      if (ticket === undefined) this.#turns.enqueue(() => this.#pass(statement, kind), kind)
+      else this.#turns.enqueue(() => this.#bind(statement, ticket))
       return Promise.resolve()
     }
     void (this.#claim?.admit?.(enqueue) ?? enqueue()).catch((error: unknown) => {
@@ -137,7 +105,7 @@ export class Gate implements ClaimedGate {
     this.#hasLent = false
     this.#checkedOutAt = this.#boundaryAt = tick()
     if (!this.#isAwake) return
-    this.#enqueue(false, async () => {
+    this.#turns.enqueue(async () => {
       if (this.#claim?.isLent === true) await this.#abandon(transactionEnded())
       this.#end('unknown')
       this.#refusal = undefined
@@ -149,22 +117,6 @@ export class Gate implements ClaimedGate {
     this.#end(this.#isCommitting ? 'unknown' : 'rolledBack', error)
   }
 
-  withdraw(call: Call): void {
-    this.#calls = this.#calls.filter((other) => other !== call)
-    this.advance()
-  }
-
-  advance(): void {
-    if (this.#isBusy) return
-    const step = this.#nextStep()
-    if (step === undefined) return
-    this.#isBusy = true
-    void step().finally(() => {
-      this.#isBusy = false
-      this.advance()
-    })
-  }
-
   queue(sql: string): Promise<void> {
     const claim = this.#claim
     const kind = kindOf(sql)
@@ -172,13 +124,13 @@ export class Gate implements ClaimedGate {
       const step = async (): Promise<void> => {
         await this.#resolveDoubt()
         if (claim === undefined || claim !== this.#claim) throw this.#refusal?.error ?? transactionEnded()
-        if (kind === 'rollbackTo') this.#dropCalls()
+        if (kind === 'rollbackTo') this.#turns.dropCalls()
         await this.#link.run(sql).catch((error: unknown) => {
           this.#doubt = { error }
           throw error
         })
       }
-      this.#enqueue(!passing.has(kind), () => step().then(resolve, reject))
+      this.#turns.enqueue(() => step().then(resolve, reject), kind)
     })
   }
 
@@ -191,7 +143,7 @@ export class Gate implements ClaimedGate {
 
   close(claim: Claim): void {
     if (this.#claim !== claim && this.#refusal?.lent !== claim) return
-    this.#enqueue(false, async () => {
+    this.#turns.enqueue(async () => {
       if (this.#claim === claim) await this.#abandon(transactionEnded())
       if (this.#refusal?.lent === claim) this.#refusal = undefined
     })
@@ -199,22 +151,6 @@ export class Gate implements ClaimedGate {
 
   async session(run: Run): Promise<Session> {
     return (this.#session ??= await sessionOf(run))
-  }
-
-  #nextStep(): (() => Promise<void>) | undefined {
-    // Any call that is ready goes first, because an earlier call may be waiting for its result.
-    const ready = this.#calls.find(({ write }) => write !== undefined)
-    if (ready?.write !== undefined) {
-      const { write } = ready
-      this.#calls = this.#calls.filter((call) => call !== ready)
-      return () => this.#write(ready, write)
-    }
-    return this.#queue[0]?.waits === true && this.#calls.length > 0 ? undefined : this.#queue.shift()?.step
-  }
-
-  #enqueue(waits: boolean, step: () => Promise<void>): void {
-    this.#queue.push({ waits, step })
-    this.advance()
   }
 
   async #bind(ticket: Statement, number: number): Promise<void> {
@@ -236,8 +172,7 @@ export class Gate implements ClaimedGate {
     else if (!isOpen || this.#boundaryAt > call.startedAt) call.reject(transactionEnded(this.#refusal?.error))
     else {
       this.#claim ??= new Claim(this)
-      call.gate = this
-      this.#calls.push(call)
+      this.#turns.accept(call)
     }
   }
 
@@ -328,7 +263,7 @@ export class Gate implements ClaimedGate {
   #learnFrom(claim: Claim, kind: Kind, { error, status }: Reply): void {
     if (kind === 'rollbackTo') {
       claim.partialRollbacks += 1
-      this.#dropCalls()
+      this.#turns.dropCalls()
     }
     if (kind === 'commit' || kind === 'begin') {
       if (error === undefined) this.#end('committed')
@@ -399,12 +334,8 @@ export class Gate implements ClaimedGate {
     const claim = this.#claim
     this.#claim = this.#doubt = undefined
     if (reason !== undefined && claim?.isLent === true) this.#refusal = { error: reason, lent: claim }
-    this.#dropCalls(claim?.isLent === true ? reason : undefined)
+    this.#turns.dropCalls(claim?.isLent === true ? reason : undefined)
     claim?.end(outcome, reason)
-    this.advance()
-  }
-
-  #dropCalls(cause?: unknown): void {
-    for (const call of this.#calls.splice(0)) call.reject(transactionEnded(cause))
+    this.#turns.advance()
   }
 }

@@ -1,3 +1,5 @@
+import type { EntryName } from './entry-points.ts'
+
 /** Who opens a transaction. A pool that is short of connections prefers them in the reverse of this order. */
 export type Purpose = 'handler' | 'request' | 'nested'
 
@@ -5,8 +7,8 @@ export type Purpose = 'handler' | 'request' | 'nested'
 export interface Library<TTransaction> {
   /** Describes a transaction of this library, for errors. */
   readonly expected: string
-  /** What the application has to add if the transaction belongs to a database object that the storage does not know. */
-  readonly remedy: string
+  /** Absent for the storage's own transactions. */
+  readonly entry?: EntryName
   /** The pools or database objects that lend the connections of its transactions. */
   readonly sources: WeakSet<object>
   /** Set if the library keeps changes in memory until the commit, so that a savepoint cannot undo them. */

@@ -10,8 +10,9 @@ import {
   type DriverConnection,
 } from '../pool/driver.ts'
 import { transactionEnded } from './calls.ts'
-import { Gate, type Reply, type Statement } from './gate.ts'
+import { Gate } from './gate.ts'
 import { hook, memberOf } from './hooks.ts'
+import type { Reply, Statement } from './link.ts'
 import { isBoundary, kindOf, kindOfScript, type Kind } from './statement-kind.ts'
 
 const gates = new WeakMap<object, Gate>()

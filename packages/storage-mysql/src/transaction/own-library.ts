@@ -3,9 +3,10 @@ import type { Connection } from 'mysql2/promise'
 import { isReadOnly } from '../errors/server-errors.ts'
 import { runOn, type Connections } from '../pool/connections.ts'
 import { isClosed } from '../pool/driver.ts'
+import { entryFor } from './entry-points.ts'
 import { invoke, memberOf } from './hooks.ts'
 import type { Library, Purpose } from './library.ts'
-import { checkOut, seal } from './mysql2-gate.ts'
+import { checkOut, gateOf, seal } from './mysql2-gate.ts'
 
 /** A connection of `mysql2/promise` that is in a transaction. */
 export type MysqlTransaction = Connection
@@ -20,10 +21,8 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
   const pool = connections.lent
   return {
     expected: 'the transaction of bus.transaction or of a handler',
-    remedy:
-      'hand your pool or ORM to the storage, as in mysql2Storage(mysqlStorage({ connection }), pool) from @litebus/storage-mysql/mysql2',
     sources: new WeakSet([pool]),
-    keyOf: (handle) => (memberOf(handle, 'connection', 'addCommand') === undefined ? undefined : handle),
+    keyOf: (handle) => (entryFor(handle) === 'mysql2' && gateOf(memberOf(handle, 'connection')) !== undefined ? handle : undefined),
     send: (handle, sql) => invoke(handle, 'query', sql),
     async transaction(work, purpose) {
       const connection = await pool.acquire(reserves[purpose])

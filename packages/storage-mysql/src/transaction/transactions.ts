@@ -9,6 +9,7 @@ import type { Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { startCall, type Write } from './calls.ts'
 import type { Claim } from './claim.ts'
+import { entryFor, handOver } from './entry-points.ts'
 import type { Library, Purpose } from './library.ts'
 import { inScope } from './scopes.ts'
 
@@ -74,7 +75,7 @@ export function createTransactions<TTransaction extends object>(
       )
   const untracked = (): Error =>
     new InvalidOperationError(
-      `expected a transaction of the database that the storage was given, found one of another pool or database object: ${library.remedy}. Nothing was written`,
+      `expected a transaction of the database that the storage was given, found one of another pool or database object: ${handOver(library.entry ?? 'mysql2')}. Nothing was written`,
     )
 
   const join: Transactions<TTransaction>['join'] = (doing, handle, write) => {
@@ -85,7 +86,9 @@ export function createTransactions<TTransaction extends object>(
     const key = Object(handle) === handle ? library.keyOf(handle) : undefined
     if (typeof key !== 'object' || key === null) {
       ready.catch(() => undefined)
-      const text = `expected an open transaction: ${library.expected}; found another value. If it is the transaction of another library, ${library.remedy}. Nothing was written`
+      const entry = entryFor(handle)
+      const advice = entry === undefined ? '' : `. If it is a transaction, ${handOver(entry)}`
+      const text = `expected an open transaction: ${library.expected}; found another value${advice}. Nothing was written`
       return Promise.reject(new InvalidOperationError(text))
     }
     const send = (sql: string): PromiseLike<unknown> => inScope(key, () => library.send(handle, sql))

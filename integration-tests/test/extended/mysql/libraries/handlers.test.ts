@@ -16,7 +16,8 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
   const database = useShopDatabase(server)
 
   describe.each(libraries)('with $name', (library) => {
-    const shop = useShop(database, library, taskHandlers)
+    // By default, a handler that ignores its signal is abandoned only after many seconds.
+    const shop = useShop(database, library, { handlers: taskHandlers, worker: { abortWaitMs: 50 } })
 
     /** Runs a transactional handler that places an order, and then does `more`. */
     const handle = (more: (transaction: unknown, name: string) => unknown) =>
@@ -95,6 +96,19 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
           shop().wire.cut(/^commit/i, 'after')
         })
         expect(result).toMatchObject(succeeded)
+      })
+
+      it('commits nothing if the handler gives up when its signal aborts', async () => {
+        const result = await runTask(
+          shop(),
+          async (name, { transaction, signal }) => {
+            await shop().place(transaction, name)
+            await until(() => signal.aborted)
+            signal.throwIfAborted()
+          },
+          hastyTask,
+        )
+        expect(result).toMatchObject(retried)
       })
 
       it('ends on the server when the handler times out in a statement', async () => {
