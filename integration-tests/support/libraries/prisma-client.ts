@@ -39,4 +39,6 @@ export interface Client extends Omit<PrismaTransaction, '$connect' | '$disconnec
 }
 
 /** What users import from the folder that `prisma generate` writes. */
-export const PrismaClient: new (options: { readonly adapter: PrismaPg }) => Client = getPrismaClient(prismaConfig('postgresql'))
+export const PrismaClient: new (options: { readonly adapter: PrismaPg }) => Client = getPrismaClient(
+  prismaConfig('postgresql'),
+)

@@ -1,5 +1,12 @@
 import { kyselyStorage } from '@litebus/storage-mysql/kysely'
-import { Kysely, MysqlDialect, sql, type ControlledTransaction, type Generated, type Transaction } from 'kysely'
+import {
+  Kysely,
+  MysqlDialect,
+  sql,
+  type ControlledTransaction,
+  type Generated,
+  type Transaction,
+} from 'kysely'
 import { createPool } from 'mysql2'
 import { endByHand, library, type OpenLibrary } from './tested-library.ts'
 

@@ -29,7 +29,9 @@ export const mysql2 = library<PoolConnection>(
         })
       },
       async insert(connection, name) {
-        const [result] = await connection.execute<ResultSetHeader>('insert into orders (name) values (?)', [name])
+        const [result] = await connection.execute<ResultSetHeader>('insert into orders (name) values (?)', [
+          name,
+        ])
         return result.insertId
       },
       run: async (connection, sql) => connection.query(sql),

@@ -6,7 +6,9 @@ import { library, type Work } from './tested-library.ts'
 
 /** A client or its transaction, as far as tests use it. */
 export interface PrismaClient {
-  readonly order: { create(order: { readonly data: { readonly name: string } }): PromiseLike<{ readonly id: number }> }
+  readonly order: {
+    create(order: { readonly data: { readonly name: string } }): PromiseLike<{ readonly id: number }>
+  }
   $transaction(work: Work<PrismaClient>, limits?: object): Promise<unknown>
   $executeRawUnsafe(sql: string): PromiseLike<number>
   $extends(extension: object): PrismaClient
@@ -31,7 +33,10 @@ const Client = getPrismaClient({
   runtimeDataModel: { models: { Order: { fields, dbName: 'orders' } as never }, enums: {}, types: {} },
 })
 
-export function connectPrisma(url: string): { readonly client: PrismaClient; readonly adapter: PrismaMariaDb } {
+export function connectPrisma(url: string): {
+  readonly client: PrismaClient
+  readonly adapter: PrismaMariaDb
+} {
   const adapter = new PrismaMariaDb(`${url}?connectionLimit=1&connectTimeout=30000&acquireTimeout=60000`)
   return { client: new Client({ adapter }) as unknown as PrismaClient, adapter }
 }

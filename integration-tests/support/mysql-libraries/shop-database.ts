@@ -18,7 +18,11 @@ export interface ShopDatabase {
    * Makes a transaction the victim of a deadlock, and rejects with its error. `run` locks a row in that transaction.
    * `clash` then waits for the locks of `held`, which a rival has. By default, it runs that same statement.
    */
-  readonly deadlock: (run: (sql: string) => Promise<unknown>, clash?: () => Promise<unknown>, held?: string) => Promise<void>
+  readonly deadlock: (
+    run: (sql: string) => Promise<unknown>,
+    clash?: () => Promise<unknown>,
+    held?: string,
+  ) => Promise<void>
 }
 
 export const lockRow = (id: number): string => `update stock set n = n + 1 where id = ${String(id)}`
@@ -46,7 +50,8 @@ export function useShopDatabase(server: MysqlService): () => ShopDatabase {
     // Sequelize prints a warning for each commit or rollback that fails.
     scope.use(jest.spyOn(console, 'warn').mockImplementation(ignore))
     const { url } = scope.use(await server.migratedDatabase())
-    const connect = async (): Promise<Connection> => scope.adopt(await createConnection(url), (one) => one.end())
+    const connect = async (): Promise<Connection> =>
+      scope.adopt(await createConnection(url), (one) => one.end())
     opened = shopDatabase(url, await connect(), await connect())
     for (const sql of definitions) await opened.query(sql)
   })
@@ -55,7 +60,8 @@ export function useShopDatabase(server: MysqlService): () => ShopDatabase {
 }
 
 function shopDatabase(url: string, observer: Connection, rival: Connection): ShopDatabase {
-  const query: ShopDatabase['query'] = async (sql, values) => (await observer.query<RowDataPacket[]>(sql, values))[0]
+  const query: ShopDatabase['query'] = async (sql, values) =>
+    (await observer.query<RowDataPacket[]>(sql, values))[0]
   async function whileHeld<T>(sql: string, work: () => Promise<T>): Promise<T> {
     await rival.beginTransaction()
     await rival.query(sql)

@@ -14,12 +14,18 @@ import { newName, type Shop } from './shop.ts'
 /** The first attempt of a task. It gets a transaction, unless it has to open one and call `completeIn`. */
 export type Attempt = (
   name: string,
-  context: HandlerContext & { readonly transaction?: unknown; readonly completeIn?: (transaction: unknown) => Promise<void> },
+  context: HandlerContext & {
+    readonly transaction?: unknown
+    readonly completeIn?: (transaction: unknown) => Promise<void>
+  },
 ) => Promise<unknown>
 
 const attempts = new Map<string, Attempt>()
 
-async function handle(name: string, context: Parameters<Attempt>[1]): Promise<ReturnType<typeof reject> | undefined> {
+async function handle(
+  name: string,
+  context: Parameters<Attempt>[1],
+): Promise<ReturnType<typeof reject> | undefined> {
   const attempt = attempts.get(name)
   if (attempt === undefined) return reject({ code: 'REPEATED' })
   attempts.delete(name)
@@ -42,7 +48,9 @@ export async function runTask(
   { bus, storage, stored, transaction, run }: Shop,
   attempt: Attempt,
   contract: MessageContract<string> = task,
-): Promise<Pick<MessageRecord, 'state' | 'failures'> & { readonly orders: number; readonly messages: number }> {
+): Promise<
+  Pick<MessageRecord, 'state' | 'failures'> & { readonly orders: number; readonly messages: number }
+> {
   const name = newName()
   attempts.set(`task ${name}`, (_, context) => attempt(name, context))
   const { id } = await bus.send(contract, `task ${name}`)

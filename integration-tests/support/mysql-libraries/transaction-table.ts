@@ -22,7 +22,8 @@ export type End = keyof typeof ends
 
 interface Moment {
   /** When the send begins: in the work, while the server's answer to the end is on its way, or after that answer. */
-  readonly begins: 'first' | 'last' | 'during the end' | 'after the end' | 'during the next begin' | 'in the next'
+  readonly begins:
+    'first' | 'last' | 'during the end' | 'after the end' | 'during the next begin' | 'in the next'
   /** What holds up a send that the work does not await. */
   readonly delay?: 'statements' | 'validation' | 'first insert'
   /** Another transaction uses the same connection afterwards. One that `waits` is already in the queue of the pool. */
@@ -33,7 +34,11 @@ export const moments: Readonly<Record<string, Moment>> = {
   awaited: { begins: 'first' },
   'not awaited': { begins: 'last' },
   'behind other statements': { begins: 'last', delay: 'statements' },
-  'behind other statements, while the next caller waits': { begins: 'last', delay: 'statements', next: 'waits' },
+  'behind other statements, while the next caller waits': {
+    begins: 'last',
+    delay: 'statements',
+    next: 'waits',
+  },
   'half written': { begins: 'last', delay: 'first insert' },
   'slowly validated': { begins: 'last', delay: 'validation' },
   'slowly validated, before the next caller': { begins: 'last', delay: 'validation', next: 'commits' },
@@ -70,8 +75,7 @@ export async function play(shop: Shop, end: End, { begins, delay, next }: Moment
   let sending: Promise<boolean> | undefined
   let ending: Promise<void> | undefined
   /** Begins the send unless it has begun, and tells whether it resolves. */
-  const send = (): Promise<boolean> =>
-    (sending ??= sendAsWork().then(Boolean, () => false))
+  const send = (): Promise<boolean> => (sending ??= sendAsWork().then(Boolean, () => false))
   async function sendWhileHeld(): Promise<void> {
     void send()
     await turns()
@@ -80,7 +84,9 @@ export async function play(shop: Shop, end: End, { begins, delay, next }: Moment
 
   const work: Work = async (transaction) => {
     // A late send comes from a branch of the work, and so has its async context.
-    sendAsWork = AsyncLocalStorage.bind(() => shop.send(transaction, name, delay === 'validation' ? () => validated.promise : undefined))
+    sendAsWork = AsyncLocalStorage.bind(() =>
+      shop.send(transaction, name, delay === 'validation' ? () => validated.promise : undefined),
+    )
     await shop.insert(transaction, name)
     if (begins === 'first') await send()
     if (delay === 'validation') void send()

@@ -24,7 +24,8 @@ export async function startWire(url: string): Promise<Wire> {
       // The text follows the header, the command, and on MySQL the number of attributes.
       const request = bytes.toString('latin1', 5, 200).replace(/^\p{Cc}+/u, '')
       requests.push(request)
-      for (const [kind, { pattern, spring }] of traps) if (pattern.test(request) && traps.delete(kind)) spring()
+      for (const [kind, { pattern, spring }] of traps)
+        if (pattern.test(request) && traps.delete(kind)) spring()
     },
   })
   async function cutAfterAnswer(): Promise<void> {

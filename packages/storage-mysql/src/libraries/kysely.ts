@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/kysely` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, memberOf } from '../transaction/hooks.ts'
-import { sendInKysely } from '../transaction/kysely-handles.ts'
+import { bypassQueue, sendInKysely } from '../transaction/kysely-handles.ts'
 import { trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -36,7 +36,7 @@ export function kyselyStorage<TTransaction extends object>(
     sources: new WeakSet([trackPool(pool)]),
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? trx : undefined),
     send: sendInKysely,
-    transaction: (work) => db.transaction().execute(work),
+    transaction: (work) => db.transaction().execute((trx) => bypassQueue(trx).then(() => work(trx))),
   })
 }
 

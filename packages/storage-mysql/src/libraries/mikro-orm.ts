@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/mikro-orm` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { sendInKysely } from '../transaction/kysely-handles.ts'
+import { bypassQueue, sendInKysely } from '../transaction/kysely-handles.ts'
 import { trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -28,8 +28,11 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   const sources = poolsOf.get(connection) ?? new WeakSet()
   poolsOf.set(connection, sources)
   hook(connection, 'begin', async (begin, [options]) => {
-    if (memberOf(options, 'ctx') === undefined) sources.add(trackPool(await nativeClientOf(connection)))
-    return begin(options)
+    const outer = memberOf(options, 'ctx')
+    if (outer === undefined) sources.add(trackPool(await nativeClientOf(connection)))
+    const context = await begin(options)
+    if (lent.has(outer as object)) await lend(context)
+    return context
   })
   trackCallbacks(connection, 'transactional', {
     keyOf: (context) => context as object,
@@ -42,11 +45,22 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
     defersWrites: true,
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
     send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
-    transaction: (work) => invoke(orm.em.fork(), 'transactional', work),
+    transaction: (work) =>
+      invoke(orm.em.fork(), 'transactional', (em: TManager) =>
+        lend(em.getTransactionContext()).then(() => work(em)),
+      ),
   })
 }
 
 const poolsOf = new WeakMap<object, WeakSet<object>>()
+
+/** The transactions that LiteBus has opened, and their savepoints. */
+const lent = new WeakSet<object>()
+
+function lend(context: unknown): Promise<void> {
+  lent.add(context as object)
+  return bypassQueue(context)
+}
 
 async function nativeClientOf(connection: object): Promise<unknown> {
   return await (connection as { getNativeClient(): unknown }).getNativeClient()

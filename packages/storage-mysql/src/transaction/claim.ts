@@ -8,7 +8,7 @@ export type Outcome = 'committed' | 'rolledBack' | 'unknown'
 export interface ClaimedGate {
   /** Runs a statement of the storage after the application's earlier statements and calls. */
   queue(sql: string): Promise<void>
-  /** Closes the connection, unless it is committing. Returns whether it has. */
+  /** Gives the transaction up, unless it is committing. Returns true if it has; the caller then has to end the session. */
   interrupt(claim: Claim, reason: Error): boolean
   /** Rolls the transaction back if it is still open, and lets statements pass again. */
   close(claim: Claim): void

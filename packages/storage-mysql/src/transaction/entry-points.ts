@@ -10,24 +10,48 @@ interface EntryPoint {
   readonly methods: readonly string[]
 }
 
-/** By the last part of their import paths. */
-const entryPoints = {
-  mysql2: { call: 'mysql2Storage(storage, pool)', note: "Take the connection from getConnection() of that same pool object", methods: ['beginTransaction', 'query', 'execute'] },
+const entryPoints: Readonly<Record<EntryName, EntryPoint>> = {
+  mysql2: {
+    call: 'mysql2Storage(storage, pool)',
+    note: 'Take the connection from getConnection() of that same pool object',
+    methods: ['beginTransaction', 'query', 'execute'],
+  },
   drizzle: { call: 'drizzleStorage(storage, db)', methods: ['selectDistinct', 'execute'] },
-  kysely: { call: 'kyselyStorage(storage, db, pool)', note: "The pool is that of its MysqlDialect", methods: ['selectFrom', 'executeQuery'] },
-  knex: { call: 'knexStorage(storage, knex)', note: "Knex needs client: 'mysql2'", methods: ['raw', 'queryBuilder'] },
-  typeorm: { call: 'typeOrmStorage(storage, dataSource)', note: "TypeORM needs the driver mysql2", methods: ['getTreeRepository', 'query'] },
-  sequelize: { call: 'sequelizeStorage(storage, sequelize)', note: "Sequelize needs the dialect 'mysql'", methods: ['afterCommit', 'rollback'] },
+  kysely: {
+    call: 'kyselyStorage(storage, db, pool)',
+    note: 'The pool is that of its MysqlDialect',
+    methods: ['selectFrom', 'executeQuery'],
+  },
+  knex: {
+    call: 'knexStorage(storage, knex)',
+    note: "Knex needs client: 'mysql2'",
+    methods: ['raw', 'queryBuilder'],
+  },
+  typeorm: {
+    call: 'typeOrmStorage(storage, dataSource)',
+    note: 'TypeORM needs the driver mysql2',
+    methods: ['getTreeRepository', 'query'],
+  },
+  sequelize: {
+    call: 'sequelizeStorage(storage, sequelize)',
+    note: "Sequelize needs the dialect 'mysql'",
+    methods: ['afterCommit', 'rollback'],
+  },
   'mikro-orm': { call: 'mikroOrmStorage(storage, orm)', methods: ['getTransactionContext', 'flush'] },
-  prisma: { call: 'prismaStorage(storage, prisma, adapter)', note: "Call it before the first query and before $connect()", methods: ['$executeRawUnsafe'] },
-} satisfies Record<string, EntryPoint>
+  prisma: {
+    call: 'prismaStorage(storage, prisma, adapter)',
+    note: 'Call it before the first query and before $connect()',
+    methods: ['$executeRawUnsafe'],
+  },
+}
 
 /** The name of an entry point, such as `drizzle` for `@litebus/storage-mysql/drizzle`. */
-export type EntryName = keyof typeof entryPoints
+export type EntryName =
+  'mysql2' | 'drizzle' | 'kysely' | 'knex' | 'typeorm' | 'sequelize' | 'mikro-orm' | 'prisma'
 
 /** The advice to use an entry point. */
 export function handOver(name: EntryName): string {
-  const { call, note }: EntryPoint = entryPoints[name]
+  const { call, note } = entryPoints[name]
   const advice = `give the bus the result of ${call}, from @litebus/storage-mysql/${name}`
   return note === undefined ? advice : `${advice}. ${note}`
 }

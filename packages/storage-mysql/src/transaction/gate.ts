@@ -137,7 +137,7 @@ export class Gate implements ClaimedGate {
   interrupt(claim: Claim, reason: Error): boolean {
     if (claim !== this.#claim || this.#isCommitting) return false
     this.#end('rolledBack', reason)
-    this.#link.destroy()
+    this.#link.destroy?.()
     return true
   }
 

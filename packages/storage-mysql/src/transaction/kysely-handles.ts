@@ -1,5 +1,5 @@
 /* What Kysely and MikroORM, which is built on it, have in common. */
-import { invoke } from './hooks.ts'
+import { hook, invoke, memberOf, type Method } from './hooks.ts'
 
 /** Sends a statement in a transaction of Kysely. */
 export function sendInKysely(trx: unknown, sql: string): Promise<unknown> {
@@ -9,4 +9,22 @@ export function sendInKysely(trx: unknown, sql: string): Promise<unknown> {
     query: { kind: 'RawNode' },
     queryId: { queryId: 'litebus' },
   })
+}
+
+/** The methods by which a transaction runs a statement, or derives another handle, as `withSchema` does. */
+const executorMethods = ['executeQuery', 'withPlugin', 'withPlugins', 'withPluginAtFront', 'withoutPlugins']
+
+/**
+ * Lets the statements of a lent transaction go straight to the gate, which runs them one at a time. In Kysely's own queue,
+ * a statement that waits for a nested transaction would block the statements of that transaction. And statements that
+ * are still in that queue after a rollback could commit by themselves.
+ */
+export async function bypassQueue(trx: unknown): Promise<void> {
+  const executor = (memberOf(trx, 'getExecutor') as Method).call(trx)
+  const connection = await invoke(executor, 'provideConnection', (one: unknown) => Promise.resolve(one))
+  const direct = (memberOf(executor, 'withConnectionProvider') as Method).call(executor, {
+    provideConnection: (consume: Method) => consume(connection),
+  })
+  for (const name of executorMethods)
+    hook(executor, name, (_, values) => (memberOf(direct, name) as Method).apply(direct, values))
 }

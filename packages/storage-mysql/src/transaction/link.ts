@@ -26,6 +26,6 @@ export interface Statement {
 export interface Link {
   /** Runs a statement of LiteBus, ahead of the gate's queue and regardless of the application's driver options. */
   readonly run: Run
-  /** Closes the socket. */
-  destroy(): void
+  /** Closes the socket. Without this method, the socket closes when the storage has ended the session on the server. */
+  destroy?(): void
 }

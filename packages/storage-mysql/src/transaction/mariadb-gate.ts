@@ -11,39 +11,33 @@ import { isBoundary, kindOf } from './statement-kind.ts'
 interface Checkout {
   readonly info: { readonly status: number }
   query(options: object): Promise<unknown>
-  destroy(): void
 }
 
-const gates = new WeakMap<object, { readonly gate: Gate; readonly current: { checkout: Checkout } }>()
+const gates = new WeakMap<object, Gate>()
 
 /** Gives a gate to each connection that a pool lends from now on. */
 export function trackMariadbPool(pool: unknown, source: object): void {
   hook(pool, 'getConnection', async (get) => {
     const checkout = (await get()) as Checkout
-    const entry = gates.get(checkout.info) ?? install(checkout)
-    entry.current.checkout = checkout
-    entry.gate.checkOut(source)
-    routeThrough(entry.gate, checkout)
+    const gate = gates.get(checkout.info) ?? gateFor(checkout)
+    gates.set(checkout.info, gate)
+    gate.checkOut(source)
+    routeThrough(gate, checkout)
     return checkout
   })
 }
 
-function install(checkout: Checkout): NonNullable<ReturnType<typeof gates.get>> {
+/** It does not use the driver's `destroy`. That sends a KILL of its own, whose failure is an unhandled rejection. */
+function gateFor(checkout: Checkout): Gate {
   const { info } = checkout
   const query = checkout.query.bind(checkout)
-  const current = { checkout }
-  const gate = new Gate({
+  return new Gate({
     run: (sql) =>
       query({ sql, ...asBytes, metaAsArray: false }).then(
         (result) => ({ ...answerOf(result), status: info.status }),
         (error: unknown) => Promise.reject(withoutStatement(error)),
       ),
-    destroy() {
-      current.checkout.destroy()
-    },
   })
-  gates.set(info, { gate, current })
-  return { gate, current }
 }
 
 function routeThrough(gate: Gate, checkout: Checkout): void {

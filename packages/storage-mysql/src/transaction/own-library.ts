@@ -22,7 +22,10 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
   return {
     expected: 'the transaction of bus.transaction or of a handler',
     sources: new WeakSet([pool]),
-    keyOf: (handle) => (entryFor(handle) === 'mysql2' && gateOf(memberOf(handle, 'connection')) !== undefined ? handle : undefined),
+    keyOf: (handle) =>
+      entryFor(handle) === 'mysql2' && gateOf(memberOf(handle, 'connection')) !== undefined
+        ? handle
+        : undefined,
     send: (handle, sql) => invoke(handle, 'query', sql),
     async transaction(work, purpose) {
       const connection = await pool.acquire(reserves[purpose])

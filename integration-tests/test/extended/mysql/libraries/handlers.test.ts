@@ -48,28 +48,41 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
       it('commits nothing that follows a caught deadlock, and tries again', async () => {
         const { deadlock, run, insert } = shop()
         const result = await handle((tx, name) =>
-          deadlock((sql) => run(tx, sql)).catch(() => insert(tx, name)).catch(ignore),
+          deadlock((sql) => run(tx, sql))
+            .catch(() => insert(tx, name))
+            .catch(ignore),
         )
         expect(result).toMatchObject(retried)
       })
 
-      it.each(['commit', 'rollback'])('commits nothing if the handler runs %s, and does not try again', async (sql) => {
-        const { run, insert } = shop()
-        const result = await handle((tx, name) => run(tx, sql).catch(ignore).then(() => insert(tx, name)).catch(ignore))
-        expect(result).toMatchObject({ state: 'parked', ...neither })
-      })
+      it.each(['commit', 'rollback'])(
+        'commits nothing if the handler runs %s, and does not try again',
+        async (sql) => {
+          const { run, insert } = shop()
+          const result = await handle((tx, name) =>
+            run(tx, sql)
+              .catch(ignore)
+              .then(() => insert(tx, name))
+              .catch(ignore),
+          )
+          expect(result).toMatchObject({ state: 'parked', ...neither })
+        },
+      )
 
       it('does not try again after a procedure has committed', async () => {
         const { run, insert } = shop()
-        const result = await handle((tx, name) => run(tx, 'call commit_and_begin()').then(() => insert(tx, name)))
+        const result = await handle((tx, name) =>
+          run(tx, 'call commit_and_begin()').then(() => insert(tx, name)),
+        )
         expect(result).toMatchObject({ state: 'parked', ...both })
       })
 
-      it('refuses the writes of branches that outlive the failed handler', async () => {
-        const { insert, transaction, stored } = shop()
+      const places = library.savepoints === 'callbacks' ? ['transaction', 'savepoint'] : ['transaction']
+      it.each(places)('refuses the writes of branches that outlive its failed %s', async (place) => {
+        const { insert, transaction, nested, stored } = shop()
         let late = { name: '', write: (): Promise<unknown> => Promise.resolve() }
         let branches: Promise<unknown> | undefined
-        await handle((tx, name) => {
+        const failBesideBranches = (tx: unknown, name: string) => {
           late = { name, write: () => insert(tx, name).catch(ignore) }
           const failing = shop().run(tx, 'do missing')
           const branch = async () => {
@@ -77,7 +90,12 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
           }
           branches = Promise.all(Array.from({ length: 20 }, branch))
           return failing
-        })
+        }
+        await handle((tx, name) =>
+          place === 'savepoint'
+            ? nested(tx, (inner) => failBesideBranches(inner, name))
+            : failBesideBranches(tx, name),
+        )
         await branches
         await late.write()
         await transaction(late.write)
@@ -186,15 +204,40 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
           )
           .then(Boolean, (error: unknown) => error)
         const isDeferring = library.name === 'MikroORM'
-        expect(isCommitted).toEqual(isDeferring ? expect.objectContaining({ code: 'INVALID_OPERATION' }) : true)
-        expect(await Promise.all(names.map(stored))).toEqual(isDeferring ? [neither, neither, neither] : [both, neither, both])
+        expect(isCommitted).toEqual(
+          isDeferring ? expect.objectContaining({ code: 'INVALID_OPERATION' }) : true,
+        )
+        expect(await Promise.all(names.map(stored))).toEqual(
+          isDeferring ? [neither, neither, neither] : [both, neither, both],
+        )
+      })
+
+      it('lets the statements of the outer one wait for a nested one', async () => {
+        const { bus, insert, wire } = shop()
+        wire.requests.length = 0
+        await bus.transaction((tx) =>
+          Promise.all([
+            bus.transaction((inner) => insert(inner, newName()), { independent: false }),
+            shop().run(tx, "do 'outer'"),
+          ]),
+        )
+        const order = wire.requests.flatMap(
+          (sql) => /^(?:savepoint|release savepoint) litebus_|^do 'outer'/i.exec(sql) ?? [],
+        )
+        expect([...new Set(order)]).toEqual([
+          'SAVEPOINT litebus_',
+          'RELEASE SAVEPOINT litebus_',
+          "do 'outer'",
+        ])
       })
 
       it('rejects if its commit is lost', async () => {
         const { bus, place, wire, stored } = shop()
         const name = newName()
         wire.cut(/^commit/i, 'before')
-        await expect(bus.transaction((tx) => place(tx, name))).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE' })
+        await expect(bus.transaction((tx) => place(tx, name))).rejects.toMatchObject({
+          code: 'STORE_UNAVAILABLE',
+        })
         expect(await stored(name)).toEqual(neither)
       })
     })

@@ -34,7 +34,11 @@ await describeMysql('what only one library has', (server) => {
     it('refuses a connection that has begun no transaction', async () => {
       const connection = await (shop().plain as Pool).getConnection()
       const sending = shop().send(connection, newName())
-      await expect(sending.finally(() => { connection.release() })).rejects.toThrow('begin the transaction first')
+      await expect(
+        sending.finally(() => {
+          connection.release()
+        }),
+      ).rejects.toThrow('begin the transaction first')
     })
 
     it('refuses a pool with callbacks, and says how to convert it', async () => {
@@ -52,7 +56,10 @@ await describeMysql('what only one library has', (server) => {
     it('keeps a send that waits behind other statements in a transaction with settings', async () => {
       const { plain, insert, run, send, stored } = shop()
       const name = newName()
-      const builder = (plain as Kysely<object>).transaction().setIsolationLevel('serializable').setAccessMode('read write')
+      const builder = (plain as Kysely<object>)
+        .transaction()
+        .setIsolationLevel('serializable')
+        .setAccessMode('read write')
       await builder.execute(async (trx) => {
         await insert(trx, name)
         void Promise.all([run(trx, 'do 1'), run(trx, 'do 2'), send(trx, name)])
@@ -69,7 +76,10 @@ await describeMysql('what only one library has', (server) => {
       const { dataSource } = plain as TypeOrmManager
       const name = newName()
       dataSource.subscribers.push({ afterInsert: ({ manager }) => send(manager, name) })
-      await dataSource.getRepository(typeOrmOrder).save({ name }).finally(() => dataSource.subscribers.pop())
+      await dataSource
+        .getRepository(typeOrmOrder)
+        .save({ name })
+        .finally(() => dataSource.subscribers.pop())
       expect(await stored(name)).toEqual(both)
     })
 
@@ -128,7 +138,9 @@ await describeMysql('what only one library has', (server) => {
       const { plain, send, stored } = shop()
       const em = (plain as MikroOrmManager).fork({ cloneEventManager: true })
       const name = newName()
-      em.getEventManager().registerSubscriber({ afterCreate: async (event) => void (await send(event.em, name)) })
+      em.getEventManager().registerSubscriber({
+        afterCreate: async (event) => void (await send(event.em, name)),
+      })
       em.create(mikroOrmOrder, { name })
       await expect(send(em, name)).rejects.toThrow('expected an open transaction')
       await em.flush()
@@ -159,7 +171,10 @@ await describeMysql('what only one library has', (server) => {
       expect([await stored(kept), await stored(dropped)]).toEqual([both, neither])
     })
 
-    async function openBus(scope: AsyncDisposableStack, prepare: (client: PrismaClient) => Promise<{ client: PrismaClient }>) {
+    async function openBus(
+      scope: AsyncDisposableStack,
+      prepare: (client: PrismaClient) => Promise<{ client: PrismaClient }>,
+    ) {
       const { url } = database()
       const { client: plain, adapter } = connectPrisma(url)
       scope.defer(() => plain.$disconnect())

@@ -12,7 +12,8 @@ import { describeMysql } from '../../../../support/services/mysql/describe-mysql
 
 const both = { orders: 1, messages: 1 }
 const neither = { orders: 0, messages: 0 }
-const errorOf = (promise: Promise<unknown>): Promise<unknown> => promise.then(ignore, (error: unknown) => error)
+const errorOf = (promise: Promise<unknown>): Promise<unknown> =>
+  promise.then(ignore, (error: unknown) => error)
 
 await describeMysql('a send in a transaction of the application', (server) => {
   const database = useShopDatabase(server)
@@ -38,14 +39,18 @@ await describeMysql('a send in a transaction of the application', (server) => {
         await run(tx, 'update stock set n = last_insert_id() where id = 1')
         ids.push((await Promise.all([send(tx, name), insert(tx, name)]))[1])
       })
-      expect(await query('select id from orders where name = ? order by id', [name])).toEqual(ids.map((id) => ({ id })))
+      expect(await query('select id from orders where name = ? order by id', [name])).toEqual(
+        ids.map((id) => ({ id })),
+      )
       expect(await query('select n from stock where id = 1')).toEqual([{ n: ids[0] }])
     })
 
     it('stores twenty sends that run beside twenty inserts', async () => {
       const { transaction, insert, send, stored } = shop()
       const name = newName()
-      await transaction((tx) => Promise.all(Array.from({ length: 20 }, () => [insert(tx, name), send(tx, name)]).flat()))
+      await transaction((tx) =>
+        Promise.all(Array.from({ length: 20 }, () => [insert(tx, name), send(tx, name)]).flat()),
+      )
       expect(await stored(name)).toEqual({ orders: 20, messages: 20 })
     })
 
@@ -59,7 +64,8 @@ await describeMysql('a send in a transaction of the application', (server) => {
     it('does not depend on the settings of the session', async () => {
       const { transaction, run, place, stored } = shop()
       const name = `${newName()}'?`
-      const settings = "sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES', sql_select_limit = 0, sql_safe_updates = 1"
+      const settings =
+        "sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES', sql_select_limit = 0, sql_safe_updates = 1"
       await transaction(async (tx) => {
         await shop().insert(tx, name)
         await run(tx, `set ${settings}`)
@@ -95,7 +101,11 @@ await describeMysql('a send in a transaction of the application', (server) => {
       const error = await errorOf(
         transaction(async (tx) => {
           await insert(tx, name)
-          await deadlock((sql) => run(tx, sql), () => send(tx, name).catch(ignore), lockQueue)
+          await deadlock(
+            (sql) => run(tx, sql),
+            () => send(tx, name).catch(ignore),
+            lockQueue,
+          )
           await insert(tx, name).catch(ignore)
         }),
       )
@@ -104,17 +114,26 @@ await describeMysql('a send in a transaction of the application', (server) => {
       expect(await stored(name)).toEqual(neither)
     })
 
-    it.each(['truncate table spare', 'call commit_and_begin()'])('is committed with its row by %s', async (sql) => {
-      const { transaction, place, run, stored } = shop()
-      const name = newName()
-      await transaction((tx) => place(tx, name).then(() => run(tx, sql)).then(fail)).catch(ignore)
-      expect(await stored(name)).toEqual(both)
-    })
+    it.each(['truncate table spare', 'call commit_and_begin()'])(
+      'is committed with its row by %s',
+      async (sql) => {
+        const { transaction, place, run, stored } = shop()
+        const name = newName()
+        await transaction((tx) =>
+          place(tx, name)
+            .then(() => run(tx, sql))
+            .then(fail),
+        ).catch(ignore)
+        expect(await stored(name)).toEqual(both)
+      },
+    )
 
     it('is refused after DDL has ended the transaction', async () => {
       const { transaction, send, run, stored } = shop()
       const name = newName()
-      const sending = transaction((tx) => run(tx, 'create table if not exists spare (n int)').then(() => send(tx, name)))
+      const sending = transaction((tx) =>
+        run(tx, 'create table if not exists spare (n int)').then(() => send(tx, name)),
+      )
       await expect(sending).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
       expect(await stored(name)).toEqual(neither)
     })
@@ -158,7 +177,9 @@ await describeMysql('a send in a transaction of the application', (server) => {
       const { url, send, stored, transaction } = shop()
       await using scope = new AsyncDisposableStack()
       const other = scope.adopt(await library.open(url), ({ close }) => close())
-      const plainBus = scope.use(createBus({ storage: mysqlStorage({ connection: url }), logger: silentLogger, sends: [ship] }))
+      const plainBus = scope.use(
+        createBus({ storage: mysqlStorage({ connection: url }), logger: silentLogger, sends: [ship] }),
+      )
       await plainBus.start()
       const name = newName()
       await expect(other.transaction((tx) => send(tx, name))).rejects.toThrow(`${library.entry}(storage, `)

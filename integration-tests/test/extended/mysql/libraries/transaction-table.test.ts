@@ -10,7 +10,9 @@ await describeWithServices('a message exists exactly if its order does', ['mysql
 
   describe.each(transactionStyles)('with $name', (library) => {
     const shop = useShop(database, library)
-    const possible = Object.keys(ends).filter((end) => library.savepoints !== 'none' || !end.includes('savepoint'))
+    const possible = Object.keys(ends).filter(
+      (end) => library.savepoints !== 'none' || !end.includes('savepoint'),
+    )
 
     it.each(possible as End[])('at each moment around a %s', async (end) => {
       const wrong: string[] = []
