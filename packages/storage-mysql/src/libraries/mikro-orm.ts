@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/mikro-orm` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
-import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { bypassQueue, sendInKysely } from '../transaction/kysely-handles.ts'
+import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
+import { bypassQueue, sendInKysely, sendThrough } from '../transaction/kysely-handles.ts'
 import { trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -29,9 +29,12 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   poolsOf.set(connection, sources)
   hook(connection, 'begin', async (begin, [options]) => {
     const outer = memberOf(options, 'ctx')
-    if (outer === undefined) sources.add(trackPool(await nativeClientOf(connection)))
+    if (outer === undefined) sources.add(trackPool(await call(connection, 'getNativeClient')))
     const context = await begin(options)
-    if (lent.has(outer as object)) await lend(context)
+    if (lent.has(outer as object)) {
+      lent.add(context as object)
+      sendThrough(outer, context)
+    }
     return context
   })
   trackCallbacks(connection, 'transactional', {
@@ -46,9 +49,12 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
     send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
     transaction: (work) =>
-      invoke(orm.em.fork(), 'transactional', (em: TManager) =>
-        lend(em.getTransactionContext()).then(() => work(em)),
-      ),
+      invoke(orm.em.fork(), 'transactional', async (em: TManager) => {
+        const context = em.getTransactionContext() as object
+        lent.add(context)
+        await bypassQueue(context)
+        await work(em)
+      }),
   })
 }
 
@@ -56,14 +62,5 @@ const poolsOf = new WeakMap<object, WeakSet<object>>()
 
 /** The transactions that LiteBus has opened, and their savepoints. */
 const lent = new WeakSet<object>()
-
-function lend(context: unknown): Promise<void> {
-  lent.add(context as object)
-  return bypassQueue(context)
-}
-
-async function nativeClientOf(connection: object): Promise<unknown> {
-  return await (connection as { getNativeClient(): unknown }).getNativeClient()
-}
 
 export type { MysqlStorage } from '../mysql-storage.ts'

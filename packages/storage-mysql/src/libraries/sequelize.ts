@@ -1,6 +1,6 @@
 /* `@litebus/storage-mysql/sequelize` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
-import { hook, invoke, memberOf, type Method } from '../transaction/hooks.ts'
+import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
 import { checkOut } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -27,7 +27,7 @@ export function sequelizeStorage<TTransaction extends object>(
       const mode =
         memberOf(options, 'nestMode') ?? memberOf(sequelize, 'options', 'defaultTransactionNestMode')
       if (mode !== 'savepoint') return undefined
-      return outer ?? (memberOf(sequelize, 'getCurrentClsTransaction') as Method).call(sequelize)
+      return outer ?? call(sequelize, 'getCurrentClsTransaction')
     },
   })
   return storageFor<TTransaction>(storage, {

@@ -42,9 +42,14 @@ export function memberOf(target: unknown, ...path: readonly PropertyKey[]): unkn
   )
 }
 
-/** Calls a method that the types of a library do not show, and starts its work even if that is lazy. */
+/** Calls a method that the types of a library do not show. */
+export function call(target: unknown, name: string, ...values: readonly unknown[]): unknown {
+  return (memberOf(target, name) as Method).apply(target, [...values])
+}
+
+/** Like {@link call}, for a method that returns a promise. It starts the work even if that promise is lazy. */
 export function invoke(target: unknown, name: string, ...values: readonly unknown[]): Promise<unknown> {
-  const work = (memberOf(target, name) as Method).apply(target, [...values]) as PromiseLike<unknown>
+  const work = call(target, name, ...values) as PromiseLike<unknown>
   return new Promise((resolve, reject) => {
     work.then(resolve, reject)
   })

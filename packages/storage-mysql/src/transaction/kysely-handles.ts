@@ -1,5 +1,5 @@
 /* What Kysely and MikroORM, which is built on it, have in common. */
-import { hook, invoke, memberOf, type Method } from './hooks.ts'
+import { call, hook, invoke, type Method } from './hooks.ts'
 
 /** Sends a statement in a transaction of Kysely. */
 export function sendInKysely(trx: unknown, sql: string): Promise<unknown> {
@@ -20,11 +20,17 @@ const executorMethods = ['executeQuery', 'withPlugin', 'withPlugins', 'withPlugi
  * are still in that queue after a rollback could commit by themselves.
  */
 export async function bypassQueue(trx: unknown): Promise<void> {
-  const executor = (memberOf(trx, 'getExecutor') as Method).call(trx)
+  const executor = call(trx, 'getExecutor')
   const connection = await invoke(executor, 'provideConnection', (one: unknown) => Promise.resolve(one))
-  const direct = (memberOf(executor, 'withConnectionProvider') as Method).call(executor, {
-    provideConnection: (consume: Method) => consume(connection),
-  })
-  for (const name of executorMethods)
-    hook(executor, name, (_, values) => (memberOf(direct, name) as Method).apply(direct, values))
+  const provider = { provideConnection: (consume: Method) => consume(connection) }
+  redirect(executor, call(executor, 'withConnectionProvider', provider))
+}
+
+/** Sends the statements of a savepoint through its outer handle. Some versions of Kysely never close its own handle. */
+export function sendThrough(outer: unknown, savepoint: unknown): void {
+  redirect(call(savepoint, 'getExecutor'), call(outer, 'getExecutor'))
+}
+
+function redirect(executor: unknown, other: unknown): void {
+  for (const name of executorMethods) hook(executor, name, (_, values) => call(other, name, ...values))
 }
