@@ -17,7 +17,9 @@ export const knex = library<Knex.Transaction>(
       transaction: (work) => db.transaction(work),
       nested: (trx, work) => trx.transaction(work),
       insert: async (trx, name) => Number((await trx('orders').insert({ name }))[0]),
-      run: async (trx, sql) => await trx.raw<unknown>(sql),
+      run: async (trx, sql) => {
+        await trx.raw(sql)
+      },
       close: () => db.destroy(),
     }
   },

@@ -1,12 +1,5 @@
 import { kyselyStorage } from '@litebus/storage-mysql/kysely'
-import {
-  Kysely,
-  MysqlDialect,
-  sql,
-  type ControlledTransaction,
-  type Generated,
-  type Transaction,
-} from 'kysely'
+import { Kysely, MysqlDialect, sql, ControlledTransaction, type Generated, type Transaction } from 'kysely'
 import { createPool } from 'mysql2'
 import { endByHand, library, type OpenLibrary } from './tested-library.ts'
 
@@ -42,6 +35,8 @@ export const kyselyByHand = library<Transaction<Tables>>(
           rollback: async (trx) => trx.rollback().execute(),
         }),
       async nested(outer, work) {
+        if (!(outer instanceof ControlledTransaction))
+          throw new Error('expected the result of startTransaction()')
         const inner = await (outer as ControlledTransaction<Tables>).savepoint('own').execute()
         await endByHand<typeof inner>(inner, work, {
           commit: async (trx) => trx.releaseSavepoint('own').execute(),

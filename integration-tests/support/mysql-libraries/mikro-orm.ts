@@ -22,7 +22,7 @@ export const mikroOrm = library<EntityManager>(
       plain: orm.em.fork(),
       transaction: (work) => orm.em.fork().transactional(work),
       nested: (em, work) => em.transactional(work),
-      insert: async (em, name) => Number(await em.insert(mikroOrmOrder, { name })),
+      insert: (em, name) => em.insert(mikroOrmOrder, { name }),
       run: (em, sql) => em.execute(sql, [], 'run'),
       close: () => orm.close(true),
     }

@@ -194,7 +194,7 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
         const { bus, place, stored } = shop()
         const names = [newName(), newName(), newName()] as const
         const nested = (work: (tx: unknown) => Promise<void>) => bus.transaction(work, { independent: false })
-        const isCommitted = await bus
+        const outcome = await bus
           .transaction((tx) =>
             Promise.all([
               nested((inner) => place(inner, names[0])),
@@ -202,11 +202,12 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
               place(tx, names[2]),
             ]),
           )
-          .then(Boolean, (error: unknown) => error)
+          .then(
+            () => 'committed',
+            (error: unknown) => (error as { code?: string }).code,
+          )
         const isDeferring = library.name === 'MikroORM'
-        expect(isCommitted).toEqual(
-          isDeferring ? expect.objectContaining({ code: 'INVALID_OPERATION' }) : true,
-        )
+        expect(outcome).toBe(isDeferring ? 'INVALID_OPERATION' : 'committed')
         expect(await Promise.all(names.map(stored))).toEqual(
           isDeferring ? [neither, neither, neither] : [both, neither, both],
         )

@@ -28,6 +28,26 @@ const neither = { orders: 0, messages: 0 }
 await describeMysql('what only one library has', (server) => {
   const database = useShopDatabase(server)
 
+  it('without a library, bus.transaction lends a connection of mysql2 until it ends', async () => {
+    const { url, stored } = database()
+    await using bus = createBus({
+      storage: mysqlStorage({ connection: url }),
+      logger: silentLogger,
+      sends: [ship],
+    })
+    await bus.start()
+    const name = newName()
+    const connection = await bus.transaction(async (transaction) => {
+      await transaction.execute('insert into orders (name) values (?)', [name])
+      await bus.send(ship, name, { transaction })
+      return transaction
+    })
+    await expect(connection.execute('insert into orders (name) values (?)', [name])).rejects.toMatchObject({
+      code: 'INVALID_OPERATION',
+    })
+    expect(await stored(name)).toEqual(both)
+  })
+
   describe('mysql2', () => {
     const shop = useShop(database, mysql2)
 
@@ -106,7 +126,9 @@ await describeMysql('what only one library has', (server) => {
       const db = plain as Sequelize
       const name = newName()
       const order = db.model('order')
-      order.addHook('afterCreate', 'ship', async (_, { transaction }) => void (await send(transaction, name)))
+      order.addHook('afterCreate', 'ship', async (_, { transaction }) => {
+        await send(transaction, name)
+      })
       const transaction = await db.transaction()
       await order.findOrCreate({ where: { name }, transaction })
       await transaction.commit()
@@ -139,7 +161,9 @@ await describeMysql('what only one library has', (server) => {
       const em = (plain as MikroOrmManager).fork({ cloneEventManager: true })
       const name = newName()
       em.getEventManager().registerSubscriber({
-        afterCreate: async (event) => void (await send(event.em, name)),
+        afterCreate: async (event) => {
+          await send(event.em, name)
+        },
       })
       em.create(mikroOrmOrder, { name })
       await expect(send(em, name)).rejects.toThrow('expected an open transaction')
