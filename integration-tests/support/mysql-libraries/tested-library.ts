@@ -16,7 +16,7 @@ export interface OpenLibrary<T = unknown> {
   readonly insert: (transaction: T, name: string) => Promise<number>
   /** Runs SQL. */
   readonly run: (transaction: T, sql: string) => Promise<unknown>
-  readonly close: () => Promise<unknown>
+  readonly close: () => Promise<void>
 }
 
 /** A library, or a way to use it. */
