@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/mikro-orm` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
-import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { sendInKysely } from '../transaction/kysely-handles.ts'
+import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
+import { bypassQueue, sendInKysely, sendThrough } from '../transaction/kysely-handles.ts'
 import { trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
@@ -28,8 +28,14 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   const sources = poolsOf.get(connection) ?? new WeakSet()
   poolsOf.set(connection, sources)
   hook(connection, 'begin', async (begin, [options]) => {
-    if (memberOf(options, 'ctx') === undefined) sources.add(trackPool(await nativeClientOf(connection)))
-    return begin(options)
+    const outer = memberOf(options, 'ctx')
+    if (outer === undefined) sources.add(trackPool(await call(connection, 'getNativeClient')))
+    const context = await begin(options)
+    if (lent.has(outer as object)) {
+      lent.add(context as object)
+      sendThrough(outer, context)
+    }
+    return context
   })
   trackCallbacks(connection, 'transactional', {
     keyOf: (context) => context as object,
@@ -37,19 +43,24 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
   })
   return storageFor<TManager>(storage, {
     expected: 'the em of em.transactional(async (em) => …) of MikroORM',
-    remedy: 'pass its ORM to mikroOrmStorage(storage, orm)',
+    entry: 'mikro-orm',
     sources,
     defersWrites: true,
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
     send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
-    transaction: (work) => invoke(orm.em.fork(), 'transactional', work),
+    transaction: (work) =>
+      invoke(orm.em.fork(), 'transactional', async (em: TManager) => {
+        const context = em.getTransactionContext() as object
+        lent.add(context)
+        await bypassQueue(context)
+        await work(em)
+      }),
   })
 }
 
 const poolsOf = new WeakMap<object, WeakSet<object>>()
 
-async function nativeClientOf(connection: object): Promise<unknown> {
-  return await (connection as { getNativeClient(): unknown }).getNativeClient()
-}
+/** The transactions that LiteBus has opened, and their savepoints. */
+const lent = new WeakSet<object>()
 
 export type { MysqlStorage } from '../mysql-storage.ts'
