@@ -32,7 +32,7 @@ export async function examplesOfRelease(name: LaterRelease) {
     name === 'second'
       ? ['how-to/!(your-transaction|bring-your-own-broker)', 'how-to/your-transaction']
       : [
-          '*/!(transactions|components|orms|nestjs|custom-adapters)',
+          '*/!(transactions|components|orms|nestjs|custom-adapters|mysql)',
           '{guides/{transactions,components},reference/orms}',
         ]
   return {

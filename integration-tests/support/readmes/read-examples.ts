@@ -50,8 +50,13 @@ export async function examplesOf(list: readonly string[]): Promise<readonly Exam
   return (await Promise.all(read)).flat()
 }
 
-/** `examples-with-services.test.ts` runs these. */
-const needServers = ['docs/guides/transactions.md', 'docs/reference/orms.md', 'docs/guides/components.md']
+/** `examples-with-services.test.ts` and `mysql.test.ts` run these. */
+const needServers = [
+  'docs/guides/transactions.md',
+  'docs/reference/orms.md',
+  'docs/guides/components.md',
+  'docs/storages/mysql.md',
+]
 
 /** The runnable blocks of the current documentation that need no server. */
 export async function standaloneExamples(): Promise<readonly Example[]> {

@@ -53,6 +53,7 @@ export const documented: Readonly<Record<string, Readonly<Record<string, string>
   },
   consumer: { ConsumerOptions: '`createConsumer`', ConsumerDedupOptions: '`dedup`' },
   'storage-postgres': { PostgresStorageOptions: '`postgresStorage`' },
+  'storage-mysql': { MysqlStorageOptions: '`mysqlStorage`' },
   'storage-memory': { MemoryStorageOptions: '`memoryStorage`' },
   'storage-citus': { CitusStorageOptions: '`citusStorage`' },
   'transport-postgres': { PostgresTransportOptions: '`postgresTransport`' },
