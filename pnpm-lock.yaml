@@ -229,6 +229,9 @@ importers:
       '@litebus/integration-tests':
         specifier: workspace:^
         version: link:../../integration-tests
+      '@litebus/storage-mysql':
+        specifier: workspace:^
+        version: link:../../packages/storage-mysql
       '@litebus/storage-postgres':
         specifier: workspace:^
         version: link:../../packages/storage-postgres
@@ -241,6 +244,9 @@ importers:
       amqplib:
         specifier: 2.3.1
         version: 2.3.1
+      mysql2:
+        specifier: 3.27.0
+        version: 3.27.0(@types/node@24.19.4)
       pg:
         specifier: 8.23.1
         version: 8.23.1

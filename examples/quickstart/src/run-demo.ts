@@ -14,7 +14,7 @@ import { sampleOrders } from './sample-orders.ts'
 import { countEffects, countRolledBack, identicalBodies } from './verify.ts'
 import { within } from './within.ts'
 import { startWorker } from './worker-process.ts'
-import type { WorkerNews } from './worker.ts'
+import type { WorkerNews } from './worker-news.ts'
 
 /** Runs the main job with everything that can go wrong on the way, and counts. */
 export async function runDemo(
@@ -69,8 +69,9 @@ export async function runDemo(
     if (news.attempt > 1) say(`attempt ${String(news.attempt)} of ${news.orderId}`)
     if (news.orderId === demo.killedAt) inHandler.resolve(undefined)
   }
+  const worker = new URL('worker.ts', import.meta.url)
   const env = { DATABASE_URL: databaseUrl }
-  const first = resources.use(await startWorker({ ...env, HANG_ON: demo.killedAt }, onNews))
+  const first = resources.use(await startWorker(worker, { ...env, HANG_ON: demo.killedAt }, onNews))
   const firstPublish = { expectation: 'the broker to confirm a publish', timeoutMs: 60_000 }
   await eventually(() => {
     if (published === 0) throw new Error('none was confirmed')
@@ -83,7 +84,7 @@ export async function runDemo(
     `worker ${String(first.pid)} was killed with ${String(killed)} while it handled ${demo.killedAt}, with more of its lease in hand`,
   )
 
-  const second = resources.use(await startWorker(env, onNews))
+  const second = resources.use(await startWorker(worker, env, onNews))
   say(`worker ${String(second.pid)} takes over when the first has been gone for 10 to 15 seconds`)
   const expectSettled = async (parked: number): Promise<number> => {
     const counts = await inbox.statusCounts()
@@ -101,7 +102,7 @@ export async function runDemo(
   })
   say('one poison message is parked: UNKNOWN_CURRENCY')
   await second.stop()
-  resources.use(await startWorker({ ...env, KNOWS_CURRENCY: 'XTS' }, onNews))
+  resources.use(await startWorker(worker, { ...env, KNOWS_CURRENCY: 'XTS' }, onNews))
   const { requeued } = await inbox.requeue({ failureCode: 'UNKNOWN_CURRENCY' })
   say('a worker with the fix is running, the poison message is requeued')
   await eventually(() => expectSettled(0), {

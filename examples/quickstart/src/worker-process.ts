@@ -1,8 +1,7 @@
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
 import { within } from './within.ts'
-import type { WorkerNews } from './worker.ts'
+import type { WorkerNews } from './worker-news.ts'
 
 /** A worker in a process of its own. */
 export interface WorkerProcess extends AsyncDisposable {
@@ -18,10 +17,11 @@ export interface WorkerProcess extends AsyncDisposable {
 
 /** Starts a worker and waits until it works. */
 export async function startWorker(
+  program: URL,
   env: Readonly<Record<string, string>>,
   onNews: (news: WorkerNews) => void,
 ): Promise<WorkerProcess> {
-  const child = fork(fileURLToPath(new URL('worker.ts', import.meta.url)), [], {
+  const child = fork(program, [], {
     env: { ...process.env, ...env },
     execArgv: ['--conditions=@litebus/source'],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

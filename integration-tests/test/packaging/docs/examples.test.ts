@@ -8,10 +8,12 @@ import { prismaClient, readTransactionExamples } from '../../../support/readmes/
 const checkedElsewhere = 'docs/contributing/custom-adapters.md'
 /** `nestjs.test.ts` compiles and runs it in projects of the Nest CLI. */
 const nestGuide = 'docs/guides/nestjs.md'
+/** `mysql.test.ts` compiles it with a Prisma client for MySQL. */
+const mysqlGuide = 'docs/storages/mysql.md'
 
 const examples = [
   ...commentExamples(),
-  ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide].includes(page)))),
+  ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide, mysqlGuide].includes(page)))),
   ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
 ]
 const runnable = await standaloneExamples()

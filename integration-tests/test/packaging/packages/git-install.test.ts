@@ -28,6 +28,7 @@ await describeWithServices('the quick start', ['postgres', 'rabbitmq'], (service
       '--allow-git=root',
       `git+file://${repository}`,
       'pg',
+      'mysql2',
       'amqplib',
       'kafkajs',
       '@aws-sdk/client-sqs',
