@@ -34,7 +34,9 @@ await describeServiceBrokers(
         handlers: [
           handlersFor(onMysql).defineTransactionalHandler({
             contract: paid,
-            handle: async (order, context) => void (await context.send(charge, order, key)),
+            async handle(order, context) {
+              await context.send(charge, order, key)
+            },
           }),
           defineHandler({ contract: ship, handle: (order) => void shipped.push(order) }),
         ],
@@ -49,11 +51,15 @@ await describeServiceBrokers(
         handlers: [
           handlersFor(onPostgres).defineTransactionalHandler({
             contract: placed,
-            handle: async (order, context) => void (await context.publish(paid, order, key)),
+            async handle(order, context) {
+              await context.publish(paid, order, key)
+            },
           }),
           handlersFor(onPostgres).defineTransactionalHandler({
             contract: charge,
-            handle: async (order, context) => void (await context.send(ship, order, key)),
+            async handle(order, context) {
+              await context.send(ship, order, key)
+            },
           }),
         ],
         logger,
@@ -65,7 +71,12 @@ await describeServiceBrokers(
       for (const order of orders)
         await shop.transaction((transaction) => shop.publish(placed, order, { ...key, transaction }))
 
-      await eventually(() => expect(shipped).toEqual(orders), { timeoutMs: 90_000 })
+      await eventually(
+        () => {
+          expect(shipped).toEqual(orders)
+        },
+        { expectation: 'the orders to be shipped', timeoutMs: 90_000 },
+      )
     }, 150_000)
   },
   ['RabbitMQ', 'Kafka', 'SNS with SQS', 'Service Bus'],

@@ -64,7 +64,9 @@ beforeAll(async () => {
     await project.add({ name, code: serviceWith(name, transaction) })
 })
 
-afterAll(() => project[Symbol.asyncDispose]())
+afterAll(async () => {
+  await project[Symbol.asyncDispose]()
+})
 
 test('every block of the guide to MySQL has strict types', async () => {
   expect(programs).toHaveLength(2)
