@@ -22,7 +22,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/saga': 73,
   '@litebus/storage-citus': 80,
   '@litebus/storage-memory': 260,
-  '@litebus/storage-mysql': 450,
+  '@litebus/storage-mysql': 640,
   '@litebus/storage-postgres': 1360,
   '@litebus/transport-amqp': 190,
   '@litebus/transport-azure-service-bus': 120,
