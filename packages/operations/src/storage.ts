@@ -13,7 +13,10 @@ import type { StorePlaceOptions } from '@litebus/redrive'
 export interface OperationsStorage {
   /** The inbox. */
   readonly inbox: StorePlaceOptions['store'] &
-    Pick<MessageStore, 'statusCounts' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'partition'>
+    Pick<
+      MessageStore,
+      'statusCounts' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'partition' | 'explainError'
+    >
   /** The outbox. */
   readonly outbox: OperationsStorage['inbox']
   /** Its queries; a storage without them is rejected. */

@@ -35,9 +35,10 @@ await describeMysql('a bus', (server) => {
     await bus.start()
     await sdk.request(() => bus.transaction((transaction) => bus.send(task, 'one', { transaction })))
     await bus.drain()
-    const spans = sdk.spans().filter(({ name }) => /POST|task/.test(name))
-    expect(spans.length).toBeGreaterThanOrEqual(3)
-    expect(new Set(spans.map((span) => span.spanContext().traceId)).size).toBe(1)
+    expect(sdk.ways()).toEqual([
+      expect.stringMatching(/^POST \/orders > /),
+      expect.stringMatching(/ > .*process/),
+    ])
   })
 
   it('goes on leasing beside a row whose rule throws', async () => {

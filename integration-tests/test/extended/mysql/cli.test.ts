@@ -41,7 +41,7 @@ await describeMysql('the CLI with a URL', (server) => {
     for (const [command, shown] of Object.entries({
       status: 'inbox',
       groups: 'default',
-      workers: 'shop',
+      workers: String(process.pid),
       history: 'dead-lettered',
       messages: 'task',
       versions: 'task',

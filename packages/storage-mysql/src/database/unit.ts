@@ -20,7 +20,6 @@ import {
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, rowsOf, type Read } from '../sql/rows.ts'
-import type { Context } from './context.ts'
 import type { Attempts, Database, OwnTransaction } from './database.ts'
 import {
   changingColumns,
@@ -32,6 +31,9 @@ import {
   storedFailuresOf,
   type QueueRow,
 } from './queue-row.ts'
+import type { ContextFor } from './store-parts.ts'
+
+type Context = ContextFor<Unit>
 
 /** What a locking read does with a row that another transaction has locked: it fails the unit, or leaves the row out. */
 export type OnLocked = 'NOWAIT' | 'SKIP LOCKED'

@@ -74,12 +74,19 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
 
 function recordOf(row: SeenRow): JobRecord {
   const { id, contractName, stateName, job } = row
-  const { result, resultVersion = row.contractVersion, movedTo, isCancelled = false } = endingIn(row)
+  const {
+    result,
+    resultVersion = row.contractVersion,
+    movedTo,
+    isCancelled = false,
+    wasRerun,
+  } = endingIn(row)
   const { workflow, progress, isStopping } = isQueued(row) ? job : {}
   return {
     ...{ id, contractName, state: isCancelled ? 'cancelled' : stateName, progress, result, movedTo },
     failure: stateName === 'parked' ? failuresOf(row).at(-1) : undefined,
     ...(result !== undefined && { resultVersion }),
+    ...(wasRerun === true && { wasRerun }),
     ...(workflow && { onCancel: workflow.terms.onCancel ?? 'unchosen' }),
     ...(workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
     ...(isStopping === true && { isStopping }),

@@ -26,7 +26,7 @@ export const TidyClient = function (config: pg.ClientConfig = {}): pg.Client {
   if (hasSocket(client)) keepTidy(client, config.stream)
   return client
 } as unknown as new (config?: pg.ClientConfig) => TidyClient
-/** An instance of {@link TidyClient}. */
+/** An instance of `TidyClient`. */
 export type TidyClient = pg.Client
 
 /** False for the client of `pg-native`, and for mocks. */
@@ -57,7 +57,7 @@ function limitClose(client: pg.Client): void {
   if (hasSocket(client)) limitHalfClose(client.connection.stream)
 }
 
-/** Creates a pool of {@link TidyClient}, unless `connection` names another class. Its settings override `defaults`. */
+/** Creates a pool of `TidyClient`, unless `connection` names another class. Its settings override `defaults`. */
 export function createPool(connection: PostgresConnection, defaults: pg.PoolConfig): pg.Pool {
   const config: pg.PoolConfig = { ...defaults, ...clientConfig(connection) }
   const isTidy = config.Client === undefined && typeof pg.Client === 'function'
