@@ -33,7 +33,7 @@ async function handle(
   return undefined
 }
 
-export const task = defineContract<string>({ name: 'task', version: 1 })
+const task = defineContract<string>({ name: 'task', version: 1 })
 export const hastyTask = defineContract<string>({ name: 'hasty-task', version: 1 })
 export const plainTask = defineContract<string>({ name: 'plain-task', version: 1 })
 

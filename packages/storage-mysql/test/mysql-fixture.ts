@@ -8,7 +8,7 @@ import { mysql2Storage } from '../src/libraries/mysql2.ts'
 import { namesOf } from '../src/sql/names.ts'
 
 /** Deletes the rows of a migrated database, which takes a hundredth of the time of creating its tables. */
-export async function emptyTables(url: string): Promise<void> {
+async function emptyTables(url: string): Promise<void> {
   const tables = namesOf('', 'litebus_').all.filter((name) => !/(?:mutex|migration)$/.test(name))
   await queryMysql(url, tables.map((name) => `DELETE FROM ${name}`).join(';'))
 }

@@ -24,7 +24,7 @@ import {
 } from '../sql/rows.ts'
 
 /** The document of a side row. It has the number of refunded runs of each kind, and what jobs need. */
-export interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
+interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   progress?: string | undefined
   /** The id of the row with which the job began, if it has moved since. */
   home?: string | undefined

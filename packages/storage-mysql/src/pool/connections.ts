@@ -26,7 +26,7 @@ export interface OwnConnection {
 export type OwnPool = Pool<OwnConnection>
 
 /** The time limit of a statement. */
-export interface Limit {
+interface Limit {
   /** Completes the words "expected to". */
   readonly doing: string
   readonly limitMs: number

@@ -15,7 +15,7 @@ import type { Tables } from '../sql/names.ts'
 import { integer } from '../sql/rows.ts'
 
 /** One session of this process. */
-export interface LiveSession {
+interface LiveSession {
   readonly id: number
   readonly guard: LeaseGuard
 }

@@ -33,7 +33,7 @@ export interface Timer extends TimerTimes {
 }
 
 /** A firing for which no handler has started. */
-export interface Firing {
+interface Firing {
   /** The `timerId` of its messages. */
   readonly id: string
   readonly rowIds: readonly string[]

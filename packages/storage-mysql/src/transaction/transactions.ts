@@ -14,7 +14,7 @@ import type { Library, Purpose } from './library.ts'
 import { inScope } from './scopes.ts'
 
 /** The terms of a lent transaction. */
-export interface Lending {
+interface Lending {
   /** Completes the words "expected to". */
   readonly doing: string
   /** Runs directly before the commit. If it returns false, the transaction is rolled back. */

@@ -7,7 +7,7 @@ import { cancelledByOperator } from '../stores/work-rules.ts'
  * - `chooseStep`: a later step may have undone an earlier one, so only the operator knows from which step to rerun it.
  * - `none`: it was cancelled, and a redrive or rerun would do work that somebody has withdrawn.
  */
-export type Repair = 'redrive' | 'chooseStep' | 'none'
+type Repair = 'redrive' | 'chooseStep' | 'none'
 
 /** The repair of a dead letter. `finalStep` is a failed step that no redrive repeats, if the caller has read the steps. */
 export function repairOf({ outcome, failures, step }: MessageSummary, finalStep?: string): Repair {
