@@ -81,6 +81,10 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const isUsage = error instanceof UsageError || (isLiteBusError(error) && usageCodes.has(error.code))
     const hint = isUsage ? undefined : await otherSchemas(located)
     if (hint !== undefined) terminal.err(plain(`${hint.problem} ${hint.remedy}`))
+    if (located.isMysql === true && text.includes('found none'))
+      terminal.err(
+        'Before you migrate, check --service: the tables of a named service have their own prefix.',
+      )
     return isUsage ? exitCodes.usage : exitCodes.failed
   }
 }

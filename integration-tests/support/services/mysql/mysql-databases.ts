@@ -36,7 +36,10 @@ export function mysqlDatabases(url: string, end: () => Promise<void>): RunningSe
       const tables = prefix === undefined ? [] : await install(name, prefix)
       async function close(): Promise<void> {
         await endSessions(url, name)
-        if (prefix === undefined) return void (await queryMysql(url, `DROP DATABASE ${name}`))
+        if (prefix === undefined) {
+          await queryMysql(url, `DROP DATABASE ${name}`)
+          return
+        }
         // A new name keeps a storage that a test has left running away from the tables.
         const database = `${name}_spare`
         const moves = tables.map((table) => `${name}.${prefix}${table} TO ${database}.${prefix}${table}`)

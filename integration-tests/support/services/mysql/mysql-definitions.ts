@@ -14,7 +14,9 @@ function definitionOf(flavour: MysqlFlavour, image: string, installation: string
     title: flavour,
     variable,
     howToGet: `set ${variable}, start Docker, or install ${installation}`,
-    probe: async (url) => void (await queryMysql(url, 'SELECT 1')),
+    probe: async (url) => {
+      await queryMysql(url, 'SELECT 1')
+    },
     attach: (url) => Promise.resolve(mysqlDatabases(url, () => Promise.resolve())),
     prefersContainer: true,
     async startContainer() {
@@ -28,7 +30,9 @@ function definitionOf(flavour: MysqlFlavour, image: string, installation: string
       })
       const url = `mysql://root@${container.getHost()}:${String(container.getMappedPort(3306))}/mysql`
       await queryMysql(url, `SET GLOBAL max_connections = ${maxConnections}`)
-      return mysqlDatabases(url, async () => void (await container.stop()))
+      return mysqlDatabases(url, async () => {
+        await container.stop()
+      })
     },
     async startOwn() {
       if ((await findMysqlServer(flavour)) === undefined) return undefined

@@ -35,10 +35,7 @@ await describeMysql('a bus', (server) => {
     await bus.start()
     await sdk.request(() => bus.transaction((transaction) => bus.send(task, 'one', { transaction })))
     await bus.drain()
-    expect(sdk.ways()).toEqual([
-      expect.stringMatching(/^POST \/orders > /),
-      expect.stringMatching(/ > .*process/),
-    ])
+    expect(sdk.ways()).toEqual(['POST /orders > process task'])
   })
 
   it('goes on leasing beside a row whose rule throws', async () => {

@@ -56,7 +56,11 @@ await describeMysql('the CLI with a URL', (server) => {
         command,
         { code: 0, out: expect.stringContaining(shown) },
       ])
-    expect((await cli('doctor')).out).toContain('dead letter')
+    const { findings } = JSON.parse((await cli('doctor', '--json')).out) as {
+      findings: { problem: string }[]
+    }
+    expect(findings.map(({ problem }) => problem)).toEqual([expect.stringContaining('dead letter')])
+    expect((await litebus(['--database', database.url, 'status'])).err).toContain('check --service')
 
     const redrive = ['dead-letters', 'redrive', '--key', key, '--reason', 'fixed', '--confirm', '1']
     expect(await cli(...redrive)).toMatchObject({ code: 2, err: expect.stringContaining('CREATE USER') })

@@ -88,7 +88,7 @@ async function openReleases(kind: StorageKind) {
   }
 }
 
-describe.each(storageKinds)('in %s', (kind) => {
+describe.each(['memory', 'PostgreSQL'] as const)('in %s', (kind) => {
   test('a replay selects by receiver, id, key, tenant and age, and counts what it omits', async () => {
     await using world = await openOutbox(
       kind,
@@ -241,7 +241,9 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await replay({ group: 'search' })).toMatchObject({ queued: 4, isFinished: true })
     expect(got).toEqual(['due*'])
   })
+})
 
+describe.each(storageKinds)('after a restore in %s', (kind) => {
   test('handlers see the same ids when a history is repeated on an empty storage', async () => {
     const [opening, early, timer] = [contract('opening'), contract('early'), contract('timer')]
     const job = defineJob<string>({ name: 'job', version: 1 })

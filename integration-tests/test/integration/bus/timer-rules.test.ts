@@ -140,9 +140,11 @@ describe.each(storageKinds)('in %s', (kind) => {
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
     expect(String(error)).toContain('found a deadlock with another transaction')
-    if (kind === 'memory' || kind === 'PostgreSQL')
-      expect(classifyFailure(error)).toEqual({ category: 'CONFLICT', code: 'SQLSTATE_40P01' })
-    else expect(bus.storage.inbox.explainError?.(error)).toMatchObject({ condition: 'deadlock' })
+    expect(bus.storage.inbox.explainError?.(error) ?? classifyFailure(error)).toEqual(
+      kind === 'MySQL' || kind === 'MariaDB'
+        ? { condition: 'deadlock', code: 'MYSQL_1213' }
+        : { category: 'CONFLICT', code: 'SQLSTATE_40P01' },
+    )
   })
 })
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { pathToFileURL } from 'node:url'
 import { silentLogger, type MessageContract } from '@litebus/core'
-import { isEncrypted } from '@litebus/core/internal'
+import { isEncrypted, repairOf } from '@litebus/core/internal'
 import { createServiceOperations, type MessageDetails } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
@@ -62,7 +62,7 @@ export async function payload(
   const flags = {
     outbox: options.outbox,
     file: 'FILE',
-    redrive: state === 'parked',
+    redrive: state === 'parked' && repairOf(details.message, details.rerunFrom) === 'redrive',
     reason: 'TEXT',
     ...scope,
   }

@@ -152,7 +152,7 @@ export function revivalNotes({ members, links }: Revival, relatives: readonly Fa
     ...noteOnSteps(
       'Failed steps that stay failed',
       final,
-      'To try such a step again, rerun the workflow from that step (rerun --from-step).',
+      'A later step may have undone an earlier one, so choose the step from which to rerun such a workflow (rerun --from-step), as "Redrive a failed workflow" of the manual explains.',
     ),
     ...noteOnSteps(
       'Steps that began after those failures, and may have compensated them',

@@ -26,6 +26,8 @@ import {
 /** The document of a side row. It has the number of refunded runs of each kind, and what jobs need. */
 interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   progress?: string | undefined
+  /** The runs that its key has had in the current turn. While the row sleeps, its `place` is that of the key. */
+  turnRuns?: number | undefined
   /** The id of the row with which the job began, if it has moved since. */
   home?: string | undefined
   /** Set if the job has moved on, and has taken its steps with it. */

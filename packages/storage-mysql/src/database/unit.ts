@@ -258,8 +258,11 @@ export class Unit {
       ),
     )
     const sleeping = heads.filter(({ line }) => isAsleep({ line: integer(line) }))
-    for (const row of await this.lock(sleeping.map(({ seq }) => integer(seq))))
-      if (isAsleep(row)) this.awake(row, this.now)
+    for (const row of (await this.lock(sleeping.map(({ seq }) => integer(seq)))).filter(isAsleep)) {
+      const { place } = row
+      this.awake(row, this.now)
+      if (row.job.turnRuns !== undefined && row.dueAt <= this.now) row.place = place
+    }
     this.#write()
   }
 

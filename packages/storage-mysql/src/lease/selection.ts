@@ -153,13 +153,22 @@ export class Selection {
       unit.awake(head, unit.now)
       this.hasMore = true
     } else if (!front.hasDeadLetter) {
+      const turn = { place: head.place, runs: (head.job.turnRuns ?? 0) + 1 }
       const next = waiting[this.#run(waiting.slice(0, front.depth))]
-      // The key goes to the back of the line: its next row wakes when the run ends.
-      if (next !== head && next?.state === State.waiting) next.line = Line.asleep
+      if (next !== head && next?.state === State.waiting) this.#sleepBehind(head, next, turn)
       if (next === head && isAsleep(head) && head.state === State.waiting) unit.awake(head, head.place)
     } else if (this.#terms.request.onKeyDeadLetter === 'park') {
       for (const one of waiting) if (this.#matches(one)) this.#park(one, keyParked)
     } else row.line = Line.blocked
+  }
+
+  /** The row after a run wakes when that run ends: in the place of its key until the turn is over, and then at the back. */
+  #sleepBehind(first: QueueRow, next: QueueRow, { place, runs }: { place: number; runs: number }): void {
+    const { runsPerTurn = 1 } = this.#terms.request
+    next.line = Line.asleep
+    if (runs >= runsPerTurn || next.priority !== first.priority || next.dueAt > this.#unit.now) return
+    next.place = place
+    next.job.turnRuns = runs
   }
 
   /** Leases the rows at the start of a list that can run together, and returns their number. */
@@ -205,6 +214,7 @@ export class Selection {
     row.session = session
     row.generation += 1
     row.attempts += 1
+    row.job.turnRuns = undefined
     counters?.charge(row.tenantId)
     this.#bytesLeft -= row.size
     this.leased.push(row)

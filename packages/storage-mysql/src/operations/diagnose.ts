@@ -54,7 +54,7 @@ function finding(
 
 async function checkServer(read: Read): Promise<Finding[]> {
   const [server] = await read(
-    `SELECT @@read_only IN ('1', 'ON') AS is_read_only, @@max_connections AS allowed`,
+    `SELECT CAST(@@read_only AS CHAR) IN ('1', 'ON') AS is_read_only, @@max_connections AS allowed`,
   )
   const [status] = await read(`SHOW GLOBAL STATUS LIKE 'Threads_connected'`)
   const [allowed, used] = [integer(server?.allowed), integer(status?.Value)]

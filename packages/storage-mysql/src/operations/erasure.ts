@@ -46,7 +46,7 @@ export function createErasing(axes: Readonly<Record<Axis, Context>>): Erasing {
   return {
     trailOf: (...given) => trailOf(axes, ...given),
     async *sagasChangedBy(ids) {
-      for await (const { body: _, ...record } of scanSagas(inbox, undefined))
+      for await (const record of scanSagas(inbox, undefined))
         if (record.progress.steps.some(({ messageId }) => ids.has(messageId))) yield record
     },
     async countErasable(selection): Promise<ErasureCounts> {

@@ -132,8 +132,9 @@ export async function withConnection<T>(
     // A pooler assigns a server connection at the first statement of a transaction, so a timeout of that
     // statement may mean that the pooler has no free server connection.
     const pooler = statements === 1 ? `; if a pooler has no free connection, ${fullPoolerRemedy}` : ''
+    const standby = '; if the server has a synchronous standby, check that it is connected'
     const error = new StoreUnavailableError(
-      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || pooler}`,
+      `expected to ${doing}, found no response from PostgreSQL within ${String(statementTimeoutMs)} ms; the connection was closed${lockWait() || standby + pooler}`,
     )
     breakOff(error)
     return error
