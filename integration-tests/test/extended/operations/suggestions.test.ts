@@ -91,9 +91,9 @@ test('payload suggests no redrive of a cancelled job', async () => {
   await using shop = await openShop()
   await shop.place('cancelled', 'delayed', { afterMs: 3_600_000 })
   await shop.run(`litebus cancel ${shop.idOf('cancelled')} --reason withdrawn`)
-  const { err } = await shop.run(`litebus payload ${shop.idOf('cancelled')}`)
-  expect(err).toContain('litebus correct')
-  expect(err).not.toContain('--redrive')
+  const printed = await shop.run(`litebus payload ${shop.idOf('cancelled')}`)
+  expect(printed).toContain('litebus correct')
+  expect(printed).not.toContain('--redrive')
 })
 
 test('doctor counts recent dead letters without failing, and a list of a step has the key that the provider got', async () => {

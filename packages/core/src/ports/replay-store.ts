@@ -107,8 +107,9 @@ export interface ReplayStore {
     bounds: { readonly limit: number; readonly maxPending: number },
   ): Promise<ReplayStep | undefined>
   /**
-   * A replay waits at a message that another has queued for one receiver. If that is a dead letter, or is behind one, this is
-   * the id of the dead letter. It needs read permission only. @defaultValue none
+   * The id of the dead letter that keeps a replay from continuing. A replay waits if its next message is still in the queue
+   * because another replay has queued it for one receiver. That wait lasts if the message is a dead letter, or is behind one.
+   * It needs read permission only. @defaultValue none
    */
   blockerOf?(id: string): Promise<string | undefined>
   /** Replays, newest first. */

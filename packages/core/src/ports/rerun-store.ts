@@ -5,8 +5,12 @@ export interface RerunCandidate {
   /** Its id. */
   readonly id: string
   /**
-   * `copy`: a rerun has stored it. `rerun`: it has such a copy. `unhandled`: it was cancelled or forwarded, or is of a
-   * timer so old that the store has forgotten whether it was cancelled.
+   * - `handled`: its handler has run, so it can run again.
+   * - `rerun`: it was handled, and an earlier rerun has already made a copy of it.
+   * - `copy`: it is such a copy.
+   * - `unhandled`: it was cancelled or forwarded, or came from a timer so long ago that the store has forgotten whether that
+   *   timer was cancelled.
+   * - `expired`: its payload is deleted.
    */
   readonly kind: 'handled' | 'rerun' | 'copy' | 'unhandled' | 'expired'
   /** The newest later message of its group and ordering key, other than a copy. */

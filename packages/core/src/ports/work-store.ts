@@ -26,7 +26,7 @@ export interface WorkFilter {
   readonly orderingKey?: string | undefined
   /** Stored at or after this time. A dead letter goes by the time when it became one. */
   readonly from?: Date | undefined
-  /** The same, before this time. */
+  /** Stored before this time. A dead letter goes by the time when it became one. */
   readonly before?: Date | undefined
   /** Succeeded at or after this time. */
   readonly handledFrom?: Date | undefined
@@ -157,7 +157,7 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to messages. `runNow` also ends the backoff of their steps. It leaves those that were stored after `storedBy`. */
+/** A change to the messages of a filter, except those that were stored after `storedBy`. `runNow` also ends the backoff of their steps. */
 export type MessageChange = {
   readonly axis: Axis
   readonly filter: WorkFilter
@@ -252,7 +252,7 @@ export interface WorkStore {
     filter: WorkFilter,
     by: 'state' | 'group' | 'contract' | 'tenant',
   ): Promise<readonly WorkCount[]>
-  /** The same by current step, without the messages that have none. @defaultValue the caller counts the items of `browse` */
+  /** Like `count`, by the name of the current step. It leaves out the messages that have none. @defaultValue the caller counts the items of `browse` */
   countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
   /** The number of delayed messages whose current step waits for its next attempt. @defaultValue 0 */
   countRetryingSteps?(): Promise<number>
@@ -263,9 +263,10 @@ export interface WorkStore {
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
   heldKeys(axis: Axis, range: ListRange): Promise<readonly Listed<WorkItem & { readonly count: number }>[]>
   /**
-   * The due messages without a lease and a predecessor. Those of one group and contract version, with or without a
-   * `letter`, are represented by the one that has been ready longest. A store may examine only the front of each group.
-   * A message with a `setAsideChild` counts as due.
+   * Summarizes the messages that are due, have no lease, and are first in their ordering key. Messages are alike if they have
+   * the same group, contract and version, and either all or none have a `letter`. Of those that are alike, the result has the
+   * one that has been ready longest, and their number. A message with a `setAsideChild` counts as due. A store may examine
+   * only the front of each group.
    */
   front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
   /**

@@ -43,6 +43,21 @@ export const timerTriggerCases: readonly BusCase[] = [
   {
     concern,
     needs,
+    title: 'an open trigger does not hold back the merge of all the others',
+    async run(fixture) {
+      const open = await fixture.begin()
+      await timersOf(fixture).trigger([debounced()], open.transaction)
+      // A database may scan a table of which a statement deletes nearly every row, and so wait for the open one.
+      const last = debounced()
+      for (const one of [...Array.from({ length: 20 }, () => debounced()), last])
+        await timersOf(fixture).trigger([one])
+      await expectFired(fixture, last)
+      await open.rollback()
+    },
+  },
+  {
+    concern,
+    needs,
     title: 'unique triggers keep the first message and the earliest time, debounced ones the last of both',
     async run(fixture) {
       const first = unique({ due: later })

@@ -5,9 +5,9 @@ import {
   open,
   parent,
   workflow,
-} from '../../../integration-tests/support/storages/resumable-service.ts'
-import { storageKinds } from '../../../integration-tests/support/storages/tested-storages.ts'
-import { openConsole } from './arrange.ts'
+} from '../../../../integration-tests/support/storages/resumable-service.ts'
+import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole } from '../arrange.ts'
 
 describe.each(storageKinds)('cancelled jobs in %s', (kind) => {
   /** A job with the number 0 returns. Any other sleeps, and with -1, its cleanup fails. */
