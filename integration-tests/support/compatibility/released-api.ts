@@ -83,6 +83,7 @@ const specialChecks: Readonly<Record<string, string>> = {
   NestedTransactions: publicMembersCheck('NestedTransactions'),
   PriorityTurns: publicMembersCheck('PriorityTurns'),
   RecreatedSources: publicMembersCheck('RecreatedSources'),
+  TidyClient: publicMembersCheck('TidyClient'),
   PendingPublish: publicMembersCheck('PendingPublish', '<string>'),
   createPublishCall: '(Now.createPublishCall<any>) satisfies typeof Released.createPublishCall<any>',
   gateSuspects:
@@ -141,6 +142,8 @@ function implementationChecksOf(node: ts.Statement): readonly string[] {
   if (!node.getText().startsWith('export ')) return []
   if (ts.isFunctionDeclaration(node) && node.name) {
     const { text } = node.name
+    // Its result takes a `PendingPublish`, which is compared by identity.
+    if (text === 'createPublishCall') return []
     return [`released<ReturnType<typeof Released.${text}>>() satisfies ReturnType<typeof Now.${text}>`]
   }
   if (!ts.isInterfaceDeclaration(node) && !ts.isTypeAliasDeclaration(node)) return []

@@ -59,7 +59,9 @@ export function registerKit(server: MysqlService): void {
   beforeAll(async () => {
     database = await server.migratedDatabase()
   })
-  afterAll(() => database[Symbol.asyncDispose]())
+  afterAll(async () => {
+    await database[Symbol.asyncDispose]()
+  })
   const open = (scope: Scope) => openFixture(database.url, scope)
   const openDedup = async (scope: Scope) => {
     const fixture = await open(scope)

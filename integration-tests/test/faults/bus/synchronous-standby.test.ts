@@ -95,7 +95,9 @@ await describeWithServices(
             ...options,
           }
           const bus = createBus(given)
-          scope.defer(() => bus.stop().catch(() => undefined))
+          scope.defer(async () => {
+            await bus.stop().catch(() => undefined)
+          })
           await bus.start()
           return bus
         }

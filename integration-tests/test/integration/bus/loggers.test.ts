@@ -20,7 +20,9 @@ function recording() {
   return { lines, logger: { ...silentLogger, warn: record, error: record } satisfies Logger }
 }
 const watchConsole = () => jest.spyOn(console, 'warn').mockImplementation(() => undefined)
-afterEach(() => jest.restoreAllMocks())
+afterEach(() => {
+  jest.restoreAllMocks()
+})
 
 it.each<readonly [string, () => object]>([
   ['a storage', () => ({ storage: postgresStorage({ connection }) })],
@@ -71,7 +73,7 @@ it('offers its logger to the storages and transports of other authors', () => {
   const adoptLogger = (given: Logger) => {
     given.warn('adopted')
   }
-  const storage: BusStorage<never> = { ...(memoryStorage() as BusStorage<never>), adoptLogger }
+  const storage: BusStorage<unknown> = { ...memoryStorage(), adoptLogger }
   createBus({
     service: 'shop',
     storage,

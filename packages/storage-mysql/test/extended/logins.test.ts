@@ -20,7 +20,9 @@ await describeMysql('logins', (server) => {
   beforeAll(async () => {
     database = await server.createDatabase()
   })
-  afterAll(() => database[Symbol.asyncDispose]())
+  afterAll(async () => {
+    await database[Symbol.asyncDispose]()
+  })
   const readable = async () => {
     const account = await createAccount(database.url)
     await account.grant('SELECT')
