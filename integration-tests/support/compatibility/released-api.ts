@@ -83,7 +83,9 @@ const specialChecks: Readonly<Record<string, string>> = {
   NestedTransactions: publicMembersCheck('NestedTransactions'),
   PriorityTurns: publicMembersCheck('PriorityTurns'),
   RecreatedSources: publicMembersCheck('RecreatedSources'),
-  TidyClient: publicMembersCheck('TidyClient'),
+  // Its other members are those of `pg.Client`, of which some return `this`.
+  TidyClient:
+    "new Now.TidyClient(...released<ConstructorParameters<typeof Released.TidyClient>>()) satisfies Pick<Released.TidyClient, 'connect' | 'query' | 'end'>",
   PendingPublish: publicMembersCheck('PendingPublish', '<string>'),
   createPublishCall: '(Now.createPublishCall<any>) satisfies typeof Released.createPublishCall<any>',
   gateSuspects:
