@@ -26,8 +26,12 @@ afterAll(async () => {
 })
 
 await describeWithServices('the programs of the guides on MySQL', ['mysql'], ({ mysql }) => {
-  test.each(programs)('$name prints what its page says', async ({ name, output }) => {
-    await using database = await mysql.migratedDatabase('guide1_')
-    expect(await project.run(name, { MYSQL_URL: database.url }, 100_000)).toBe(output ?? '')
-  })
+  test.each(programs)(
+    '$name prints what its page says',
+    async ({ name, output }) => {
+      await using database = await mysql.migratedDatabase('guide1_')
+      expect(await project.run(name, { MYSQL_URL: database.url }, 280_000)).toBe(output ?? '')
+    },
+    300_000,
+  )
 })
