@@ -26,6 +26,7 @@ import {
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, nameOrNull, text, uuid, type Run } from '../sql/rows.ts'
+import { awaitingReplica } from './await-replica.ts'
 import {
   laneOf,
   learn,
@@ -100,6 +101,7 @@ export async function writeBatch(
         conflicts,
       )
     if ((await batch.insertKeys(fresh)) && (await batch.insertMessages(fresh))) {
+      if (fresh.length === 0 && slots.length > 0) await batch.awaitReplica()
       const writtenAt = await batch.insertQueueRows(fresh)
       return slots.map(({ isNew, known: one }) => ({
         status: isNew ? 'inserted' : 'existing',
@@ -202,6 +204,14 @@ class Batch {
       }
     }
     return isWhole
+  }
+
+  /** For a batch that consists of duplicates. */
+  async awaitReplica(): Promise<void> {
+    const { t, run, defer } = this.#to
+    for (const sql of awaitingReplica(t))
+      if (defer === undefined) await run(sql)
+      else defer(sql)
   }
 
   /** Returns the time of the write. */

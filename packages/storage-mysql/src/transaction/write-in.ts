@@ -1,3 +1,4 @@
+import { awaitingReplica } from '../append/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { rowsOf, type Read, type Run } from '../sql/rows.ts'
 import type { Claim } from './claim.ts'
@@ -59,14 +60,15 @@ export async function writeIn<TTransaction, TCall, TResult>(
   }
   const call = await ready
   const after = new Set<() => void>()
-  const result = await database.transaction(doing, ({ run }) => {
+  const result = await database.transaction(doing, async ({ run, defer }) => {
     const own = rowsOf(run)
     after.clear()
     const afterCommit = (then: () => void): void => void after.add(then)
-    return perform(
-      { run, own, latest: own, readers: [own], uncommitted, claim: undefined, afterCommit },
-      call,
-    )
+    const writer = { run, own, latest: own, readers: [own], uncommitted, claim: undefined, afterCommit }
+    const answer = await perform(writer, call)
+    // The call may have been a repeat, which changes nothing.
+    awaitingReplica(context.t).forEach(defer)
+    return answer
   })
   for (const then of after) then()
   return result
