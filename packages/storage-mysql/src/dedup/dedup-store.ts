@@ -6,7 +6,9 @@ import {
   type DedupStore,
 } from '@litebus/core/adapter'
 import { deleteNamed } from '../admin/forget.ts'
+import { awaitingReplica } from '../append/await-replica.ts'
 import type { Context } from '../database/context.ts'
+import type { OwnTransaction } from '../database/database.ts'
 import { ifBusy } from '../errors/server-errors.ts'
 import { binary, literal, micros, nameOf, now } from '../sql/literals.ts'
 import { integer, text, type Row, type Run } from '../sql/rows.ts'
@@ -66,12 +68,15 @@ export function createDedupStore<TTransaction>(
       const [row] = await database.read(doing, select(key))
       // A row that is locked is being claimed or completed by somebody else.
       const locked: DedupClaim = { state: 'inProgress', generation: String(integer(row?.generation)) }
-      return (
-        takenAs(row) ??
-        database
-          .transaction(doing, ({ run }) => take(run, key, leaseMs), { isSingle: true })
-          .catch(ifBusy(locked))
-      )
+      const taken = takenAs(row)
+      if (taken?.state === 'inProgress') return taken
+      const claimIn = async ({ run, defer }: OwnTransaction): Promise<DedupClaim> => {
+        const claim = taken ?? (await take(run, key, leaseMs))
+        // The consumer acknowledges the delivery of a completed key.
+        if (claim.state === 'completed') awaitingReplica(t).forEach(defer)
+        return claim
+      }
+      return database.transaction(doing, claimIn, { isSingle: true }).catch(ifBusy(locked))
     },
     async complete(key, generation, { transaction } = {}) {
       const perform = (run: Run): Promise<boolean> => complete(run, key, generation)
