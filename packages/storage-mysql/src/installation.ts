@@ -53,11 +53,20 @@ export function openServer(options: ResolvedOptions): Server {
   })
   // A heartbeat that gets no answer has to be repeated on a new connection before its session runs out.
   const heartbeatMs = Math.min(statementTimeoutMs, 0.4 * ownerTimeoutMs)
-  const lifeline = createDatabase(connections, {
+  const onLifeline = createDatabase(connections, {
     pool: connections.lifeline,
     reserve: 0,
     limitMs: heartbeatMs,
   })
+  const lifeline: Database = {
+    ...onLifeline,
+    transaction: (doing, work, attempts) =>
+      onLifeline.transaction(
+        doing,
+        (own) => connections.assertLifelineFree(own.run).then(() => work(own)),
+        attempts,
+      ),
+  }
   const installations = new Map<string, Installation>()
   let recorder = noTelemetry
   const telemetry: Telemetry = {

@@ -5,10 +5,14 @@
  * - `probes` reads uncommitted rows. A transaction on `own` may wait for such a read, so they cannot share a pool.
  * - `lifeline` has one connection for heartbeats, and for ending statements. It answers while `own` is used up.
  * - `lent` has the transactions of handlers and of `bus.transaction`. It stays empty if an ORM opens those.
+ *
+ * After a failover, the former source may keep its connections open, and answer reads with old rows. So once a login has
+ * reached another server, all pools close their connections to the previous one.
  */
+import { setTimeout as delay } from 'node:timers/promises'
 import { StoreUnavailableError, systemClock } from '@litebus/core'
-import { sleep, withTimeout } from '@litebus/core/adapter'
-import { errors, ifServerSays, isFull } from '../errors/server-errors.ts'
+import { withTimeout } from '@litebus/core/adapter'
+import { errnoOf, errors, ifServerSays, isFull } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { Run } from '../sql/rows.ts'
@@ -48,6 +52,16 @@ export interface Connections extends Readonly<Record<'own' | 'probes' | 'lifelin
    * is newer than the snapshot would roll the whole transaction back. The store's statements expect the latest row instead.
    */
   readonly forApplication: (sql: string) => string
+  /** Whether a session is on the server that the storage's latest login has reached. */
+  readonly isCurrent: (session: Session) => boolean
+  /**
+   * The lifeline replaces a connection at once if its commit is late, since the network may have lost that connection. But
+   * the commit may be waiting for a replica instead, and each further one would then leave another session behind. So a
+   * transaction on the lifeline begins with this check, which also ends the earlier session if that is idle.
+   *
+   * @throws StoreUnavailableError while the earlier commit is running.
+   */
+  assertLifelineFree(run: Run): Promise<void>
   /** Whether `within` has taken a connection from its caller. */
   isGivenUp(connection: OwnConnection): boolean
   /**
@@ -110,7 +124,11 @@ export function createConnections({
   const givenUp = new WeakSet<OwnConnection>()
   /** The sessions that could not be ended yet, and whether each may be committing. */
   const orphans = new Map<Session, boolean>()
+  /** The session that the lifeline has given up, until it is known to have ended. */
+  let lateLifeline: { readonly session: Session; readonly mayCommit: boolean } | undefined
   let hasSnapshotIsolation = false
+  let currentServer: string | undefined
+  const isCurrent = ({ server }: Session): boolean => server === currentServer
 
   async function open(overrides: object, settings?: string): Promise<OwnConnection> {
     const driver = await logins.open(overrides)
@@ -129,7 +147,9 @@ export function createConnections({
         orphans.delete(session)
         await endSession(run, session, mayCommit)
       }
-      return { driver, session: await sessionOf(run) }
+      const session = await sessionOf(run)
+      currentServer = session.server
+      return { driver, session }
     }
     return withTimeout(setUp(), { clock: systemClock, limitMs: connectTimeoutMs }).catch((error: unknown) => {
       driver.stream.destroy()
@@ -145,11 +165,12 @@ export function createConnections({
     return canGive
   }
   const pools: OwnPool[] = []
-  function poolOf(options: Omit<PoolOptions<OwnConnection>, 'waitMs' | 'makeRoom'>): OwnPool {
+  function poolOf(options: Omit<PoolOptions<OwnConnection>, 'waitMs' | 'makeRoom' | 'isCurrent'>): OwnPool {
     const pool: OwnPool = new Pool({
       ...options,
       waitMs: connectTimeoutMs,
       makeRoom: (error) => makeRoom(pool, error),
+      isCurrent: ({ session }) => isCurrent(session),
     })
     pools.push(pool)
     return pool
@@ -172,12 +193,12 @@ export function createConnections({
     open: () => open({}),
   })
 
-  /** Returns true if the session has ended, or if the server cannot be asked. */
+  /** Returns false if the session may still be committing. */
   async function tryToEnd(session: Session, mayCommit: boolean): Promise<boolean> {
     const connection = await lifeline.acquire().catch(() => undefined)
-    const postpone = (): true => {
+    const postpone = (): boolean => {
       if (orphans.size < maxOrphans) orphans.set(session, mayCommit)
-      return true
+      return !mayCommit
     }
     if (connection === undefined) return postpone()
     const ending = endSession((sql) => runOn(connection, sql), session, mayCommit)
@@ -185,16 +206,28 @@ export function createConnections({
       const hasEnded = await withTimeout(ending, { clock: systemClock, limitMs: statementTimeoutMs })
       lifeline.release(connection)
       return hasEnded
-    } catch {
+    } catch (error) {
       lifeline.discard(connection)
-      return postpone()
+      // A server that has refused the question would refuse it again.
+      return postpone() || errnoOf(error) !== undefined
     }
   }
-  async function giveUp(pool: OwnPool, connection: OwnConnection, mayCommit: boolean): Promise<void> {
+  async function giveUp(
+    answer: Promise<unknown>,
+    [pool, connection]: readonly [OwnPool, OwnConnection],
+    mayCommit: boolean,
+  ): Promise<void> {
     givenUp.add(connection)
-    // The lifeline cannot end its own statement. None of its statements waits longer than a second for a lock.
-    while (pool !== lifeline && !(await tryToEnd(connection.session, mayCommit)))
-      await sleep(systemClock, 1000, closing.signal)
+    const { session, driver } = connection
+    // Nobody waits for the answer any more, so it must not keep the process alive.
+    driver.stream.unref()
+    const state = { isAnswered: false }
+    void Promise.allSettled([answer]).then(() => (state.isAnswered = true))
+    // The lifeline cannot end its own statement, so its next connection does that.
+    if (pool === lifeline) lateLifeline ??= { session, mayCommit }
+    else
+      while (!(await tryToEnd(session, mayCommit)) && !state.isAnswered && !closing.signal.aborted)
+        await delay(1000, undefined, { ref: false })
     pool.discard(connection)
   }
   return {
@@ -203,14 +236,14 @@ export function createConnections({
     lifeline,
     lent,
     closed: closing.signal,
-    within: (answer, [pool, connection], { doing, limitMs, mayCommit }) =>
+    within: (answer, from, { doing, limitMs, mayCommit }) =>
       withTimeout(answer, {
         clock: systemClock,
         limitMs,
         onLate() {
-          void giveUp(pool, connection, mayCommit)
+          void giveUp(answer, from, mayCommit)
           const outcome = mayCommit
-            ? 'it is unknown whether the transaction has committed'
+            ? 'it is unknown whether the transaction has committed. If the server has a semi-synchronous replica, check that it is connected'
             : 'nothing was written'
           return new StoreUnavailableError(
             `expected to ${doing} within ${String(limitMs)} ms, found no answer from MySQL; ${outcome}`,
@@ -218,6 +251,20 @@ export function createConnections({
         },
       }),
     forApplication: (sql) => (hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation} FOR ${sql}` : sql),
+    isCurrent,
+    async assertLifelineFree(run) {
+      if (lateLifeline === undefined) return
+      const { session, mayCommit } = lateLifeline
+      const hasEnded = await endSession(run, session, mayCommit).catch((error: unknown) => {
+        if (errnoOf(error) === undefined) throw error
+        return true
+      })
+      if (!hasEnded)
+        throw new StoreUnavailableError(
+          'expected to show that this process is alive, found that its last commit is still running: if the server has a semi-synchronous replica, check that it is connected',
+        )
+      lateLifeline = undefined
+    },
     isGivenUp: (connection) => givenUp.has(connection),
     end: async (session, mayCommit = false) => {
       await tryToEnd(session, mayCommit)

@@ -18,6 +18,8 @@ export interface PoolOptions<T> {
   /** What to do if callers wait in vain, for the error. */
   readonly remedy: string
   readonly open: () => Promise<T>
+  /** A connection that is not current is closed as soon as it is idle. */
+  readonly isCurrent: (connection: T) => boolean
   /** Called when logins have failed. Returns true if it has made room on the server, so that another one can succeed. */
   readonly makeRoom: (error: unknown) => boolean
 }
@@ -167,7 +169,8 @@ export class Pool<T extends Pooled> {
     for (const [index, entry] of this.#idle.splice(0).entries()) {
       const { driver } = entry.connection
       if (isClosed(driver)) continue
-      if (entry.since > oldest && index >= surplus) this.#idle.push(entry)
+      const isWanted = entry.since > oldest && index >= surplus && this.#options.isCurrent(entry.connection)
+      if (isWanted) this.#idle.push(entry)
       // A goodbye keeps the server from logging an aborted connection.
       else
         driver.end(() => {

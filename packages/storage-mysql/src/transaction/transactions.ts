@@ -5,7 +5,7 @@ import { errorType, isTransactionEnded, NestedTransactions, untilAborted } from 
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Connections } from '../pool/connections.ts'
-import type { Session } from '../pool/sessions.ts'
+import { leaveIfReadOnly, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { startCall, type Write } from './calls.ts'
 import type { Claim } from './claim.ts'
@@ -100,7 +100,13 @@ export function createTransactions<TTransaction extends object>(
       isSingle: true,
       async perform(run, claim) {
         claim.isLent = true
-        return { claim, session: await claim.gate.session(run) }
+        const session = await claim.gate.session(run)
+        // After a failover, the application's pool keeps its connections to the former source, where all work would fail.
+        if (!connections.isCurrent(session) && (await leaveIfReadOnly(run)))
+          throw new StoreUnavailableError(
+            `expected to ${doing}, found that the pool has lent a connection to another server, which is read-only: that connection was closed. If this goes on, connect the pool to the source`,
+          )
+        return { claim, session }
       },
     })
 
