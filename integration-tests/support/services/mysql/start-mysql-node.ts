@@ -56,7 +56,13 @@ export async function startMysqlNode({
   const home = await createOwnedHome('litebus-mysql-')
   try {
     const asRoot = process.getuid?.() === 0 ? ['--user=root'] : []
-    const common = ['--no-defaults', `--datadir=${join(home.path, 'data')}`, ...asRoot]
+    // A server that starts deletes the temporary tables in its `tmpdir`, even those of another server.
+    const common = [
+      '--no-defaults',
+      `--datadir=${join(home.path, 'data')}`,
+      `--tmpdir=${home.path}`,
+      ...asRoot,
+    ]
     await initialize(flavour, program, common)
     const port = await freePort()
     const url = `mysql://root@127.0.0.1:${String(port)}/mysql`
