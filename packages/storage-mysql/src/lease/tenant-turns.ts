@@ -10,6 +10,7 @@ import { defaultGroup, type LeaseRequest } from '@litebus/core/adapter'
 import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isAmong, literal, now } from '../sql/literals.ts'
+import { integer } from '../sql/rows.ts'
 import { Counters } from './group-limits.ts'
 import { candidateOf, filterOf, type Candidate, type Sight } from './look.ts'
 
@@ -85,16 +86,19 @@ export class TenantTurns {
     for (const range of [`tenant > ${literal(start)}`, `tenant <= ${literal(start)}`])
       for (let after = 'TRUE'; ;) {
         if ((steps += 1) > maxSteps || tenants.size >= count) return { rows, hasMore: true }
-        const found = (
-          await read(`SELECT seq, lane, line, place, priority, tenant FROM ${t.queue} FORCE INDEX (tenant)
+        // To leave out the delayed rows of a tenant, the server would read them all. So the first steps get a few of them,
+        // and skip the rest. The later steps do leave them out, so that many such tenants cannot hide one with due rows.
+        const isDue = `ready_place <= ${now}`
+        const found = await read(`SELECT seq, lane, line, place, priority, tenant, ${isDue} AS is_due
+            FROM ${t.queue} FORCE INDEX (tenant)
             WHERE ready_line = ${literal(line)} AND grp = ${literal(request.group ?? defaultGroup)} AND ${range} AND ${after}
-              AND NOT (${isAmong('tenant', limited, literal)}) AND ready_place <= ${now} AND ${filterOf(request)}
+              AND NOT (${isAmong('tenant', limited, literal)}) AND ${steps > maxSteps / 2 ? isDue : 'TRUE'} AND ${filterOf(request)}
             ORDER BY tenant, ready_place, seq LIMIT ${literal(count)}`)
-        ).map(candidateOf)
-        rows.push(...found)
-        for (const { tenant } of found) tenants.add(tenant)
+        const due = found.filter((row) => integer(row.is_due) === 1).map(candidateOf)
+        rows.push(...due)
+        for (const { tenant } of due) tenants.add(tenant)
         if (found.length < count) break
-        hasMore = true
+        hasMore ||= integer(found.at(-1)?.is_due) === 1
         after = `tenant > ${literal(found.at(-1)?.tenant)}`
       }
     return { rows, hasMore }
