@@ -10,7 +10,7 @@ import { mysqlStorage, type MysqlTransaction } from '@litebus/storage-mysql'
 import { mysql2Storage } from '@litebus/storage-mysql/mysql2'
 import { createPool } from 'mysql2/promise'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually, until } from '../../../support/services/index.ts'
+import { until } from '../../../support/services/index.ts'
 import { startMysqlCluster, type MysqlCluster } from '../../../support/services/mysql/start-mysql-cluster.ts'
 
 const ship = defineContract<string>({ name: 'ship', version: 1 })
@@ -82,15 +82,16 @@ await describeWithServices('an instance on a read-only server', ['startMysqlNode
         expect([status, parts[0]]).toMatchObject(['down', { name: 'storage', error: 'STORE_UNAVAILABLE' }])
       }
     }
-    /** `attempts` has the attempt in which each order has to succeed. */
-    const untilShipped = (query: MysqlCluster['onSource'], phase: string, attempts: Record<string, number>) =>
-      eventually(async () => {
-        expect(await query(`SELECT * FROM shipment WHERE id LIKE '${phase} %' ORDER BY service, id`)).toEqual(
-          services.flatMap(({ service }) =>
-            Object.entries(attempts).map(([id, attempt]) => ({ service, id: `${phase} ${id}`, attempt })),
-          ),
-        )
-      }, patiently)
+    /** Waits until each service has shipped `count` orders of a phase, and returns them with their attempts. */
+    async function shipments(query: MysqlCluster['onSource'], phase: string, count: number) {
+      const read = () => query(`SELECT * FROM shipment WHERE id LIKE '${phase} %' ORDER BY service, id`)
+      await until(async () => (await read()).length >= count * services.length, patiently)
+      return read()
+    }
+    const inEachService = (attempts: Record<string, number>) =>
+      services.flatMap(({ service }) =>
+        Object.entries(attempts).map(([id, attempt]) => ({ service, id, attempt })),
+      )
     async function untilHealthy(): Promise<void> {
       for (const { bus } of services) await until(async () => (await bus.health()).status === 'up', patiently)
     }
@@ -98,7 +99,9 @@ await describeWithServices('an instance on a read-only server', ['startMysqlNode
     it('reports it, and goes on when the server is writable again', async () => {
       await demote('back')
       await cluster.setReadOnly(false)
-      await untilShipped(cluster.onSource, 'back', { held: 2, waiting: 1 })
+      expect(await shipments(cluster.onSource, 'back', 2)).toEqual(
+        inEachService({ 'back held': 2, 'back waiting': 1 }),
+      )
       await untilHealthy()
     }, 240_000)
 
@@ -115,7 +118,9 @@ await describeWithServices('an instance on a read-only server', ['startMysqlNode
         await sender.prepare()
         await sender.send(ship, 'moved later')
       }
-      await untilShipped(cluster.onReplica, 'moved', { held: 2, later: 1, waiting: 1 })
+      expect(await shipments(cluster.onReplica, 'moved', 3)).toEqual(
+        inEachService({ 'moved held': 2, 'moved later': 1, 'moved waiting': 1 }),
+      )
       await untilHealthy()
     }, 240_000)
   })

@@ -116,8 +116,8 @@ await describeWithServices('the neighbours of an instance', ['startMysqlNode'], 
 
     it('meet no lock wait and no deadlock, although a transaction that has sent stays open', async () => {
       await using scope = new AsyncDisposableStack()
-      if (flavour === 'MariaDB')
-        expect(await ask('SELECT @@innodb_snapshot_isolation AS s')).toEqual([{ s: 1 }])
+      const [isolation] = await ask("SHOW VARIABLES LIKE 'innodb_snapshot_isolation'")
+      expect(isolation?.Value).toBe(flavour === 'MariaDB' ? 'ON' : undefined)
       const pool = scope.adopt(createPool({ uri: url, connectionLimit: 30 }), (one) => one.end())
       const handler = defineTransactionalHandler({
         contract: bill,
