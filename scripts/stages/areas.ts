@@ -43,7 +43,7 @@ const folders = {
   mysql: [`packages/{storage-mysql,nestjs}/test/${tiers}`, `integration-tests/test/${tiers}/mysql`],
 }
 
-/** These areas have no files of their own. They run the tests with `storageKinds` again, on another storage. */
+/** These areas have no files of their own. They run the tests with `storageKinds`, `storageKind` or `databaseKind` again, on another storage. */
 const storages = { 'mysql-features': 'MySQL', 'mariadb-features': 'MariaDB' }
 
 export type Area = keyof typeof folders | keyof typeof storages
@@ -63,6 +63,8 @@ export function environmentOf(area: Area): Readonly<Record<string, string>> | un
 export function filesOf(area: Area): readonly string[] {
   if (!repeatsFeatures(area)) return findFiles(folders[area], gateFiles)
   return findFiles(['{packages/*,integration-tests}/test/{integration,extended}'], []).filter((file) =>
-    readFileSync(join(import.meta.dirname, '../..', file), 'utf8').includes('(storageKinds)'),
+    /import \{[^}]*\b(?:storageKinds?|databaseKind)\b/u.test(
+      readFileSync(join(import.meta.dirname, '../..', file), 'utf8'),
+    ),
   )
 }

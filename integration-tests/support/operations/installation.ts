@@ -1,47 +1,42 @@
-import { randomBytes } from 'node:crypto'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
+import type { PostgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { litebus } from '../../../packages/cli/test/run-litebus.ts'
-import { postgres } from '../services/index.ts'
+import {
+  createPostgresRole,
+  postgresGrants,
+  testDatabase,
+  type DatabaseKind,
+} from '../storages/test-database.ts'
 
 export const job = defineContract<string>({ name: 'job', version: 1 })
 const schema = 'litebus_billing'
 
-/** The grants that the manual gives for a role that only inspects. */
-export const readGrants = ['usage on', 'select on all tables in']
-/** Those for an application or operator. */
-export const writeGrants = [
-  'usage on',
-  'select, insert, update, delete on all tables in',
-  'usage, select on all sequences in',
-]
+export const { read: readGrants, write: writeGrants } = postgresGrants
 
-/** A fresh database with the schema of the service `billing`. */
-export async function openInstallation() {
+/** A fresh database with the tables of the service `billing`. */
+export async function openBilling(kind: DatabaseKind) {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).migratedDatabase(schema))
-  const client = scope.adopt(new pg.Client(url), (opened) => opened.end())
-  await client.connect()
-  const storage = scope.use(postgresStorage({ connection: url, schema, listen: false, logger: silentLogger }))
-  await client.query(`set search_path = ${schema}`)
+  const database = scope.use(await testDatabase(kind, schema))
+  const { url } = database
   const cliAs =
-    (database: string) =>
+    (connection: string) =>
     (...args: readonly string[]) =>
-      litebus(args, { env: { LITEBUS_DATABASE_URL: database, LITEBUS_SERVICE: 'billing', USER: 'on-call' } })
+      litebus(args, {
+        env: { LITEBUS_DATABASE_URL: connection, LITEBUS_SERVICE: 'billing', USER: 'on-call' },
+      })
   return {
-    url,
-    storage,
+    ...database,
+    storage: database.openTables(),
     scope,
     cliAs,
     cli: cliAs(url),
-    sql: (text: string) => client.query(text),
     async start(this: void, options: Partial<BusOptions<unknown>> = {}, connection = url) {
       const bus = scope.use(
         createBus<unknown>({
           service: 'billing',
-          storage: postgresStorage({ connection, logger: silentLogger }),
+          storage: database.open({ connection, logger: silentLogger }),
           handlers: [defineHandler({ contract: job, handle: () => undefined })],
           logger: silentLogger,
           ...options,
@@ -50,15 +45,21 @@ export async function openInstallation() {
       await bus.start()
       return bus
     },
-    async createRole(grants: readonly string[]) {
-      const name = `role_${randomBytes(6).toString('hex')}`
-      await client.query(`create role ${name} login password 'unguessable'`)
-      scope.defer(async () => {
-        await client.query(`drop owned by ${name}; drop role ${name}`)
-      })
-      for (const grant of grants) await client.query(`grant ${grant} schema ${schema} to ${name}`)
-      return { name, url: Object.assign(new URL(url), { username: name, password: 'unguessable' }).href }
-    },
     [Symbol.asyncDispose]: () => scope.disposeAsync(),
+  }
+}
+
+/** The same on PostgreSQL, with a session in the schema of the service, and with roles that have any grants. */
+export async function openInstallation() {
+  const billing = await openBilling('PostgreSQL')
+  const { scope, url } = billing
+  const client = scope.adopt(new pg.Client(url), (opened) => opened.end())
+  await client.connect()
+  await client.query(`set search_path = ${schema}`)
+  return {
+    ...billing,
+    storage: billing.storage as PostgresStorage,
+    sql: (text: string) => client.query(text),
+    createRole: (grants: readonly string[]) => createPostgresRole(scope, client, { url, schema, grants }),
   }
 }

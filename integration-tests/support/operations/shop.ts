@@ -4,9 +4,8 @@ import { join } from 'node:path'
 import { expect } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
-import pg from 'pg'
-import { eventually, postgres } from '../services/index.ts'
+import { eventually } from '../services/index.ts'
+import { testDatabase, type DatabaseKind } from '../storages/test-database.ts'
 import { startPaymentProvider } from './payment-provider.ts'
 import { runLine } from './runbook.ts'
 
@@ -19,13 +18,12 @@ const hour = 3_600_000
  * and ships. After a failure or cancellation it releases the stock, unless the name of the order has `plain`. With `patient`, the
  * charge has two attempts, and otherwise one.
  */
-export async function openShop(onChange?: Parameters<typeof startPaymentProvider>[0]) {
+export async function openShop(kind: DatabaseKind, onChange?: Parameters<typeof startPaymentProvider>[0]) {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).migratedDatabase('litebus_shop'))
+  const { url, open, query } = scope.use(await testDatabase(kind, 'litebus_shop'))
   const { path: cwd } = scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-')))
   const provider = scope.use(await startPaymentProvider(onChange))
-  const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 2 }), (one) => one.end())
-  await pool.query('create table movement (id uuid primary key, name text, kind text, at serial)')
+  await query('create table movement (id char(36) primary key, name text, kind text, at serial)')
   const price = { cents: 100 }
   const workflow = defineWorkflow({
     contract: checkout,
@@ -36,11 +34,13 @@ export async function openShop(onChange?: Parameters<typeof startPaymentProvider
         step(
           kind,
           async ({ stepId }) => {
-            await pool.query('insert into movement values ($1, $2, $3) on conflict do nothing', [
-              stepId,
-              order,
-              kind,
-            ])
+            await query(
+              {
+                postgres: 'insert into movement values ($1, $2, $3) on conflict do nothing',
+                mysql: 'INSERT IGNORE INTO movement (id, name, kind) VALUES ($1, $2, $3)',
+              },
+              [stepId, order, kind],
+            )
           },
           { mustFinish },
         )
@@ -58,8 +58,7 @@ export async function openShop(onChange?: Parameters<typeof startPaymentProvider
       }
     },
   })
-  const storage = postgresStorage({ connection: url })
-  const bus = scope.use(createBus({ service: 'shop', storage, handlers: [workflow], logger }))
+  const bus = scope.use(createBus({ service: 'shop', storage: open(), handlers: [workflow], logger }))
   await bus.start()
   const env = {
     LITEBUS_DATABASE_URL: url,
@@ -82,10 +81,9 @@ export async function openShop(onChange?: Parameters<typeof startPaymentProvider
     )
   /** The movements of an order, and its charges that were not refunded. */
   const booksOf = async (order: string) => {
-    const { rows } = await pool.query<{ kind: string }>(
-      'select kind from movement where name = $1 order by at',
-      [order],
-    )
+    const rows = await query<{ kind: string }>('select kind from movement where name = $1 order by at', [
+      order,
+    ])
     return [...rows.map(({ kind }) => kind), ...provider.ledgerOf(order).map(({ cents }) => cents)].join(' ')
   }
   return Object.assign(scope, {

@@ -1,18 +1,23 @@
 import type { BusStorage } from '@litebus/bus'
 import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
-import { mariadb, mysql, postgres } from '../services/services.ts'
+import { testDatabase, type DatabaseKind } from './test-database.ts'
 
-export type StorageKind = 'memory' | 'PostgreSQL' | 'MySQL' | 'MariaDB'
+export type StorageKind = 'memory' | DatabaseKind
 
 /**
  * The storages on which the features of the bus are tested: `describe.each(storageKinds)`. `pnpm test` needs no MySQL, so
- * the area `mysql` runs the same files again, with other kinds in `LITEBUS_TEST_STORAGES`.
+ * two areas run the same files again, with other kinds in `LITEBUS_TEST_STORAGES`.
  */
 export const storageKinds = (process.env.LITEBUS_TEST_STORAGES?.split(',') ?? [
   'memory',
   'PostgreSQL',
 ]) as readonly StorageKind[]
+
+/** For tests that run on one storage: memory, or the first kind of that variable. */
+export const storageKind: StorageKind = storageKinds[0] ?? 'memory'
+
+/** For tests that run on one database: PostgreSQL, or the first database of that variable. */
+export const databaseKind: DatabaseKind = storageKinds.find((kind) => kind !== 'memory') ?? 'PostgreSQL'
 
 /** Whether a storage of this kind can be a partition. */
 export const canPartition = (kind: StorageKind): boolean => kind === 'memory' || kind === 'PostgreSQL'
@@ -35,22 +40,10 @@ export async function testStorage(kind: StorageKind, service?: string): Promise<
       [Symbol.asyncDispose]: () => memory[Symbol.asyncDispose](),
     }
   }
-  const { database, open } = await (kind === 'PostgreSQL' ? onPostgres(service) : onMysql(kind, service))
+  const database = await testDatabase(kind, service && `litebus_${service}`)
   return {
-    open,
-    forTestBus: () => ({ storage: open() }),
+    open: () => database.open(),
+    forTestBus: () => ({ storage: database.open() }),
     [Symbol.asyncDispose]: () => database[Symbol.asyncDispose](),
   }
-}
-
-async function onPostgres(service: string | undefined) {
-  const database = await (await postgres()).migratedDatabase(service && `litebus_${service}`)
-  return { database, open: () => postgresStorage({ connection: database.url }) }
-}
-
-async function onMysql(kind: 'MySQL' | 'MariaDB', service: string | undefined) {
-  const { mysqlStorage } = await import('@litebus/storage-mysql')
-  const server = await (kind === 'MySQL' ? mysql() : mariadb())
-  const database = await server.migratedDatabase(service && `litebus_${service}_`)
-  return { database, open: () => mysqlStorage({ connection: database.url }) }
 }

@@ -1,31 +1,48 @@
+/* Asks the database of a URL who is logged in, and which services it has. */
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import { readConnectionString, TidyClient } from '@litebus/storage-postgres/internal'
+import { TidyClient } from '@litebus/storage-postgres/internal'
 import type { Client } from 'pg'
+import { dashed } from './command-line.ts'
+import { isMysqlUrl, isPostgresUrl, selectorOf } from './database-url.ts'
 import type { Settings } from './settings.ts'
+import { openMysql } from './storages.ts'
 import { UsageError } from './usage-error.ts'
 
+/** One set of LiteBus tables. */
 interface Installation {
-  readonly schema: string
+  /** The value of the setting that selects it: a schema on PostgreSQL, and a table prefix on MySQL. */
+  readonly place: string
   /** Undefined if no service owns it, or the role may not read it. */
   readonly service: string | undefined
 }
 
-/** Whether a text is a connection string. The driver would parse any other as a host name. */
-function isDatabaseUrl(text: string): boolean {
-  return /^(?:postgres(?:ql)?:\/\/|socket:|\/)/i.test(text)
+interface Session {
+  readonly user: string | undefined
+  readonly address: string
 }
 
-/** @throws UsageError that says why the value of an option is not a usable connection string. */
-export function checkDatabaseUrl(option: string, text: string): void {
-  const { fault } = readConnectionString(text)
-  if (fault !== undefined) throw new UsageError(`${option}: ${fault}`)
-  if (!isDatabaseUrl(text))
-    throw new UsageError(`expected ${option} to be postgres://user@host/name, found something else`)
+/** The schema or table prefix that located settings select. */
+export function placeOf(settings: Settings): string {
+  return settings[selectorOf(settings.database)] ?? defaultPlaceOf(settings)
+}
+
+function defaultPlaceOf({ database }: Settings): string {
+  return isMysqlUrl(database) ? 'litebus_' : postgresStorageDefaults.schema
+}
+
+/** What a place is called in this database. */
+export function kindOfPlace(settings: Settings): string {
+  return flagOf(settings).replace('-', ' ')
+}
+
+/** The name of the option that selects a place. */
+export function flagOf({ database }: Settings): string {
+  return dashed(selectorOf(database))
 }
 
 /** Undefined if the connection fails: the storage then reports the cause. */
 async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T | undefined> {
-  if (!isDatabaseUrl(url)) return undefined
+  if (!isPostgresUrl(url)) return undefined
   let client: Client | undefined
   try {
     try {
@@ -46,17 +63,36 @@ async function withClient<T>(url: string, work: (client: Client) => Promise<T>):
 }
 
 /** The user and address of a connection, which can differ from those that the URL seems to name. Undefined on failure. */
-export function sessionOf(
-  url: string,
-): Promise<{ readonly user: string | undefined; readonly address: string } | undefined> {
+export function sessionOf(settings: Settings): Promise<Session | undefined> {
+  const { database = '' } = settings
+  return (isMysqlUrl(database) ? mysqlSession(settings) : postgresSession(database)).catch(() => undefined)
+}
+
+function postgresSession(url: string): Promise<Session | undefined> {
   return withClient(url, async (client) => {
     const { rows } = await client.query<{ name: string }>('select current_user::text as name')
     return { user: rows[0]?.name, address: `${client.host}:${String(client.port)}/${client.database ?? ''}` }
-  }).catch(() => undefined)
+  })
 }
 
-/** The schemas of a database that have LiteBus tables; none if it cannot be reached. */
-export async function installationsOf({
+async function mysqlSession(settings: Settings): Promise<Session> {
+  await using storage = await openMysql(settings)
+  return { user: await storage.operations?.user?.(), address: storage.address }
+}
+
+/** The sets of LiteBus tables in a database; none if it cannot be reached. */
+export function installationsOf(settings: Settings): Promise<readonly Installation[]> {
+  return isMysqlUrl(settings.database) ? mysqlInstallations(settings) : postgresInstallations(settings)
+}
+
+async function mysqlInstallations(settings: Settings): Promise<readonly Installation[]> {
+  await using storage = await openMysql(settings)
+  // The command reports why the server cannot be used.
+  const found = await storage.installations().catch(() => [])
+  return found.map(({ tablePrefix: place, service }) => ({ place, service }))
+}
+
+async function postgresInstallations({
   database = '',
   tablePrefix = '',
 }: Settings): Promise<readonly Installation[]> {
@@ -75,7 +111,7 @@ export async function installationsOf({
     for (const { schema, owners } of rows) {
       const owner =
         owners === null ? undefined : await client.query<{ name: string }>(`select name from ${owners}`)
-      installations.push({ schema, service: owner?.rows[0]?.name })
+      installations.push({ place: schema, service: owner?.rows[0]?.name })
     }
   })
   return installations
@@ -90,50 +126,59 @@ export function checkServiceName(service: string): void {
   }
 }
 
-/** Sets `schema` to the one that `service` owns or, before its first start, to its default schema. */
+/** Selects the place that `service` owns or, before its first start, its default place. */
 export async function locateService(settings: Settings): Promise<Settings> {
-  const { service, schema, tablePrefix } = settings
-  if (service === undefined || schema !== undefined) return settings
+  const { service, tablePrefix, database } = settings
+  const selector = selectorOf(database)
+  if (service === undefined || settings[selector] !== undefined) return settings
   checkServiceName(service)
   const owned = (await installationsOf(settings))
     .filter((one) => one.service === service)
-    .map((one) => one.schema)
+    .map((one) => one.place)
   if (owned.length > 1) {
     throw new UsageError(
-      `expected one schema of service ${service}, found ${owned.join(', ')}: pass --schema`,
+      `expected one ${kindOfPlace(settings)} of service ${service}, found ${owned.join(', ')}: pass --${flagOf(settings)}`,
     )
   }
-  // A service with a table prefix gets no schema of its own.
-  const fallback =
-    tablePrefix === undefined ? `litebus_${service.replaceAll('-', '_')}` : postgresStorageDefaults.schema
-  return { ...settings, schema: owned[0] ?? fallback }
+  const name = `litebus_${service.replaceAll('-', '_')}`
+  // On PostgreSQL, a service with a table prefix gets no schema of its own.
+  const fallback = isMysqlUrl(database)
+    ? `${name}_`
+    : tablePrefix === undefined
+      ? name
+      : postgresStorageDefaults.schema
+  return { ...settings, [selector]: owned[0] ?? fallback }
 }
 
-/** If the configured schema has no LiteBus tables but others do, says so, and names the options that select those. */
-export async function otherSchemas(
+/** If the selected place has no LiteBus tables but others do, says so, and names the options that select those. */
+export async function otherInstallations(
   settings: Settings,
 ): Promise<{ readonly problem: string; readonly remedy: string } | undefined> {
-  const { schema = postgresStorageDefaults.schema } = settings
+  const selected = placeOf(settings)
   const found = await installationsOf(settings).catch(() => [])
-  if (found.length === 0 || found.some((one) => one.schema === schema)) return undefined
+  if (found.length === 0 || found.some(({ place }) => place === selected)) return undefined
+  const kind = isMysqlUrl(settings.database) ? 'Table prefix' : 'Schema'
   return {
-    problem: `Schema "${schema}" has no LiteBus tables.`,
-    remedy: `This database has: ${choicesOf(found)}`,
+    problem: `${kind} "${selected}" has no LiteBus tables.`,
+    remedy: `This database has: ${choicesOf(found, settings)}`,
   }
 }
 
-/** If no schema was selected, returns the options that select the schemas other than the default one. */
-export async function unselectedSchemas(settings: Settings): Promise<string | undefined> {
-  if (settings.schema !== undefined) return undefined
+/** If no place was selected, says that only the default one was checked, and names the options that select the others. */
+export async function uncheckedInstallations(settings: Settings): Promise<string | undefined> {
+  if (settings[selectorOf(settings.database)] !== undefined) return undefined
   const found = await installationsOf(settings).catch(() => [])
-  const others = found.filter(({ schema }) => schema !== postgresStorageDefaults.schema)
-  return others.length === 0 ? undefined : choicesOf(others)
+  const others = found.filter(({ place }) => place !== defaultPlaceOf(settings))
+  if (others.length === 0) return undefined
+  return `Only the default ${kindOfPlace(settings)} was checked. This database also has: ${choicesOf(others, settings)}`
 }
 
-function choicesOf(installations: readonly Installation[]): string {
+function choicesOf(installations: readonly Installation[], settings: Settings): string {
   return installations
-    .map(({ schema, service }) =>
-      service === undefined ? `--schema ${schema}` : `--service ${service} (schema ${schema})`,
+    .map(({ place, service }) =>
+      service === undefined
+        ? `--${flagOf(settings)} ${place}`
+        : `--service ${service} (${kindOfPlace(settings)} ${place})`,
     )
     .join(', ')
 }

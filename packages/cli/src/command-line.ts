@@ -41,10 +41,14 @@ export function dashed(name: string): string {
 /** A database URL for a suggested command. One that may contain a password becomes a placeholder. */
 export function printableUrl(url: string): string {
   const [address = '', ...parameters] = url.split(/[?&]/u)
-  return /^postgres(?:ql)?:\/\/(?:[\w.-]+@)?(?:[\w.-]*|\[[\da-f:]+\])(?::\d+)?(?:\/[\w.-]*)?$/u.test(
+  return /^(?:postgres(?:ql)?|mysql|mariadb):\/\/(?:[\w.-]+@)?(?:[\w.-]*|\[[\da-f:]+\])(?::\d+)?(?:\/[\w.-]*)?$/u.test(
     address,
   ) &&
-    parameters.every((one) => /^(?:host|port|user|sslmode|sslrootcert|application_name)=[\w./-]+$/u.test(one))
+    parameters.every((one) =>
+      /^(?:host|port|user|ssl-?mode|sslrootcert|application_name|allowPublicKeyRetrieval)=[\w./-]+$/u.test(
+        one,
+      ),
+    )
     ? url
     : 'URL'
 }

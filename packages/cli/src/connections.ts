@@ -1,10 +1,8 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
-import type { OperationsStorage } from '@litebus/operations'
-import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
-import type { Pool } from 'pg'
 import { brokerFlags } from './broker-options.ts'
-import { checkDatabaseUrl, sessionOf } from './catalog.ts'
+import { sessionOf } from './catalog.ts'
+import { checkDatabaseUrl } from './database-url.ts'
 import { readKafkaAddress } from './kafka-address.ts'
 import { isPostgresTransport, loadTransport } from './load-transport.ts'
 import { loadAzureIdentity, loadServiceBus, loadSqs, notInstalled } from './on-demand.ts'
@@ -12,40 +10,6 @@ import { userOf, type Settings } from './settings.ts'
 import type { Terminal } from './terminal.ts'
 import { withTransportLogin } from './transport-location.ts'
 import { UsageError } from './usage-error.ts'
-
-/** One store, or all partitions as one. */
-export interface OpenStorage extends OperationsStorage, AsyncDisposable {
-  close(): Promise<void>
-}
-
-/** Opens the configured storage. That of a module is closed by its `Locator`. */
-export function openStorage(settings: Settings): OpenStorage {
-  const { exported } = settings
-  if (exported === undefined) return openDatabase(settings)
-  const close = (): Promise<void> => Promise.resolve()
-  return { ...exported, close, [Symbol.asyncDispose]: close }
-}
-
-/** Opens the store of `database`, with its own connections or those of `pool`. */
-export function openDatabase(
-  { database, schema, tablePrefix }: Settings,
-  logger: Logger = silentLogger,
-  pool?: Pool,
-): PostgresStorage {
-  if (database === undefined) {
-    throw new UsageError(
-      'expected a database, found none: pass --database postgres://user@host/name, or set LITEBUS_DATABASE_URL; --database postgres:// uses PGHOST, PGUSER and the other PG variables',
-    )
-  }
-  checkDatabaseUrl('--database', database)
-  return postgresStorage({
-    ...(pool === undefined ? { connection: database } : { pool }),
-    listen: false,
-    logger,
-    ...(schema === undefined ? {} : { schema }),
-    ...(tablePrefix === undefined ? {} : { tablePrefix }),
-  })
-}
 
 /** Opens the PostgreSQL transport, by default in the database of the storage. */
 function openPostgresTransport(
@@ -212,7 +176,7 @@ export async function openBrokers(
     brokers.push({
       name: 'postgres',
       transport,
-      user: (await sessionOf(login.transportDatabase ?? transportDatabase))?.user,
+      user: (await sessionOf({ database: login.transportDatabase ?? transportDatabase }))?.user,
     })
   }
   return brokers

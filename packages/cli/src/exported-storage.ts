@@ -1,13 +1,6 @@
-import type { Logger } from '@litebus/core'
-import {
-  definedOptions,
-  type Partitions,
-  type ServiceClaim,
-  type ServiceProfile,
-} from '@litebus/core/adapter'
+import type { Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
 import type { OperationsStorage } from '@litebus/operations'
 import { loadExport } from './load-export.ts'
-import { loadMysql } from './on-demand.ts'
 import type { PartitionStore } from './partitions/storage.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -18,27 +11,6 @@ export interface ExportedStorage extends OperationsStorage, Partial<AsyncDisposa
   readonly schema?: { migrate(): Promise<unknown> }
   readonly claim?: ServiceClaim
   forService?(profile: ServiceProfile): ExportedStorage
-}
-
-/** Whether the value of `--database` names a MySQL or MariaDB server. */
-export function isMysqlUrl(database: string | undefined): boolean {
-  return /^(?:jdbc:)?(?:mysql|mariadb):\/\//iu.test(database ?? '')
-}
-
-/** Opens the storage of a MySQL URL. The commands then treat it like that of a module. The caller closes it. */
-export async function openMysql(
-  connection: string,
-  tables: MysqlTables,
-  logger: Logger,
-): Promise<ExportedStorage> {
-  const { mysqlStorage } = await loadMysql()
-  return mysqlStorage({ connection, logger, ...definedOptions<MysqlTables>(tables) }) as ExportedStorage
-}
-
-/** The options that select the tables in a MySQL server. */
-interface MysqlTables {
-  readonly schema?: string | undefined
-  readonly tablePrefix?: string | undefined
 }
 
 /** Imports the storage of a module. The caller closes it. */

@@ -2,8 +2,7 @@ import { isLiteBusError } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import { combinePartitions } from '@litebus/operations'
 import { checkServiceName, locateService } from './catalog.ts'
-import { warningsTo } from './commands/migrate.ts'
-import { isMysqlUrl, loadStorage, openMysql, type ExportedStorage } from './exported-storage.ts'
+import { loadStorage, type ExportedStorage } from './exported-storage.ts'
 import type { PartitionStore } from './partitions/storage.ts'
 import type { Settings } from './settings.ts'
 import { plain, type Terminal } from './terminal.ts'
@@ -25,7 +24,7 @@ export class Locator implements AsyncDisposable {
     return this.#unavailable.size > 0
   }
 
-  /** Adds `schema` or, for a module or a MySQL URL, replaces `database` with `exported`. */
+  /** Adds the schema or table prefix of the service. For a module, it replaces `database` with `exported`. */
   async locate(settings: Settings): Promise<Settings> {
     const given = await this.#open(settings)
     if (given === undefined) return locateService(settings)
@@ -33,7 +32,7 @@ export class Locator implements AsyncDisposable {
     const exported = await (given.partitions === undefined
       ? this.#single(given, settings)
       : this.#combined(given.partitions, settings))
-    const located = { ...settings, exported, ...(settings.storage === undefined && { isMysql: true }) }
+    const located = { ...settings, exported }
     delete located.database
     return located
   }
@@ -43,15 +42,12 @@ export class Locator implements AsyncDisposable {
       await Promise.allSettled([storage[Symbol.asyncDispose]?.()])
   }
 
-  /** Undefined for a PostgreSQL database, which each command opens itself. */
+  /** Undefined for a database URL, which each command opens itself. */
   async #open(settings: Settings): Promise<ExportedStorage | undefined> {
-    const { storage: path, database = '', partition, schema, tablePrefix } = settings
+    const { storage: path, partition, schema, tablePrefix } = settings
     if (path === undefined && partition !== undefined)
       throw new UsageError('expected --storage MODULE with --partition, found none')
-    if (path === undefined)
-      return isMysqlUrl(database)
-        ? openMysql(database, { schema, tablePrefix }, warningsTo(this.#terminal))
-        : undefined
+    if (path === undefined) return undefined
     if ((schema ?? tablePrefix) !== undefined)
       throw new UsageError(
         'expected no --schema or --table-prefix with --storage, found one: set it in the module',

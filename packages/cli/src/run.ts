@@ -3,7 +3,7 @@ import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
 import { withBrokerOptions } from './broker-options.ts'
-import { otherSchemas } from './catalog.ts'
+import { otherInstallations } from './catalog.ts'
 import { inScope } from './command-line.ts'
 import { addCheckWorkflowsCommand } from './commands/check-workflows.ts'
 import { addConsoleCommand } from './commands/console.ts'
@@ -79,12 +79,8 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const text = plain(error instanceof Error ? error.message : String(error))
     terminal.err(masked(text))
     const isUsage = error instanceof UsageError || (isLiteBusError(error) && usageCodes.has(error.code))
-    const hint = isUsage ? undefined : await otherSchemas(located)
+    const hint = isUsage ? undefined : await otherInstallations(located)
     if (hint !== undefined) terminal.err(plain(`${hint.problem} ${hint.remedy}`))
-    if (located.isMysql === true && text.includes('found none'))
-      terminal.err(
-        'Before you migrate, check --service: the tables of a named service have their own prefix.',
-      )
     return isUsage ? exitCodes.usage : exitCodes.failed
   }
 }
@@ -112,10 +108,10 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .option('--database <url>', 'PostgreSQL or MySQL with inbox and outbox (LITEBUS_DATABASE_URL)')
     .option('--storage <module>', 'use the storage that it exports (LITEBUS_STORAGE_MODULE)')
     .option('--partition <name>', 'only the messages, timers and sagas of this partition')
-    .option('--service <name>', 'use the schema of this service (LITEBUS_SERVICE)')
+    .option('--service <name>', 'use the tables of this service (LITEBUS_SERVICE)')
     .option(
       '--schema <name>',
-      `database schema, "${postgresStorageDefaults.schema}" by default (LITEBUS_SCHEMA)`,
+      `PostgreSQL schema, "${postgresStorageDefaults.schema}" by default; on MySQL, a database (LITEBUS_SCHEMA)`,
     )
     .option('--table-prefix <prefix>', 'prefix of the table names (LITEBUS_TABLE_PREFIX)')
     .option(

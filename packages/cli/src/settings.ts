@@ -3,6 +3,7 @@ import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { unquoted } from '@litebus/core/internal'
 import type { OperationsOptions } from '@litebus/operations'
 import { readConnectionString } from '@litebus/storage-postgres/internal'
+import { selectorOf } from './database-url.ts'
 import type { ExportedStorage } from './exported-storage.ts'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
@@ -15,7 +16,7 @@ interface GivenSettings {
   readonly storage?: string
   /** The one of its partitions to which a command is confined. */
   readonly partition?: string
-  /** The service whose schema is used, unless `schema` is set. */
+  /** The service whose tables are used, unless `schema` or, on MySQL, `tablePrefix` names them. */
   readonly service?: string
   /** The database schema. */
   readonly schema?: string
@@ -51,8 +52,6 @@ interface GivenSettings {
 export interface Settings extends GivenSettings {
   /** What `storage` exports for this service. Partitions are combined into one view. */
   readonly exported?: ExportedStorage
-  /** Set if `exported` was opened from a MySQL URL in `database`. */
-  readonly isMysql?: boolean
 }
 
 /** The environment variable for each setting that has one. */
@@ -131,7 +130,9 @@ export async function readSettings(
     if (String(fromFile[name]) !== String(fromEnvironment[name]))
       err(`Warning: ${variables[name]} overrides "${name}" of the config file: unset it to use the file`)
   }
-  return withPlainAddresses(override(override(fromFile, fromEnvironment), options))
+  const sources: readonly Settings[] = [fromFile, fromEnvironment, options]
+  const selector = selectorOf(unquoted(sources.findLast(({ database }) => database)?.database ?? ''))
+  return withPlainAddresses(sources.reduce((weaker, stronger) => override(weaker, stronger, selector)))
 }
 
 /** Removes the quotes around addresses, and converts the other forms of a connection string into URLs. */
@@ -144,13 +145,14 @@ function withPlainAddresses(settings: Settings): Settings {
   return plain
 }
 
-/** A service also overrides the schema of the weaker source, since both select the tables. So does an address with a module. */
-function override({ schema, storage, transport, ...weaker }: Settings, stronger: Settings): Settings {
+/** A service also overrides the `selector` of the weaker source, since both select the tables. So does an address with a module. */
+function override(given: Settings, stronger: Settings, selector: ReturnType<typeof selectorOf>): Settings {
+  const { [selector]: selected, storage, transport, ...weaker } = given
   const broker =
     stronger.amqp ?? stronger.kafka ?? stronger.sqs ?? stronger.servicebus ?? stronger.transportDatabase
   return {
     ...weaker,
-    ...(schema === undefined || stronger.service !== undefined ? {} : { schema }),
+    ...(selected === undefined || stronger.service !== undefined ? {} : { [selector]: selected }),
     ...(storage === undefined || stronger.database !== undefined ? {} : { storage }),
     ...(transport === undefined || broker !== undefined ? {} : { transport }),
     ...stronger,

@@ -1,4 +1,5 @@
 import { installationsOf } from './catalog.ts'
+import { isMysqlUrl } from './database-url.ts'
 import type { Settings } from './settings.ts'
 
 /** A transport's URL with only a server and a database, as in a remedy, logs in like `database` if that is on the same server. */
@@ -25,7 +26,7 @@ export async function withoutKnownTransport(remedy: string, settings: Settings):
   const shorter = remedy.replace(/ --transport-database \S+/u, '')
   if (shorter === remedy || (settings.transport ?? settings.transportDatabase) !== undefined) return shorter
   // Only `transport` commands default to `--database`.
-  if (!remedy.includes('litebus transport ')) return remedy
+  if (!remedy.includes('litebus transport ') || isMysqlUrl(settings.database)) return remedy
   const transports = await installationsOf({ ...settings, tablePrefix: 'transport_' })
   return transports.length > 0 ? shorter : remedy
 }

@@ -1,10 +1,13 @@
-import { silentLogger, uuidV7 } from '@litebus/core'
-import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
-import { postgres } from '../../../integration-tests/support/services/index.ts'
+import { uuidV7 } from '@litebus/core'
+import {
+  testDatabase,
+  type DatabaseKind,
+  type DatabaseOfKind,
+  type DatabaseStorage,
+} from '../../../integration-tests/support/storages/test-database.ts'
 
-export interface Database extends AsyncDisposable {
-  readonly url: string
-  readonly storage: PostgresStorage
+export interface Database extends DatabaseOfKind {
+  readonly storage: DatabaseStorage
   /** Options that every command needs. */
   readonly options: readonly string[]
   /** Parks messages with this code in the inbox, and answers their ids. */
@@ -12,16 +15,16 @@ export interface Database extends AsyncDisposable {
 }
 
 /** A database with a schema, unless a test makes it. */
-export async function openDatabase({ isMigrated = true } = {}): Promise<Database> {
-  const scope = new AsyncDisposableStack()
-  const server = await postgres()
-  const schema = 'cli_test'
-  const { url } = scope.use(await (isMigrated ? server.migratedDatabase(schema) : server.createDatabase()))
-  const storage = scope.use(postgresStorage({ connection: url, schema, listen: false, logger: silentLogger }))
+export async function openDatabase(
+  kind: DatabaseKind = 'PostgreSQL',
+  { isMigrated = true } = {},
+): Promise<Database> {
+  const database = await testDatabase(kind, 'cli_test', { isMigrated })
+  const storage = database.openTables()
   return {
-    url,
+    ...database,
     storage,
-    options: ['--database', url, '--schema', schema],
+    options: database.flags,
     async park(count, code) {
       const ids = Array.from({ length: count }, () => uuidV7())
       const body = Buffer.from('{"card":"4111"}')
@@ -45,6 +48,5 @@ export async function openDatabase({ isMigrated = true } = {}): Promise<Database
       )
       return ids
     },
-    [Symbol.asyncDispose]: () => scope.disposeAsync(),
   }
 }

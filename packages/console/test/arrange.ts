@@ -3,6 +3,7 @@ import { defineContract, defineHandler, reject, silentLogger } from '@litebus/co
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../integration-tests/support/services/eventually.ts'
+import { testStorage, type StorageKind } from '../../../integration-tests/support/storages/tested-storages.ts'
 import { createConsole, type Access, type ConsoleOptions } from '../src/index.ts'
 
 export const operator: Access = {
@@ -80,16 +81,17 @@ export function urlIn(html: string, pattern: RegExp): string {
 export const order = defineContract({ name: 'order', version: 1 })
 
 /** A running bus whose handler rejects every message until `fix` is called. */
-export async function startService() {
-  const memory = memoryStorage()
-  const storage = { ...memory, redriveAudit: memoryAudit() }
+export async function startService(kind: StorageKind = 'memory') {
+  const data = await testStorage(kind)
+  const own = data.open()
+  const storage = { redriveAudit: memoryAudit(), ...own }
   const handled: string[] = []
   let isFixed = false
   const handler = defineHandler({
     contract: order,
     handle: (_, { messageId }) => (isFixed ? void handled.push(messageId) : reject({ code: 'CLOSED' })),
   })
-  const bus = createBus({ storage: memory, handlers: [handler], logger: silentLogger })
+  const bus = createBus({ storage: own, handlers: [handler], logger: silentLogger })
   await bus.start()
   const parked = async () => (await storage.inbox.statusCounts()).parked
   return {
@@ -109,6 +111,7 @@ export async function startService() {
     },
     async [Symbol.asyncDispose]() {
       await bus.stop()
+      await data[Symbol.asyncDispose]()
     },
   }
 }

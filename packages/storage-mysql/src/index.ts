@@ -1,5 +1,6 @@
-export { mysqlStorage, type MysqlStorage } from './mysql-storage.ts'
+export { mysqlStorage, type MysqlInstallation, type MysqlStorage } from './mysql-storage.ts'
 export { type MysqlStorageOptions } from './options.ts'
 export { type MysqlConnection, type MysqlConnectionOptions } from './pool/connection-config.ts'
+export { type FoundService } from './service/find-services.ts'
 export { type SchemaManager } from './schema/schema-manager.ts'
 export { type MysqlTransaction } from './transaction/own-library.ts'

@@ -49,6 +49,7 @@ import { createRerunCopies } from './operations/reruns.ts'
 import { resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
+import { findServices, type FoundService } from './service/find-services.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createServiceClaim } from './service/ownership.ts'
 import { createSubscriptionStore } from './service/subscriptions.ts'
@@ -95,10 +96,19 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
    * `tablePrefix`, its tables have the prefix `litebus_<service>_`.
    */
   forService(profile: ServiceProfile): MysqlStorage<TTransaction> & { readonly claim: ServiceClaim }
+  /** For tools: the server and the database of the tables, as `host:port/database`. */
+  readonly address: string
+  /** For tools: lists the sets of LiteBus tables in the database, each with a storage on the same connections. */
+  installations(): Promise<readonly MysqlInstallation<TTransaction>[]>
   /** Makes a storage without the option `logger` write to that of its bus. A bus calls this method. */
   adoptLogger(logger: Logger): void
   /** Closes the connections that the storage has opened. It never closes a pool of the application. Idempotent. */
   close(): Promise<void>
+}
+
+/** The tables of one service. Closing its `storage` also closes the storage that has listed it. */
+export interface MysqlInstallation<TTransaction = MysqlTransaction> extends FoundService {
+  readonly storage: MysqlStorage<TTransaction>
 }
 
 /** The member by which the storage of a library finds what `mysqlStorage` has opened. */
@@ -143,6 +153,7 @@ function storageOf<TTransaction>(
   prefix = server.options.tablePrefix ?? defaultPrefix,
 ): MysqlStorage<TTransaction> {
   const { options, database } = server
+  const { socketPath, host = 'localhost', port = 3306 } = options.config.options
   const installation = server.installation(prefix)
   const timers = createTimers(installation.inbox, transactions)
   const inbox: MessageStore<TTransaction> = {
@@ -175,6 +186,12 @@ function storageOf<TTransaction>(
       const claim = createServiceClaim(service, { ...server.installation(ownPrefix), database, unnamed })
       return { ...storageOf(server, transactions, ownPrefix), claim }
     },
+    address: `${socketPath ?? `${host}:${String(port)}`}/${options.schema}`,
+    installations: async () =>
+      (await findServices(database, options.schema)).map((found) => ({
+        ...found,
+        storage: storageOf(server, transactions, found.tablePrefix),
+      })),
     adoptLogger(ofBus) {
       adoptLogger(options.logger, ofBus)
     },

@@ -112,9 +112,13 @@ export async function expectLifetimeAsPlain(
 }
 
 /** Runs programs, and checks the unchanged and the guarded ones against the newest release after each of their runs. */
-export async function checkAfterEachRun(firstSeed: number, count: number): Promise<WorkflowReport[]> {
+export async function checkAfterEachRun(
+  kind: StorageKind,
+  firstSeed: number,
+  count: number,
+): Promise<WorkflowReport[]> {
   const reports: WorkflowReport[] = []
-  await runOnOneBus('memory', firstSeed, count, (report) => reports.push(report))
+  await runOnOneBus(kind, firstSeed, count, (report) => reports.push(report))
   return reports
 }
 

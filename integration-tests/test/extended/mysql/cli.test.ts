@@ -60,7 +60,9 @@ await describeMysql('the CLI with a URL', (server) => {
       findings: { problem: string }[]
     }
     expect(findings.map(({ problem }) => problem)).toEqual([expect.stringContaining('dead letter')])
-    expect((await litebus(['--database', database.url, 'status'])).err).toContain('check --service')
+    expect((await litebus(['--database', database.url, 'status'])).err).toContain(
+      '--service shop (table prefix litebus_shop_)',
+    )
 
     const redrive = ['dead-letters', 'redrive', '--key', key, '--reason', 'fixed', '--confirm', '1']
     expect(await cli(...redrive)).toMatchObject({ code: 2, err: expect.stringContaining('CREATE USER') })

@@ -6,8 +6,9 @@ import type { BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, reject, retry, uuidV7 } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import type { Ran } from '../../../../packages/cli/test/run-litebus.ts'
-import { openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+import { openBilling } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const placed = defineContract<{ city: string }>({ name: 'order.placed', version: 1, stream: 'orders' })
 const ship = defineContract<{ city: string }>({ name: 'ship', version: 1 })
@@ -15,7 +16,7 @@ const remind = defineContract<string>({ name: 'remind', version: 1 })
 const order = { orderingKey: 'order-123' }
 const yes = (count = 1) => ['--reason', 'incident', '--confirm', String(count)]
 
-let billing: Awaited<ReturnType<typeof openInstallation>>
+let billing: Awaited<ReturnType<typeof openBilling>>
 let handled: string[]
 const cli = (...args: readonly string[]) => billing.cli(...args)
 const json = async (...args: readonly string[]): Promise<unknown> =>
@@ -27,13 +28,13 @@ const shipping = defineHandler({
 const reminding = defineHandler({ contract: remind, handle: (text) => void handled.push(text) })
 
 beforeEach(async () => {
-  billing = await openInstallation()
+  billing = await openBilling(databaseKind)
   handled = []
 })
 afterEach(() => billing[Symbol.asyncDispose]())
 
 async function start(options: Partial<BusOptions<unknown>> = {}) {
-  const { url } = await billing.createRole(writeGrants)
+  const { url } = await billing.createLogin('write')
   return billing.start({ handlers: [shipping, reminding], migrate: false, ...options }, url)
 }
 
@@ -260,10 +261,16 @@ it.each([['purge'], ['dead-letters', 'purge', '--message']])(
     const { bus, id } = await blockOrder()
     await cli(...command, id, ...yes())
     await bus.drain()
-    for (const table of ['inbox_done', 'inbox_failure'])
-      await billing.sql(`update ${table} set ended_at = date_trunc('minute', now()) - interval '3 minutes'`)
-    // A drain has already recorded that time.
-    await billing.sql('delete from history_mark')
+    const { query, table } = billing
+    const earlier = "date_trunc('minute', now()) - interval '3 minutes'"
+    const micros = '(UNIX_TIMESTAMP() DIV 60 - 3) * 60000000'
+    // A drain has already recorded that time, so its mark is deleted too.
+    await query({
+      postgres: `update ${table('inbox_done')} set ended_at = ${earlier}; update ${table('inbox_failure')} set ended_at = ${earlier};
+        delete from ${table('history_mark')}`,
+      mysql: `SET @at = ${micros}; UPDATE ${table('inbox_queue')} SET ended_at = @at, place = @at;
+        UPDATE ${table('inbox_failure')} SET at = @at; DELETE FROM ${table('cell')}`,
+    })
     await bus.storage.operations?.work?.record('inbox')
     expect((await cli('history', '--last', '12h')).out).toMatch(/Z +1 +1 /)
     expect((await cli('failures')).out).toMatch(new RegExp(`${id} .*NO_ADDRESS`))
@@ -329,7 +336,7 @@ it('lets a reader see everything as text, and change nothing', async () => {
     { id, host: text, sources: [], handles: [], sends: [], downParts: [{ name: 'transport', error: text }] },
     60_000,
   )
-  const reader = billing.cliAs((await billing.createRole(readGrants)).url)
+  const reader = billing.cliAs((await billing.createLogin('read')).url)
   for (const command of [
     'messages',
     'messages --count-by tenant',

@@ -1,13 +1,16 @@
 import { expect, test } from '@jest/globals'
+import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { createReruns, createServiceOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
-import { postgresTransport } from '@litebus/transport-postgres'
+import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
 import { by } from '../../../support/operations/in-memory.ts'
 import { openShop, storeAt, task } from '../../../support/operations/partitioned-shop.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
 import { eventually } from '../../../support/services/eventually.ts'
+import { testDatabase, type DatabaseOfKind, type Statement } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1 })
 const paid = defineContract<{ order: { id: number } }>({ name: 'paid', version: 1, stream: 'billing' })
@@ -18,15 +21,17 @@ const invoiced = defineContract<[id: number, tax: number]>({
 })
 const charge = defineContract<[id: number, cents: number]>({ name: 'charge', version: 1 })
 
-async function write(
+const upsert = (table: string): Statement => ({
+  postgres: `insert into ${table} values ($1, $2) on conflict (id) do update set tax = $2`,
+  mysql: `REPLACE INTO ${table} VALUES ($1, $2)`,
+})
+
+let database: DatabaseOfKind
+const write = (
   { transaction }: { readonly transaction?: unknown },
-  text: string,
+  statement: Statement,
   values: unknown[],
-): Promise<void> {
-  await (transaction as pg.ClientBase).query(text, values)
-}
-const upsert = (table: string): string =>
-  `insert into ${table} values ($1, $2) on conflict (id) do update set tax = $2`
+) => database.queryIn(transaction, statement, values)
 
 const release = (tax: number) => [
   defineHandler({
@@ -66,25 +71,23 @@ const checkout = defineSaga({
 })
 
 test('the runbook for a faulty release repairs both services, holds up no order, and charges nobody twice', async () => {
-  await using shop = await openShop()
-  const connection = shop.urls.eu
-  const client = shop.scope.adopt(new pg.Client(connection), (opened) => opened.end())
-  await client.connect()
-  await client.query(`create table invoice (id int primary key, tax int); create table books (like invoice including all);
+  await using scope = new AsyncDisposableStack()
+  database = scope.use(await testDatabase(databaseKind, 'litebus_billing'))
+  const { url: connection, query, table } = database
+  await query(`create table invoice (id int primary key, tax int); create table books (id int primary key, tax int);
     create table charge (id int, cents int); create table shipment (id int)`)
-  const connect = () => ({
-    storage: storeAt(connection),
-    transport: postgresTransport({ connection, logger: silentLogger }),
-  })
+  const broker = memoryBroker()
+  const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
+    const transport = memoryTransport({ broker })
+    const bus = scope.use(
+      createBus({ storage: database.open(), transport, logger: silentLogger, ...options }),
+    )
+    await bus.start()
+    return bus
+  }
   const deploy = (tax: number) =>
-    shop.start({
-      ...connect(),
-      service: 'billing',
-      publishes: [paid, invoiced],
-      handlers: release(tax),
-      sagas: [],
-    })
-  const sales = await shop.start({ ...connect(), handlers: [bookkeeping], sagas: [checkout] })
+    start({ service: 'billing', publishes: [paid, invoiced], handlers: release(tax) })
+  const sales = await start({ service: 'shop', handlers: [bookkeeping], sagas: [checkout] })
   let billing = await deploy(0)
   const order = async (id: number) => {
     await sales.send(placed, id)
@@ -94,7 +97,7 @@ test('the runbook for a faulty release repairs both services, holds up no order,
   const expectOrders = (...expected: string[]) =>
     eventually(
       async () => {
-        const { rows } = await client.query<{
+        const rows = await query<{
           line: string
         }>(`select concat_ws(' ', i.tax, b.tax, c.cents) as line
         from shipment left join invoice i using (id) left join books b using (id) left join charge c using (id) order by id`)
@@ -117,7 +120,11 @@ test('the runbook for a faulty release repairs both services, holds up no order,
 
   await order(4710)
   await expectOrders(wrong)
-  await client.query("update litebus_billing.inbox_done set ended_at = now() - interval '3 h'")
+  await billing.drain()
+  await query({
+    postgres: `update ${table('inbox_done')} set ended_at = now() - interval '3 h'`,
+    mysql: `UPDATE ${table('inbox_queue')} SET ended_at = ended_at - 3 * 3600e6, place = place - 3 * 3600e6`,
+  })
   for (const id of [4711, 4712, 4713]) await order(id)
   await expectOrders(wrong, wrong, wrong, wrong)
 

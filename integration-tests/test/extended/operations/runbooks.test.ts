@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineJob, silentLogger as logger } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { startPaymentProvider } from '../../../support/operations/payment-provider.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
 const paid = defineContract<unknown>({ name: 'paid', version: 1 })
@@ -33,7 +34,7 @@ const chargeIdIn = (shown: string) => /^charge .* ([0-9a-f-]{36})$/mu.exec(shown
  */
 async function openShop() {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).migratedDatabase('litebus_shop'))
+  const { url, open } = scope.use(await testDatabase(databaseKind, 'litebus_shop'))
   const { path: cwd } = scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-')))
   const provider = scope.use(await startPaymentProvider())
   /** The warehouse honours idempotency keys too. */
@@ -66,7 +67,7 @@ async function openShop() {
   const bus = scope.use(
     createBus({
       service: 'shop',
-      storage: postgresStorage({ connection: url }),
+      storage: open(),
       handlers: [workflow],
       logger,
     }),

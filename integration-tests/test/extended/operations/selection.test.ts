@@ -4,11 +4,11 @@ import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, reject } from '@litebus/core'
 import { createServiceOperations, type MessageSelection } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
-import { job, openInstallation } from '../../../support/operations/installation.ts'
+import { job, openBilling } from '../../../support/operations/installation.ts'
 import { runLine } from '../../../support/operations/runbook.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { journalSaga, noted, opened, work } from '../../../support/sagas/journal-saga.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { databaseKind, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const afterMs = 3_600_000
 const failing = defineHandler({
@@ -134,7 +134,7 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
 })
 
 it('the commands read ids and options alike, and name what would match', async () => {
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const sum = defineJob<number, number>({ name: 'sum', version: 1 })
   const bus = await service.start({
     handlers: [failing, defineHandler({ contract: sum, handle: (n) => n + 1 })],
@@ -182,7 +182,7 @@ it('the commands read ids and options alike, and name what would match', async (
 })
 
 it('dead letters are selected by reason and encryption key, and cancelled ones revived only by name', async () => {
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const bus = await service.start({ handlers: [failing], encryption })
   for (const tenantId of ['a', 'b']) await bus.send(job, 'full', { tenantId })
   await bus.send(job, '', { afterMs })
@@ -205,7 +205,7 @@ it('dead letters are selected by reason and encryption key, and cancelled ones r
 })
 
 it('every suggested command runs as it is printed', async () => {
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const bus = await service.start({
     handlers: [failing, defineHandler({ contract: work, handle: () => 0 })],
     sagas: [journalSaga({ after: (text) => text !== 'bad' })],

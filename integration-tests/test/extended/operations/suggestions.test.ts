@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { openShop } from '../../../support/operations/shop.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const waiting = 'step packing: waits for a signal'
 
@@ -9,7 +10,7 @@ const commandsIn = (output: string) =>
   [...output.matchAll(/(?:^ +|: )(litebus .*)$/gmu)].map(([, line = '']) => line)
 
 test('each command that is printed for failed, compensated and cancelled workflows can be run unchanged', async () => {
-  await using shop = await openShop()
+  await using shop = await openShop(databaseKind)
   const { provider, place, reach, run, idOf } = shop
   const cancel = (order: string, flags = '') =>
     run(`litebus cancel ${idOf(order)} ${flags} --reason withdrawn`)
@@ -88,7 +89,7 @@ test('each command that is printed for failed, compensated and cancelled workflo
 })
 
 test('payload suggests no redrive of a cancelled job', async () => {
-  await using shop = await openShop()
+  await using shop = await openShop(databaseKind)
   await shop.place('cancelled', 'delayed', { afterMs: 3_600_000 })
   await shop.run(`litebus cancel ${shop.idOf('cancelled')} --reason withdrawn`)
   const printed = await shop.run(`litebus payload ${shop.idOf('cancelled')}`)
@@ -97,7 +98,7 @@ test('payload suggests no redrive of a cancelled job', async () => {
 })
 
 test('doctor counts recent dead letters without failing, and a list of a step has the key that the provider got', async () => {
-  await using shop = await openShop()
+  await using shop = await openShop(databaseKind)
   await shop.place('cancelled', 'delayed', { afterMs: 3_600_000 })
   await shop.run(`litebus cancel ${shop.idOf('cancelled')} --reason withdrawn`)
   await shop.place('waiting', waiting)
@@ -116,7 +117,7 @@ test('doctor counts recent dead letters without failing, and a list of a step ha
 })
 
 test('doctor without --service names the service, before and after a migration of the default schema', async () => {
-  await using shop = await openShop()
+  await using shop = await openShop(databaseKind)
   const withoutService = async (name: string) => {
     const { code, out, err } = await litebus([name, '--database', shop.url])
     return `exit ${String(code)}\n${out}\n${err}`

@@ -4,11 +4,12 @@ import { createBus, defineWorkflow, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject, silentLogger as logger } from '@litebus/core'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import pg from 'pg'
-import { openShop, storeAt } from '../../../support/operations/partitioned-shop.ts'
+import { openShop } from '../../../support/operations/partitioned-shop.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
 import { child, parent, workflow } from '../../../support/storages/resumable-service.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const placed = defineContract<string>({ name: 'placed', version: 1 })
 const bill = defineContract<string>({ name: 'bill', version: 1, receiver: 'billing' })
@@ -26,18 +27,19 @@ const [faultyStep, hungChild] = [commands.slice(0, 4), commands.slice(4)]
 /** The saga of a shop has each order billed by another service, and books its invoice. */
 async function openServices() {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).migratedDatabase('litebus_billing'))
-  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (opened) => opened.end())
-  await pool.query(
-    'create table ledger (name text, effect text); create table books (name text primary key, tax int)',
+  const database = scope.use(await testDatabase(databaseKind, 'litebus_billing'))
+  const { url, query } = database
+  await query(
+    'create table ledger (name text, effect text); create table books (name varchar(40) primary key, tax int)',
   )
-  const write = async (to: unknown, order: string, effect: string) => {
-    await (to as pg.ClientBase).query('insert into ledger values ($1, $2)', [order, effect])
-  }
+  const entry = 'insert into ledger values ($1, $2)'
+  const write = (transaction: unknown, order: string, effect: string) =>
+    database.queryIn(transaction, entry, [order, effect])
+  const note = async (order: string, effect: string) => void (await query(entry, [order, effect]))
   const broker = memoryBroker()
   const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
     const bus = scope.use(
-      createBus({ storage: storeAt(url), transport: memoryTransport({ broker }), logger, ...options }),
+      createBus({ storage: database.open(), transport: memoryTransport({ broker }), logger, ...options }),
     )
     await bus.start()
     return bus
@@ -63,13 +65,13 @@ async function openServices() {
       contract: ship,
       async handle(order, { signal }) {
         if (order === 'refused') return reject({ code: 'REFUSED' })
-        if (carrier.hangs) await write(pool, order, 'called').then(() => once(signal, 'abort'))
+        if (carrier.hangs) await note(order, 'called').then(() => once(signal, 'abort'))
         signal.throwIfAborted()
-        await write(pool, order, 'shipped')
+        await note(order, 'shipped')
         return 'parcel'
       },
     }),
-    defineHandler({ contract: mail, handle: (order) => write(pool, order, 'mailed') }),
+    defineHandler({ contract: mail, handle: (order) => note(order, 'mailed') }),
   ]
   const saga = defineSaga({
     state: defineContract<string>({ name: 'order', version: 1 }),
@@ -81,10 +83,13 @@ async function openServices() {
       steps.on(invoiced, {
         key: ({ order }) => order,
         async handle({ order, tax }) {
-          await pool.query('insert into books values ($1, $2) on conflict (name) do update set tax = $2', [
-            order,
-            tax,
-          ])
+          await query(
+            {
+              postgres: 'insert into books values ($1, $2) on conflict (name) do update set tax = $2',
+              mysql: 'REPLACE INTO books VALUES ($1, $2)',
+            },
+            [order, tax],
+          )
           return 'invoiced'
         },
       }),
@@ -96,7 +101,7 @@ async function openServices() {
     return `exit ${String(code)}\n${out}\n${err}`
   }
   return Object.assign(scope, {
-    ...{ pool, carrier, run },
+    ...{ carrier, run },
     shop: await start({ service: 'shop', sagas: [saga], sends: [bill] }),
     deploy: (rate: number) => start({ service: 'billing', handlers: release(rate), publishes: [invoiced] }),
     prints: (line: string, text: string) =>
@@ -109,10 +114,14 @@ async function openServices() {
     hasOrders: (...orders: string[]) =>
       eventually(
         async () => {
-          const { rows } = await pool.query<{ line: string }>(
-            `select concat_ws(' ', name || ':', string_agg(effect, ' ' order by effect), min(tax)) as line
-            from ledger left join books using (name) group by name order by name`,
-          )
+          const lines = (
+            effects: string,
+          ) => `select concat_ws(' ', concat(name, ':'), ${effects}, min(tax)) as line
+            from ledger left join books using (name) group by name order by name`
+          const rows = await query<{ line: string }>({
+            postgres: lines("string_agg(effect, ' ' order by effect)"),
+            mysql: lines("GROUP_CONCAT(effect ORDER BY effect SEPARATOR ' ')"),
+          })
           expect(rows.map(({ line }) => line)).toEqual(orders)
         },
         { expectation: 'the business tables' },
@@ -122,7 +131,7 @@ async function openServices() {
 
 test('the runbook for a faulty step corrects each invoice, and repeats no debit, refund, parcel or mail', async () => {
   await using services = await openServices()
-  const { shop, pool, deploy, run, prints, hasOrders } = services
+  const { shop, deploy, run, prints, hasOrders } = services
   const faulty = await deploy(0)
   for (const order of ['asleep', 'failed', 'finished', 'refused']) await shop.send(placed, order)
   await hasOrders(
@@ -141,7 +150,7 @@ test('the runbook for a faulty step corrects each invoice, and repeats no debit,
   )
   expect(await run(rerun, '4')).toContain('exit 0\n4 workflows')
   expect(await run(rerun)).toContain('0 workflows')
-  await pool.query("update litebus_billing.inbox_step set due_at = due_at - interval '1 day'")
+  await fixed.storage.advanceTime?.(86_400_000)
   expect(await run(resume)).toContain('exit 0')
   const repaired = ['asleep', 'failed', 'finished'].map((order) => `${order}: debited mailed shipped 19`)
   repaired.push('refused: debited refunded')

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { commandsOf } from '../../../support/operations/runbook.ts'
 import { openShop } from '../../../support/operations/shop.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const waiting = 'step packing: waits for a signal'
 
@@ -11,7 +12,7 @@ describe.each(['refuses', 'returns its first answer'] as const)(
   (onChange) => {
     /** A faulty release charges ten times the price. Its fix is deployed when this returns. */
     async function overcharge(...orders: string[]) {
-      const shop = await openShop(onChange)
+      const shop = await openShop(databaseKind, onChange)
       await shop.place('earlier', waiting)
       shop.price.cents = 1000
       for (const order of orders) {

@@ -1,27 +1,30 @@
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineBatchHandler, defineContract, reject, silentLogger, type MessageHandler } from '@litebus/core'
-import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
-import { eventually, postgres } from '../../../support/services/index.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { testDatabase, type DatabaseOfKind } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
 const all = [0, 1, 2, 3, 4, 5, 6, 7]
 
-const inserting = (after: (numbers: number[], transaction: PostgresTransaction) => unknown) =>
-  defineBatchHandler<number, PostgresTransaction>({
+let database: DatabaseOfKind
+
+const inserting = (after: (numbers: number[], transaction: unknown) => unknown) =>
+  defineBatchHandler<number, unknown>({
     contract: job,
     async handle(items, { transaction }) {
       const numbers = items.map(({ message }) => message)
-      await transaction.query('insert into effects select unnest($1::int[])', [numbers])
+      await database.queryIn(transaction, `insert into effects values (${numbers.join('), (')})`)
       await after(numbers, transaction)
     },
   })
 
 /** Runs eight messages, half of them with an ordering key, until each has succeeded or is a dead letter. */
-async function run(handler: MessageHandler<number, PostgresTransaction>) {
-  await using database = await server.migratedDatabase()
-  const storage = postgresStorage({ connection: database.url })
+async function run(handler: MessageHandler<number, unknown>) {
+  await using own = await testDatabase(databaseKind)
+  database = own
+  const storage = database.open()
   const errors: string[] = []
   const logger = { ...silentLogger, error: (text: string) => void errors.push(text) }
   await using bus = createBus({
@@ -30,7 +33,7 @@ async function run(handler: MessageHandler<number, PostgresTransaction>) {
     logger,
     worker: { maxAttempts: 1, onKeyDeadLetter: 'skip' },
   })
-  await bus.transaction((transaction) => transaction.query('create table effects (n int)'))
+  await database.query('create table effects (n int)')
   for (const n of all) await bus.send(job, n, n < 4 ? {} : { orderingKey: 'k' })
   await bus.start()
   await eventually(
@@ -39,14 +42,12 @@ async function run(handler: MessageHandler<number, PostgresTransaction>) {
     },
     { expectation: 'all messages to end' },
   )
-  const { rows } = await bus.transaction((transaction) =>
-    transaction.query('select n from effects order by n'),
-  )
+  const rows = await database.query('select n from effects order by n')
   return { effects: rows.map(({ n }) => n), parked: (await storage.inbox.statusCounts()).parked, errors }
 }
 
 it('a batch whose handler commits is not run again', async () => {
-  expect(await run(inserting((_, transaction) => transaction.query('commit')))).toMatchObject({
+  expect(await run(inserting((_, transaction) => database.queryIn(transaction, 'commit')))).toMatchObject({
     effects: all,
     parked: 8,
   })
@@ -56,7 +57,12 @@ it('a batch whose connection is lost before the commit costs no attempt', async 
   const handler = inserting(
     (numbers, transaction) =>
       numbers.length > 1 &&
-      transaction.query('select pg_terminate_backend(pg_backend_pid())').catch(() => undefined),
+      database
+        .queryIn(transaction, {
+          postgres: 'select pg_terminate_backend(pg_backend_pid())',
+          mysql: 'KILL CONNECTION_ID()',
+        })
+        .catch(() => undefined),
   )
   expect(await run(handler)).toMatchObject({ effects: all, parked: 0 })
 })

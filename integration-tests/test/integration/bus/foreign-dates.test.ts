@@ -2,14 +2,16 @@ import { runInNewContext } from 'node:vm'
 import { expect, it } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
+import { storageKind, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const remind = defineContract<unknown>({ name: 'remind', version: 1 })
 const foreignDate = (ms: number) => runInNewContext(`new Date(${String(ms)})`) as Date
 
 it('accepts a Date of another realm as the time of a send or timer', async () => {
   const handled: unknown[] = []
+  await using data = await testStorage(storageKind)
   await using bus = await createTestBus({
+    ...data.forTestBus(),
     handlers: [defineHandler({ contract: remind, handle: (message) => void handled.push(message) })],
   })
   const at = foreignDate(Date.now() + 3_600_000)
@@ -23,7 +25,9 @@ it('accepts a Date of another realm as the time of a send or timer', async () =>
 })
 
 it('accepts a Date of another realm in the filter of a query', async () => {
-  const { inbox } = memoryStorage()
+  await using data = await testStorage(storageKind)
+  await using bus = await createTestBus(data.forTestBus())
+  const { inbox } = bus.storage
   await inbox.append([
     { id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') },
   ])

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
-import pg from 'pg'
-import { postgres, until } from '../../../support/services/index.ts'
+import { until } from '../../../support/services/index.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const job = defineContract<string>({ name: 'job', version: 1 })
 const handlers = [defineHandler({ contract: job, handle: () => undefined })]
@@ -11,11 +11,10 @@ const handlers = [defineHandler({ contract: job, handle: () => undefined })]
 /** A stopped service with one handled message of each age. */
 async function arrange(agesInDays: readonly number[]) {
   const scope = new AsyncDisposableStack()
-  const { url } = scope.use(await (await postgres()).migratedDatabase())
-  const client = scope.adopt(new pg.Client(url), (one) => one.end())
-  await client.connect()
+  const database = scope.use(await testDatabase(databaseKind))
+  const { query, table } = database
   const open = (options: Pick<BusOptions<unknown>, 'worker'> = {}) =>
-    createBus({ storage: postgresStorage({ connection: url }), handlers, logger, ...options })
+    createBus({ storage: database.open(), handlers, logger, ...options })
   await using bus = open()
   await bus.sendBatch(
     job,
@@ -23,13 +22,16 @@ async function arrange(agesInDays: readonly number[]) {
   )
   await bus.drain()
   await bus.stop()
-  await client.query(
-    `update litebus.inbox_done d set ended_at = now() - make_interval(days => ($1::int[])[n])
-      from (select seq, row_number() over (order by seq) as n from litebus.inbox_done) r where r.seq = d.seq`,
-    [agesInDays],
-  )
+  const inOrder = (name: string) =>
+    `(select seq, row_number() over (order by seq) as n from ${table(name)}) r`
+  const age = `ELT(n, ${agesInDays.join()}) * 86400e6`
+  await query({
+    postgres: `update ${table('inbox_done')} d set ended_at = now() - make_interval(days => (array[${agesInDays.join()}])[n])
+      from ${inOrder('inbox_done')} where r.seq = d.seq`,
+    mysql: `UPDATE ${table('inbox_queue')} JOIN ${inOrder('inbox_queue')} USING (seq) SET ended_at = ended_at - ${age}, place = place - ${age}`,
+  })
   const payloads = async () =>
-    (await client.query('select from litebus.inbox_message where body is not null')).rowCount
+    (await query(`select 1 from ${table('inbox_message')} where body is not null`)).length
   return Object.assign(scope, { open, payloads })
 }
 

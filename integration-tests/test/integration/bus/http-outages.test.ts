@@ -12,16 +12,15 @@ import {
   defineHandler,
   silentLogger,
 } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { request } from '@octokit/request'
 import axios from 'axios'
 import got from 'got'
 import ky from 'ky'
 import Stripe from 'stripe'
-import { eventually, postgres } from '../../../support/services/index.ts'
-
-const server = await postgres()
+import { eventually } from '../../../support/services/index.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 /** What the provider answers. */
 let answer:
@@ -225,8 +224,8 @@ describe.each([
     ['the classifier keeps all but the budget of ten until the provider is back', true, 10],
   ])('%s', async (_, isClassified, deadLetters) => {
     answer = { status: 503, body: json }
-    await using database = await server.migratedDatabase()
-    const storage = postgresStorage({ connection: database.url, logger: silentLogger })
+    await using database = await testDatabase(databaseKind)
+    const storage = database.open({ logger: silentLogger })
     const { hints, logger } = hintLog()
     const worker = { ...quick, ...(isClassified && { classifier: classifyHttpOutage }) }
     const keptAlive = new Set<string>()

@@ -4,6 +4,8 @@ import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { postgres } from '../../../support/services/index.ts'
+import { testDatabase, type DatabaseKind } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
@@ -12,9 +14,9 @@ const entries = numbers.map((message) => ({ message }))
 
 afterEach(() => void jest.restoreAllMocks())
 
-async function open(scope: AsyncDisposableStack) {
-  const { url } = scope.use(await server.migratedDatabase())
-  const storage = postgresStorage({ connection: url })
+async function open(scope: AsyncDisposableStack, kind: DatabaseKind) {
+  const { url, open: openStorage } = scope.use(await testDatabase(kind))
+  const storage = openStorage()
   const handled = { default: [] as number[], mail: [] as number[] }
   const handlers = Object.entries(handled).map(([group, list]) =>
     defineHandler({ contract: job, group, handle: (n) => void list.push(n) }),
@@ -26,7 +28,7 @@ async function open(scope: AsyncDisposableStack) {
 
 it('writes a batch for all groups in one statement and in order, alone or in a transaction', async () => {
   await using scope = new AsyncDisposableStack()
-  const { bus, handled } = await open(scope)
+  const { bus, handled } = await open(scope, 'PostgreSQL')
   const query = jest.spyOn(pg.Client.prototype, 'query')
   await publishBatch(bus, job, entries.slice(0, 100), { orderingKey: 'k' })
   await bus.transaction((transaction) =>
@@ -38,7 +40,7 @@ it('writes a batch for all groups in one statement and in order, alone or in a t
 
 it('stores nothing of a batch after a conflict or a rollback, and all of one that is not awaited', async () => {
   await using scope = new AsyncDisposableStack()
-  const { bus, handled } = await open(scope)
+  const { bus, handled } = await open(scope, databaseKind)
   const strict = { message: -1, options: { idempotency: { key: 'once', mode: 'strict' } } } as const
   await bus.transaction(() => Promise.resolve(void sendBatch(bus, job, [strict, { message: -1 }])))
   const conflict = () =>
@@ -55,7 +57,7 @@ it('stores nothing of a batch after a conflict or a rollback, and all of one tha
 
 it('takes the largest batch, with an idempotency key for each message', async () => {
   await using scope = new AsyncDisposableStack()
-  const { bus } = await open(scope)
+  const { bus } = await open(scope, databaseKind)
   const all = Array.from({ length: 10_000 }, (_, n) => ({
     message: n,
     options: { idempotency: { key: String(n) } },
@@ -69,14 +71,14 @@ it.each(['bus', 'caller'])(
   'keeps a send beside a refused batch with its key, on a client of the %s',
   async (owner) => {
     await using scope = new AsyncDisposableStack()
-    const { bus, url, handled } = await open(scope)
+    const { bus, url, handled } = await open(scope, 'PostgreSQL')
     await bus.send(job, 0, once(0))
     const batch = [
       { message: 1, options: once(1) },
       { message: 2, options: once(0, 'strict') },
     ]
-    const work = async (transaction: Parameters<Parameters<typeof bus.transaction>[0]>[0]) => {
-      const busy = transaction.query('select pg_sleep(0.05)')
+    const work = async (transaction: unknown) => {
+      const busy = (transaction as pg.Client).query('select pg_sleep(0.05)')
       const refused = sendBatch(bus, job, batch, { transaction }).catch(String)
       await new Promise(setImmediate)
       const [{ outcome }] = await Promise.all([bus.send(job, 1, { ...once(1), transaction }), busy])

@@ -13,20 +13,22 @@ import {
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
-import { postgres } from '../../../support/services/index.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
+import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
 
-const server = await postgres()
 const contractOf = (name: string) => defineContract<string>({ name, version: 1 })
 const [effect, single, batch] = [contractOf('effect'), contractOf('single'), contractOf('batch')]
 const fail = () => Promise.reject(new Error('failed'))
 const ended = { name: 'TransactionEndedError' }
 
-async function open(kind: string, { requireTransaction = false, without = {} } = {}) {
+async function open(kind: StorageKind, { requireTransaction = false, without = {} } = {}) {
   const clock = manualClock()
   const storage: BusStorage<unknown> =
     kind === 'memory'
       ? memoryStorage({ clock })
-      : postgresStorage({ connection: (await server.migratedDatabase()).url, clock, listen: false })
+      : kind === 'PostgreSQL'
+        ? postgresStorage({ connection: (await testDatabase(kind)).url, clock, listen: false })
+        : (await testDatabase(kind)).open()
   const warn = jest.fn()
   let act: () => HandlerReturn
   const bus = await createTestBus({
@@ -75,7 +77,7 @@ it('warns once of a nested transaction that does not say whether it is independe
   ])
 })
 
-describe.each(['memory', 'PostgreSQL'])('in %s', (kind) => {
+describe.each(storageKinds)('in %s', (kind) => {
   it('code that outlives a rollback cannot write for a minute, unless it asks for independence', async () => {
     await using bus = await open(kind)
     let late = AsyncLocalStorage.snapshot()

@@ -10,13 +10,14 @@ import {
 } from '@litebus/core'
 import { createOutbox } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import { postgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { prismaStorage } from '@litebus/storage-postgres/prisma'
 import { PrismaPg } from '@prisma/adapter-pg'
 import { drizzle } from 'drizzle-orm/node-postgres'
 import { PrismaClient } from '../../../support/libraries/prisma-client.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const server = await postgres()
 const placed = defineContract<{ fails: boolean }>({ name: 'placed', version: 1 })
@@ -28,13 +29,14 @@ async function migrated(scope: AsyncDisposableStack) {
   return { url, storage }
 }
 
-describe.each([
-  ['memory', () => memoryStorage()],
-  ['pg', (storage: PostgresStorage) => storage],
-  ['Drizzle', (storage: PostgresStorage) => drizzleStorage(storage, (client) => drizzle(client))],
-])('with %s', (_name, wrap) => {
-  const open = async (scope: AsyncDisposableStack) =>
-    wrap((await migrated(scope)).storage) as BusStorage<unknown>
+describe.each([...storageKinds, 'Drizzle' as const])('with %s', (kind) => {
+  async function open(scope: AsyncDisposableStack): Promise<BusStorage<unknown>> {
+    if (kind === 'Drizzle')
+      return drizzleStorage((await migrated(scope)).storage, (client) => drizzle({ client }))
+    const storage = scope.use(await testStorage(kind)).open()
+    scope.defer(async () => storage[Symbol.asyncDispose]?.())
+    return storage
+  }
 
   it('a send with from joins the transaction of its handler, and warns if it cannot', async () => {
     await using scope = new AsyncDisposableStack()

@@ -4,9 +4,10 @@ import { sendBatch } from '@litebus/bus'
 import { createConsole } from '@litebus/console'
 import { defineHandler, reject } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { job, openInstallation, readGrants } from '../../../support/operations/installation.ts'
+import { job, openBilling } from '../../../support/operations/installation.ts'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { eventually, until } from '../../../support/services/index.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const withKeys = [
   '--encryption',
@@ -14,7 +15,7 @@ const withKeys = [
 ]
 
 it('operators read, search and correct content only with its key, and redrive without', async () => {
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const { cli, storage } = service
   const handlers = [
     defineHandler({ contract: job, handle: (text) => reject({ code: 'BAD', reason: `no ${text}` }) }),
@@ -36,7 +37,7 @@ it('operators read, search and correct content only with its key, and redrive wi
   }
   expect((await cli('payload', id, ...withKeys)).out).toBe(`"${secret}"`)
   expect(await cli('payload', id)).toMatchObject({ code: 2, err: expect.stringContaining('--encryption') })
-  const reader = await service.createRole(readGrants)
+  const reader = await service.createLogin('read')
   expect((await service.cliAs(reader.url)('encryption-keys')).out).toMatch(/k1\s+0\s+3\s+0\s+0\s+3/u)
   const groups = async (...flags: string[]) =>
     (await cli('dead-letters', 'groups', '--json', ...flags, ...withKeys)).out
@@ -71,7 +72,7 @@ it('operators read, search and correct content only with its key, and redrive wi
 
 it('a backlog without its key lets other messages pass, and uses no attempts', async () => {
   const count = process.env['LITEBUS_LONG'] === '1' ? 100_000 : 2000
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const sender = await service.start({ encryption: rotated, sendOnly: true })
   const entries = Array.from({ length: 2000 }, () => ({ message: secret }))
   for (let sent = 0; sent < count; sent += entries.length) await sendBatch(sender, job, entries)

@@ -8,9 +8,9 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { partitionFixture, storeOf } from '../../../../packages/bus/test/partition-fixture.ts'
 import { by } from '../../../support/operations/in-memory.ts'
-import { job, openInstallation, writeGrants } from '../../../support/operations/installation.ts'
+import { job, openBilling, openInstallation, writeGrants } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'
-import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { databaseKind, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 it.each(storageKinds.flatMap((kind) => [[kind, 'inbox'] as const, [kind, 'outbox'] as const]))(
   'in %s, a paused contract waits in the %s, and holds only its keys',
@@ -51,7 +51,7 @@ it.each(storageKinds.flatMap((kind) => [[kind, 'inbox'] as const, [kind, 'outbox
 )
 
 it('the CLI waits until the instances hold a contract, and refuses an unknown one', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const bus = await billing.start({ handlers: [defineHandler({ contract: job, handle: () => undefined })] })
   const pause = (name: string) => billing.cli('pause', '--contract', name, '--reason', 'flood')
   expect((await pause('misspelt')).err).toContain('expected a contract of this service')

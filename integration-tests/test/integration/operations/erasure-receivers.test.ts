@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
-import { openInstallation } from '../../../support/operations/installation.ts'
+import { openBilling } from '../../../support/operations/installation.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 it("does not suggest the sender's database for a receiver that is elsewhere", async () => {
-  await using service = await openInstallation()
+  await using service = await openBilling(databaseKind)
   const [cause, followUp] = [uuidV7(), uuidV7()]
   const message = { contractName: 'job', contractVersion: 1, body: Uint8Array.of(49) }
   await service.storage.inbox.append([{ ...message, id: cause, orderingKey: 'k' }])

@@ -1,8 +1,9 @@
 import { expect, it } from '@jest/globals'
 import { defineContract, defineHandler, reject, uuidV7 } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
-import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
+import { job, openBilling, openInstallation } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const followUp = defineContract<string>({ name: 'follow-up', version: 1 })
 const approval = () => ({
@@ -20,9 +21,9 @@ const stored = (more = {}) => ({
 })
 
 it('leads a reader from an order to the dead letter that blocks it, and shows the redrive afterwards', async () => {
-  await using billing = await openInstallation()
-  const application = await billing.createRole(writeGrants)
-  const cli = billing.cliAs((await billing.createRole(readGrants)).url)
+  await using billing = await openBilling(databaseKind)
+  const application = await billing.createLogin('write')
+  const cli = billing.cliAs((await billing.createLogin('read')).url)
   let isFixed = false
   const handlers = [
     defineHandler({
@@ -75,7 +76,7 @@ it('leads a reader from an order to the dead letter that blocks it, and shows th
 })
 
 it('says that a list is cut off, and continues it across inbox and outbox', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const ids = []
   for (const axis of ['inbox', 'outbox', 'outbox', 'inbox', 'inbox'] as const) {
     const message = stored({ correlationId: 'cart-7' })
@@ -96,7 +97,7 @@ it('says that a list is cut off, and continues it across inbox and outbox', asyn
 })
 
 it('lists timers and schedules', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const bus = await billing.start({
     schedules: [{ contract: job, cron: '0 3 1 1 *', message: () => 'tick' }],
   })

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os'
 import { expect, it } from '@jest/globals'
 import { defineHandler, reject } from '@litebus/core'
-import { job, openInstallation } from '../../../support/operations/installation.ts'
+import { job, openBilling } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 it('a pause reaches three instances, survives their restart, and leaves other groups running', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const seen = { default: [] as string[], mail: [] as string[] }
   const handlers = Object.entries(seen).map(([group, texts]) =>
     defineHandler({ contract: job, group, handle: (text) => void texts.push(text) }),
@@ -44,7 +45,7 @@ it('a pause reaches three instances, survives their restart, and leaves other gr
 })
 
 it('a pause lets the running handler finish, and releases prefetched messages without an attempt', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const gate = Promise.withResolvers<undefined>()
   const started: string[] = []
   const handler = defineHandler({
@@ -73,7 +74,7 @@ it('a pause lets the running handler finish, and releases prefetched messages wi
 })
 
 it('says so if no instance has confirmed a pause', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   expect(await billing.cli('pause', '--reason', 'x')).toMatchObject({
     code: 0,
     err: expect.stringContaining('No running instance'),
@@ -85,14 +86,14 @@ it.each([
   [['pause', '', '--reason', 'x'], 'not blank'],
   [['pause'], 'expected --reason'],
 ])('%j is rejected and pauses nothing', async (args, text) => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   await billing.start()
   expect(await billing.cli(...args)).toMatchObject({ code: 2, err: expect.stringContaining(text) })
   expect(await billing.storage.control.pauses()).toEqual([])
 })
 
 it('warns in a redrive plan if the handlers of its messages are paused', async () => {
-  await using billing = await openInstallation()
+  await using billing = await openBilling(databaseKind)
   const handlers = [
     defineHandler({ contract: job, handle: () => reject({ code: 'NO_STOCK' }) }),
     defineHandler({ contract: job, group: 'mail', handle: () => undefined }),

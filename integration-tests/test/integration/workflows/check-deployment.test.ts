@@ -5,10 +5,10 @@ import { checkWorkflows, createBus } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { createConsole } from '@litebus/console'
 import { silentLogger as logger, type MessageSender } from '@litebus/core'
-import { postgresStorage } from '@litebus/storage-postgres'
+import type { PostgresStorage } from '@litebus/storage-postgres'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
-import { openInstallation, readGrants } from '../../../support/operations/installation.ts'
+import { openBilling } from '../../../support/operations/installation.ts'
 import { onSources } from '../../../support/processes/on-sources.ts'
 import { eventually } from '../../../support/services/index.ts'
 import {
@@ -19,6 +19,8 @@ import {
   workflow,
   type Flow,
 } from '../../../support/storages/resumable-service.ts'
+import type { DatabaseOfKind } from '../../../support/storages/test-database.ts'
+import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 const [main, release] = [
@@ -31,18 +33,18 @@ const checkout =
     await step(charge, () => undefined)
     await sleep('packing', hour)
   }
-const optionsOf = (connection: string, flow: Flow) => ({
+const optionsOf = ({ open }: DatabaseOfKind, flow: Flow) => ({
   service: 'billing',
-  storage: postgresStorage({ connection, logger }),
+  storage: open({ logger }),
   handlers: [workflow(flow, { onCancel: 'throw' })],
   sends: [child, note],
   logger,
 })
 
 /** A service whose jobs wait, and which is not running. */
-async function withJobs(flow: Flow, count: number) {
-  const installation = await openInstallation()
-  await using bus = await createTestBus(optionsOf(installation.url, flow))
+async function withJobs(flow: Flow, count: number, kind = databaseKind) {
+  const installation = await openBilling(kind)
+  await using bus = await createTestBus(optionsOf(installation, flow))
   const ids: string[] = []
   for (let n = 0; n < count; n++) ids.push((await bus.deliver(parent, n)).id)
   return { ...installation, ids }
@@ -62,7 +64,7 @@ it('changes no table and runs no step, even with a role that may write', async (
     () => Promise.resolve('ended'),
   ]
   await using service = await withJobs(({ sleep }) => sleep('packing', hour), calls.length + 1)
-  const options = optionsOf(service.url, async (context, n) => {
+  const options = optionsOf(service, async (context, n) => {
     context.reportProgress(n)
     await (context as unknown as MessageSender<unknown>).send(note, 'from the context')
     await bus.send(note, 'from the bus')
@@ -74,15 +76,22 @@ it('changes no table and runs no step, even with a role that may write', async (
   await bus.prepare()
   await bus.jobOf(parent, String(service.ids.at(-1))).cancel()
   const dump = async () => {
-    const { rows } = await service.sql(
-      "select tablename from pg_tables where schemaname = 'litebus_billing' order by 1",
-    )
-    const tables = []
-    for (const { tablename } of rows as { tablename: string }[])
-      tables.push(
-        (await service.sql(`select xmin::text, xmax::text, t::text from ${tablename} t order by 3`)).rows,
-      )
-    return [tables, (await service.sql('select sequencename, last_value from pg_sequences order by 1')).rows]
+    const tables = await service.query<{ name: string }>({
+      postgres:
+        "select 'litebus_billing.' || tablename as name from pg_tables where schemaname = 'litebus_billing' order by 1",
+      mysql:
+        'SELECT table_name AS name FROM information_schema.tables WHERE table_schema = DATABASE() ORDER BY 1',
+    })
+    const rowsOf = ({ name }: { name: string }) =>
+      service.query({
+        postgres: `select xmin::text, xmax::text, t::text from ${name} t order by 3`,
+        mysql: `SELECT * FROM ${name}`,
+      })
+    const sequences = await service.query({
+      postgres: 'select sequencename, last_value from pg_sequences order by 1',
+      mysql: `SHOW CREATE TABLE ${service.table('inbox_queue')}`,
+    })
+    return [await Promise.all(tables.map(rowsOf)), sequences]
   }
   const before = await dump()
   expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs: calls.length + 1, unchecked: 0 })
@@ -92,18 +101,18 @@ it('changes no table and runs no step, even with a role that may write', async (
 })
 
 it('reads through the storage of an ORM', async () => {
-  await using service = await withJobs(checkout('charge'), 1)
+  await using service = await withJobs(checkout('charge'), 1, 'PostgreSQL')
   const orm = service.scope.adopt(await drizzleOnPg(service.url), (one) => one.close().then(() => undefined))
-  const options = optionsOf(service.url, checkout('bill card'))
+  const options = optionsOf(service, checkout('bill card'))
   await using plain = options.storage
-  const bus = createBus({ ...options, storage: orm.storage(plain) })
+  const bus = createBus({ ...options, storage: orm.storage(plain as PostgresStorage) })
   expect(await checkWorkflows(bus)).toMatchObject({ jobs: 1, conflicts: 1 })
 })
 
 it('litebus check-workflows needs only the reading role, and passes only what it has checked', async () => {
   await using service = await withJobs(checkout('charge'), 2)
-  await service.sql("insert into service (name) values ('billing')")
-  const { url } = await service.createRole(readGrants)
+  await service.assignTo('billing')
+  const { url } = await service.createLogin('read')
   const check = (env: Record<string, string>, ...flags: string[]) =>
     new Promise((resolve) => {
       const args = [...onSources, main, 'check-workflows', release, ...flags]
@@ -131,9 +140,9 @@ Jobs: 2, with conflicts: 2, unchecked: 0.
     { unchecked: 2, uncheckedWorkflows: ['parent'] },
   ])
   expect(await check({ SERVICE: 'shop' })).toEqual([1, expect.stringContaining('litebus_shop')])
-  expect(await check({ SERVICE: 'shop', SCHEMA: 'litebus_billing' })).toEqual([
+  expect(await check({ SERVICE: 'shop', PLACE: 'litebus_billing' })).toEqual([
     2,
-    expect.stringContaining('belongs to billing'),
+    expect.stringMatching(/belongs? to billing/u),
   ])
 }, 300_000)
 
@@ -160,7 +169,7 @@ it('litebus check-workflows shows its progress on a terminal, and refuses what i
 
 it('doctor and the console name a change that a running instance has met', async () => {
   await using service = await withJobs(checkout('charge'), 2)
-  await service.sql('update inbox_queue set due_at = now()')
+  await service.storage.advanceTime?.(2 * hour)
   await service.start({ handlers: [workflow(checkout('bill card'))] })
   await eventually(
     async () => {

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { storageKind } from '../../../support/storages/tested-storages.ts'
 import { checkAfterEachRun } from '../../../support/workflows/lifetime/on-bus.ts'
 import { checkAfterEachWrite } from '../../../support/workflows/on-bus.ts'
 
@@ -15,7 +16,9 @@ it('after each write of generated workflows, unchanged code raises no alarm, and
 }, 300_000)
 
 it('unchanged and guarded workflows raise no alarm while they are aborted and cancelled', async () => {
-  const reports = (await Promise.all(seeds(20, 3).map((seed) => checkAfterEachRun(seed, 3)))).flat()
+  const reports = (
+    await Promise.all(seeds(20, 3).map((seed) => checkAfterEachRun(storageKind, seed, 3)))
+  ).flat()
   expect(reports.flatMap(({ findings }) => findings)).toEqual([])
   expect(reports.filter(({ jobs }) => jobs > 0).length).toBeGreaterThan(100)
 }, 300_000)

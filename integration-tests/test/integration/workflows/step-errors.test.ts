@@ -2,6 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { isStepError, type StepError } from '@litebus/bus'
 import { silentLogger as logger } from '@litebus/core'
 import { hour, open, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+import { storageKind } from '../../../support/storages/tested-storages.ts'
 
 it('the error of a step keeps what identifies it in each run, and no nested secrets', async () => {
   class Declined extends Error {
@@ -9,7 +10,7 @@ it('the error of a step keeps what identifies it in each run, and no nested secr
   }
   const seen: StepError[] = []
   await using service = await open(
-    'memory',
+    storageKind,
     workflow(async ({ step, sleep }) => {
       await step('a', () =>
         Promise.reject(new Declined('no', { cause: new Error('query', { cause: { code: '23505' } }) })),
@@ -43,7 +44,7 @@ describe('the class of the error of a step', () => {
       await step('a', () => Promise.reject(thrown)).catch((error: unknown) => seen.push(classesOf(error)))
       await sleep('nap', 1000)
     }
-    await using service = await open('memory', workflow(flow, options), { logger: { ...logger, warn } })
+    await using service = await open(storageKind, workflow(flow, options), { logger: { ...logger, warn } })
     await service.start()
     await service.bus.advance(hour)
     return { seen, warns: JSON.stringify(warn.mock.calls).includes('instanceof') }

@@ -1,8 +1,9 @@
 import process from 'node:process'
 import type { ConsoleService, DataPermission, Permission } from '@litebus/console'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Option, type Command } from 'commander'
-import { openStorage, type OpenStorage } from '../connections.ts'
+import { openStorage, type OpenStorage } from '../storages.ts'
+import { placeOf } from '../catalog.ts'
+import { selectorOf } from '../database-url.ts'
 import { Locator } from '../locator.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { withoutSecrets } from '../said.ts'
@@ -87,7 +88,7 @@ async function serve(
   if (flags.allowEdit === true) dataPermissions.push('edit')
   if (flags.allowPurge === true) dataPermissions.push('purge')
 
-  await using storage = openStorage(settings)
+  await using storage = await openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
   await storage.control?.pauses()
   await using others = await openOthers(settings, flags, terminal)
@@ -113,8 +114,8 @@ async function serve(
   await interrupted
 }
 
-function nameOf({ service, schema }: Settings): string {
-  return service ?? schema ?? postgresStorageDefaults.schema
+function nameOf(settings: Settings): string {
+  return settings.service ?? placeOf(settings)
 }
 
 /** Opens the other services. One that is unavailable gets a warning, since the console is needed during outages. */
@@ -123,8 +124,7 @@ async function openOthers(
   { withService = [], withConfig = [] }: ConsoleFlags,
   { err }: Terminal,
 ): Promise<AsyncDisposable & { readonly services: ReadonlyMap<string, ConsoleService> }> {
-  const connection = { ...first }
-  delete connection.schema
+  const { [selectorOf(first.database)]: _, ...connection } = first
   const all: Settings[] = withService.map((service) => ({ ...connection, service }))
   // The environment describes the first service, and would override each file.
   for (const config of withConfig) all.push(await readSettings({ config }, { env: {}, err }))
@@ -141,7 +141,7 @@ async function openOthers(
         throw new UsageError(
           `expected each service once, found ${name} twice: remove one, or set "service" in its config file`,
         )
-      const storage = openStorage(await locator.locate(settings))
+      const storage = await openStorage(await locator.locate(settings))
       services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
       await storage.control?.pauses().catch((error: unknown) => {
         err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))

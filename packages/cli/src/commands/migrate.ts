@@ -1,7 +1,6 @@
 import { silentLogger, type Logger } from '@litebus/core'
 import { errorType } from '@litebus/core/adapter'
-import type { SchemaManager } from '@litebus/storage-postgres'
-import { openDatabase } from '../connections.ts'
+import { openDatabase, openPostgres, type Migratable } from '../storages.ts'
 import type { ExportedStorage } from '../exported-storage.ts'
 import type { PartitionedStorage } from '../partitions/storage.ts'
 import type { Settings } from '../settings.ts'
@@ -25,13 +24,13 @@ export async function migrate(
   if (exported !== undefined) return migrateExported(exported, terminal, { json, sql })
   if (sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
-    await using offline = openDatabase({ ...settings, database: 'postgres://' })
+    await using offline = openPostgres({ ...settings, database: 'postgres://' })
     terminal.out(
       `-- No database was given: this script is for a new installation.\n${offline.schema.installationSql()}`,
     )
     return
   }
-  await using storage = openDatabase(settings, warningsTo(terminal))
+  await using storage = await openDatabase(settings, warningsTo(terminal))
   await migrateSchema(storage.schema, terminal, { json, sql })
 }
 
@@ -47,7 +46,7 @@ async function migrateExported(
     )
   await claim?.locate()
   if ('version' in schema && 'sql' in schema)
-    return migrateSchema(schema as SchemaManager, terminal, { json, sql })
+    return migrateSchema(schema as Migratable, terminal, { json, sql })
   if (sql) throw new UsageError('expected a storage that prints its SQL, found one that does not: omit --sql')
   await schema.migrate()
   terminal.out(json ? toJson({}) : 'The schema is up to date.')
@@ -101,7 +100,7 @@ export function warningsTo(terminal: Pick<Terminal, 'err'>): Logger {
 
 /** Like {@link migrate}, for any installation. */
 export async function migrateSchema(
-  schema: SchemaManager,
+  schema: Migratable,
   terminal: Terminal,
   { json, sql }: MigrateOptions,
 ): Promise<void> {
@@ -114,7 +113,7 @@ export async function migrateSchema(
 
 type Versions = Record<'before' | 'after', number>
 
-async function upgrade(schema: SchemaManager, before: number): Promise<Versions> {
+async function upgrade(schema: Migratable, before: number): Promise<Versions> {
   return { before, after: (await schema.migrate()).installed }
 }
 

@@ -10,7 +10,7 @@ import {
 import type { Command } from 'commander'
 import { commandLine, scopeOf } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
-import { openStorage } from '../connections.ts'
+import { openStorage } from '../storages.ts'
 import { timeOf } from '../operations/invocation.ts'
 import { actorOf } from '../operations/workers.ts'
 import { atLeast, oneId, seconds, several, severalIds } from '../option-parsers.ts'
@@ -89,7 +89,7 @@ export function addReplayCommand(
     )
     .action((flags: Flags) =>
       withSettings(async (settings, json) => {
-        await using storage = openStorage(settings)
+        await using storage = await openStorage(settings)
         const operations = createServiceOperations({ storage, logger: silentLogger })
         if (flags.dryRun === true) {
           const plan = await operations.planReplay(filterOf(flags))

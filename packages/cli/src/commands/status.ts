@@ -2,7 +2,7 @@ import type { StatusCounts } from '@litebus/core'
 import type { SchemaInfo } from '@litebus/core/adapter'
 import { createOperations, type Overview } from '@litebus/operations'
 import { contractOfScope, describeReach } from '@litebus/core/internal'
-import { openDatabase } from '../connections.ts'
+import { openDatabase } from '../storages.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Settings } from '../settings.ts'
 import { ageOf, json as toJson, plain, table, type Terminal } from '../terminal.ts'
@@ -86,10 +86,11 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
 
 async function readStatus(settings: Settings): Promise<Overview & { readonly schema?: SchemaInfo }> {
   if (settings.exported !== undefined) return createOperations({ storage: settings.exported }).overview()
-  await using storage = openDatabase(settings)
+  await using storage = await openDatabase(settings)
   const { installed, expected } = await storage.schema.version()
-  // Not `probe()`, which requires write permission.
-  const faults = installed === expected ? [] : (await storage.schema.validate()).faults
+  // Not `probe()`, which requires write permission. MySQL's storage reports a wrong version in every call.
+  const faults =
+    installed === expected || !('validate' in storage.schema) ? [] : (await storage.schema.validate()).faults
   if (faults.length > 0) throw new Error(faults.join('; '))
   return { schema: { installed, expected }, ...(await createOperations({ storage }).overview()) }
 }

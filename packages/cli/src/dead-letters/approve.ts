@@ -1,6 +1,7 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { confirmCount } from '../confirmation.ts'
+import { isMysqlUrl } from '../database-url.ts'
 import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -81,7 +82,7 @@ async function applicationUsers(
  * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = postgresStorageDefaults.schema, exported, isMysql = false }: Settings,
+  { application = [], schema = postgresStorageDefaults.schema, exported, database }: Settings,
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {
@@ -93,8 +94,7 @@ function refuseApplication(
       `expected another user than the application for ${used.name}, found ${String(used.principal)}: connect to the broker as a separate user`,
     )
   }
-  if (exported === undefined) terminal.err(roleSql(schema))
-  else if (isMysql) terminal.err(mysqlRoleSql)
+  if (exported === undefined) terminal.err(isMysqlUrl(database) ? mysqlRoleSql : roleSql(schema))
   else terminal.err(exported.partitions === undefined ? moduleRoleSql : partitionRoleSql)
   throw new UsageError(
     used === undefined

@@ -1,5 +1,5 @@
 import { maxLimit, type RedrivePlan } from '@litebus/redrive'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { kindOfPlace, placeOf } from '../catalog.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import type { ActOptions } from './options.ts'
@@ -74,11 +74,12 @@ export function tellRefused({ refused, refusedCount }: RedrivePlan, terminal: Te
   if (untold > 0) terminal.err(`${String(untold)} more stay where they are`)
 }
 
-/** Prints which database and schema a plan is for. */
+/** Prints which database and tables a plan is for. */
 export function tellDatabase(
   { address }: Pick<OpenTool, 'address'>,
-  { schema = postgresStorageDefaults.schema }: Settings,
+  settings: Settings,
   terminal: Terminal,
 ): void {
-  if (address !== undefined) terminal.err(plain(`Database ${address}, schema ${schema}`))
+  if (address !== undefined)
+    terminal.err(plain(`Database ${address}, ${kindOfPlace(settings)} ${placeOf(settings)}`))
 }

@@ -2,7 +2,8 @@ import { silentLogger, type Logger, type Transport } from '@litebus/core'
 import { createServiceOperations, type ServiceOperations } from '@litebus/operations'
 import { brokerPlace, createRedrive, memoryAudit, type DeadLetterPlace, type Redrive } from '@litebus/redrive'
 import { sessionOf } from '../catalog.ts'
-import { openQueueBrokers, openStorage, type OpenStorage } from '../connections.ts'
+import { openQueueBrokers } from '../connections.ts'
+import { openStorage, type OpenStorage } from '../storages.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -44,13 +45,13 @@ export async function openTool(
   { changes = false }: { readonly changes?: boolean } = {},
 ): Promise<OpenTool> {
   const { queue = [], keepsReturned } = settings
-  const storage = openStorageIfNeeded(settings, changes)
+  const storage = await openStorageIfNeeded(settings, changes)
   const transports: Transport[] = []
   const close = async (): Promise<void> => {
     await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
   }
   try {
-    const { user = await homeUserOf(settings), address } = (await sessionOf(settings.database ?? '')) ?? {}
+    const { user = await homeUserOf(settings), address } = (await sessionOf(settings)) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
     const withoutUser: string[] = []
@@ -122,7 +123,7 @@ async function homeUserOf({ exported }: Settings): Promise<string | undefined> {
   return home?.operations?.user?.().catch(() => undefined)
 }
 
-function openStorageIfNeeded(settings: Settings, changes: boolean): OpenStorage | undefined {
+async function openStorageIfNeeded(settings: Settings, changes: boolean): Promise<OpenStorage | undefined> {
   const { database, exported, queue = [] } = settings
   if ((database ?? exported) !== undefined || queue.length === 0) return openStorage(settings)
   if (!changes) return undefined

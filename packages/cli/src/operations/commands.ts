@@ -3,7 +3,7 @@ import { sagaStatuses } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { Option, type Command } from 'commander'
 import { inScope, scopeOf } from '../command-line.ts'
-import { openStorage } from '../connections.ts'
+import { openStorage } from '../storages.ts'
 import { atLeast, several } from '../option-parsers.ts'
 import { credentialsOf, type Settings } from '../settings.ts'
 import type { Terminal } from '../terminal.ts'
@@ -53,7 +53,7 @@ export function addOperationsCommands(
     return command.action(() => {
       const { application, ...options } = command.opts<Pick<Settings, 'application'>>()
       return withSettings(application === undefined ? {} : { application }, async (settings, json) => {
-        await using storage = openStorage(settings)
+        await using storage = await openStorage(settings)
         const operations = createServiceOperations({
           storage,
           logger: silentLogger,

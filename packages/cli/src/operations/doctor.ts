@@ -1,6 +1,6 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Finding } from '@litebus/operations'
-import { otherSchemas, unselectedSchemas } from '../catalog.ts'
+import { otherInstallations, uncheckedInstallations } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { withoutKnownTransport } from '../transport-location.ts'
@@ -17,7 +17,9 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   const isFromUrl = settings.exported === undefined
   // A migration would create a second, empty schema, in which every later check passes.
   const elsewhere =
-    isFromUrl && findings.some(({ check }) => check === 'schema') ? await otherSchemas(settings) : undefined
+    isFromUrl && findings.some(({ check }) => check === 'schema')
+      ? await otherInstallations(settings)
+      : undefined
   // The findings may be that the messages cannot be read.
   const commands = await commandsOf(findings, invocation).catch(() => undefined)
   const senders = findings.some(({ alarm }) => alarm?.receiver !== undefined)
@@ -50,9 +52,8 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
       `Dead letters from the last ${String(recentHours)} hours: ${String(recentDeadLetters)}. For their causes: ${commandLine('dead-letters groups', undefined, { from: `${String(recentHours)}h`, ...invocation.scope })}`,
     )
   const unchecked =
-    !json && isFromUrl && elsewhere === undefined ? await unselectedSchemas(settings) : undefined
-  if (unchecked !== undefined)
-    terminal.err(plain(`Only the default schema was checked. This database also has: ${unchecked}`))
+    !json && isFromUrl && elsewhere === undefined ? await uncheckedInstallations(settings) : undefined
+  if (unchecked !== undefined) terminal.err(plain(unchecked))
   if (!json && enqueueCallers.length > 0)
     terminal.err(
       plain(`Besides the owner and superusers, these roles can call enqueue: ${enqueueCallers.join(', ')}.`),

@@ -1,6 +1,6 @@
 import { definedOptions } from '@litebus/core/adapter'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
-import { sessionOf } from '../catalog.ts'
+import { flagOf, sessionOf } from '../catalog.ts'
 import { commandLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
@@ -51,8 +51,7 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
     )
   const approval = dryRun ? undefined : approvalOf(invocation)
   let result = await operations.previewErasure(erasure)
-  if (!json)
-    tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
+  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
   // The number of remnants changes all the time, so a script could not confirm it. A result belongs to the row of its child.
   const count = Object.values({ ...result.erased, remnants: 0, copiedResults: 0 }).reduce(
     (sum, one) => sum + one,
@@ -126,7 +125,7 @@ async function tellReceivers(
       cancelUnfinished: erasure.cancelUnfinished,
     }
     const known = await receiversOf(settings, sent.ids)
-    const receivers = known.map((service) => ({ ...scope, schema: undefined, service }))
+    const receivers = known.map((service) => ({ ...scope, [flagOf(settings)]: undefined, service }))
     for (const receiver of receivers.length > 0
       ? receivers
       : [{ database: 'RECEIVER_URL', service: 'RECEIVER' }])

@@ -83,8 +83,7 @@ export async function performWith(
   const { confirm, upTo: limit = plan.count } = options
   const count = Math.min(limit, plan.count)
   const intent = `${counted(count)} would be ${participle}.${also(plan)}`
-  if (!json)
-    tellDatabase({ address: (await sessionOf(settings.database ?? ''))?.address }, settings, terminal)
+  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
   const isEmpty = count === 0 && name !== 'unsubscribe'
   for (const note of plan.notes) terminal.err(plain(note))
   if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)

@@ -1,13 +1,13 @@
 import { silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Pool } from 'pg'
-import { installationsOf } from '../catalog.ts'
+import { flagOf, installationsOf, placeOf } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
-import { openDatabase } from '../connections.ts'
+import { isMysqlUrl, selectorOf } from '../database-url.ts'
 import { loadEncryption } from '../load-encryption.ts'
 import { Locator } from '../locator.ts'
-import { readSettings } from '../settings.ts'
+import { readSettings, type Settings } from '../settings.ts'
+import { openMysql, openPostgres } from '../storages.ts'
 import type { Invocation, Service } from './invocation.ts'
 
 type Closers = (() => Promise<void>)[]
@@ -26,7 +26,6 @@ export async function withServices<T>(
   }
 }
 
-/** Opens all services of each database. They share a pool, so that their number does not exhaust the server. */
 async function openServices(
   { settings, scope, terminal }: Invocation<unknown>,
   configs: readonly string[],
@@ -47,42 +46,53 @@ async function openServices(
   const services = new Map<string, Service>()
   const seen = new Set<string>()
   for (const source of sources) {
-    const {
-      database,
-      exported,
-      tablePrefix,
-      service: selected,
-      schema: own = postgresStorageDefaults.schema,
-    } = source.settings
-    const add = async (name: string, storage: Service['storage'], flags: Service['scope']): Promise<void> => {
-      const operations = createServiceOperations({
-        storage,
-        logger: silentLogger,
-        ...(await loadEncryption(source.settings)),
-      })
+    const encryption = await loadEncryption(source.settings)
+    for (const { place, service, storage } of await openInstallations(source.settings, closers)) {
+      const located: Settings = { ...source.settings, [selectorOf(source.settings.database)]: place }
+      const { database, exported, schema, tablePrefix } = located
+      const location = JSON.stringify([database, schema, tablePrefix])
+      if (exported === undefined && seen.has(location)) continue
+      seen.add(location)
+      const name = service ?? place
+      const selection = { service, [flagOf(source.settings)]: service === undefined && place }
       services.set(services.has(name) ? `${name} (${String(services.size + 1)})` : name, {
         storage,
-        operations,
-        scope: flags,
+        operations: createServiceOperations({ storage, logger: silentLogger, ...encryption }),
+        scope: { ...source.scope, ...(exported === undefined && selection) },
       })
-    }
-    if (exported !== undefined) {
-      await add(selected ?? own, exported, source.scope)
-      continue
-    }
-    const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
-    pool.on('error', () => undefined)
-    closers.push(() => pool.end())
-    const found = await installationsOf(source.settings)
-    for (const { schema, service } of found.length === 0 ? [{ schema: own, service: selected }] : found) {
-      const location = JSON.stringify([database, schema, tablePrefix])
-      if (seen.has(location)) continue
-      seen.add(location)
-      const name = service ?? schema
-      const storage = openDatabase({ ...source.settings, schema }, silentLogger, pool)
-      closers.push(() => storage.close())
-      await add(name, storage, { ...source.scope, service, schema: service === undefined && schema })
     }
   }
   return services
+}
+
+interface OpenInstallation extends Pick<Service, 'storage'> {
+  readonly place: string
+  readonly service: string | undefined
+}
+
+/**
+ * Opens all services of a database, or the selected one if none is found. They share their connections, so that their
+ * number does not exhaust the server.
+ */
+async function openInstallations(settings: Settings, closers: Closers): Promise<readonly OpenInstallation[]> {
+  const { database, exported } = settings
+  const selected = { place: placeOf(settings), service: settings.service }
+  if (exported !== undefined) return [{ ...selected, storage: exported }]
+  if (isMysqlUrl(database)) {
+    const storage = await openMysql(settings)
+    closers.push(() => storage.close())
+    const found = await storage.installations().catch(() => [])
+    return found.length === 0
+      ? [{ ...selected, storage }]
+      : found.map(({ tablePrefix: place, ...installation }) => ({ ...installation, place }))
+  }
+  const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
+  pool.on('error', () => undefined)
+  closers.push(() => pool.end())
+  const found = await installationsOf(settings)
+  return (found.length === 0 ? [selected] : found).map((installation) => {
+    const storage = openPostgres({ ...settings, schema: installation.place }, silentLogger, pool)
+    closers.push(() => storage.close())
+    return { ...installation, storage }
+  })
 }

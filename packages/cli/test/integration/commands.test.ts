@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { createOwnedHome } from '../../../../integration-tests/support/services/owned-home.ts'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase, type Database } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
 
@@ -9,7 +10,7 @@ let database: Database
 const act = ['--approver', 'on-call', '--reason', 'the warehouse is open']
 
 beforeAll(async () => {
-  database = await openDatabase()
+  database = await openDatabase(databaseKind)
 })
 
 afterAll(async () => {
@@ -52,7 +53,7 @@ describe('litebus', () => {
   })
 
   it('redrives after the count was typed, and writes down who and why', async () => {
-    await using own = await openDatabase()
+    await using own = await openDatabase(databaseKind)
     const ids = await own.park(3, 'MENDED')
     const redrive = [
       ...own.options,
@@ -88,7 +89,7 @@ describe('litebus', () => {
   })
 
   it('moves all at once with --no-stages, although nothing tells what becomes of them', async () => {
-    await using own = await openDatabase()
+    await using own = await openDatabase(databaseKind)
     await own.park(3, 'MENDED')
     const redrive = ['dead-letters', '--application', 'billing', 'redrive', ...act, '--confirm', '3']
     const { code } = await litebus([...own.options, ...redrive, '--watch', '0', '--no-stages'])
@@ -96,7 +97,7 @@ describe('litebus', () => {
   })
 
   it('resumes with the count that was confirmed first, but not with a smaller one than is left', async () => {
-    await using own = await openDatabase()
+    await using own = await openDatabase(databaseKind)
     await own.park(3, 'MENDED')
     const redrive = [
       ...own.options,
@@ -115,7 +116,7 @@ describe('litebus', () => {
   })
 
   it('deletes by group, for scripts with the count as an option', async () => {
-    await using own = await openDatabase()
+    await using own = await openDatabase(databaseKind)
     await own.park(2, 'OLD')
     await own.park(1, 'NEW')
     const { out } = await litebus([...own.options, '--json', 'dead-letters', 'groups'])
@@ -143,7 +144,7 @@ describe('litebus', () => {
   it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(
     'does not take a %s for done while letters lie behind its limit',
     async (...command) => {
-      await using own = await openDatabase()
+      await using own = await openDatabase(databaseKind)
       await own.park(4, 'MENDED')
       const args = [...own.options, 'dead-letters', '--application', 'billing', ...command, ...act]
       const limited = [...args, '--limit', '2', '--confirm', '2']
@@ -164,11 +165,11 @@ describe('litebus', () => {
   })
 
   it('makes the schema, or prints its SQL', async () => {
-    await using own = await openDatabase({ isMigrated: false })
+    await using own = await openDatabase(databaseKind, { isMigrated: false })
     const missing = await litebus([...own.options, 'status'])
     expect([missing.code, missing.err]).toEqual([1, expect.stringContaining('migrate first')])
     const { out: sql } = await litebus([...own.options, 'migrate', '--sql'])
-    expect(sql).toContain('create table')
+    expect(sql).toMatch(/create table/iu)
     const offline = await litebus(['--schema', 'billing', 'migrate', '--sql'])
     expect([offline.code, offline.out]).toEqual([0, expect.stringContaining('create table "billing"')])
     expect(await litebus([...own.options, 'migrate'])).toMatchObject({
@@ -190,17 +191,21 @@ describe('litebus, used wrongly,', () => {
     const { code, err } = await litebus([...database.options, ...args])
     expect([code, err]).toEqual([
       2,
-      expect.stringMatching(/create role litebus_admin[\s\S]*expected another user than the application/),
+      expect.stringMatching(
+        /create (?:role|user) litebus_\w+[\s\S]*expected another user than the application/i,
+      ),
     ])
   })
 
   it('reads settings from the environment and a file, where nothing is typed', async () => {
-    const [, url = '', , schema = ''] = database.options
-    const env = { LITEBUS_DATABASE_URL: url, LITEBUS_SCHEMA: schema }
+    const [, url = '', flag, place = ''] = database.options
+    const [variable, setting] =
+      flag === '--schema' ? ['LITEBUS_SCHEMA', 'schema'] : ['LITEBUS_TABLE_PREFIX', 'tablePrefix']
+    const env = { LITEBUS_DATABASE_URL: url, [variable]: place }
     expect((await litebus(['status'], { env })).code).toBe(0)
     await using home = await createOwnedHome('litebus-config-')
     const file = join(home.path, 'litebus.json')
-    await writeFile(file, JSON.stringify({ database: url, schema, keepsReturned: true }))
+    await writeFile(file, JSON.stringify({ database: url, [setting]: place, keepsReturned: true }))
     expect((await litebus(['--config', file, 'status'])).code).toBe(0)
     await writeFile(file, JSON.stringify({ 'keeps-returned': true }))
     expect((await litebus(['--config', file, 'status'])).err).toContain('did you mean keepsReturned?')

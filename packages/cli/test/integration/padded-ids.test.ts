@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
 
 it('ignores the white space around an id in every command', async () => {
-  await using database = await openDatabase()
+  await using database = await openDatabase(databaseKind)
   const [id = ''] = await database.park(2, 'CLOSED')
   const run = (...words: string[]) =>
     litebus([...database.options, '--json', ...words], {

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
-import { Pool } from 'pg'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
 
@@ -9,9 +9,9 @@ it('plans a replay across a gap in the sequence, reports that it has stalled, an
   const {
     storage: { outbox },
     options,
-    url,
-  } = scope.use(await openDatabase())
-  const pool = scope.adopt(new Pool({ connectionString: url }), (own) => own.end())
+    query,
+    table,
+  } = scope.use(await openDatabase(databaseKind))
   const replay = (...args: string[]) => litebus([...options, 'replay', ...args], { env: { USER: 'ada' } })
   const relay = async () => {
     const { envelopes } = await outbox.lease({ owner: 'w', limit: 9, leaseMs: 60_000, maxAttempts: 9 })
@@ -20,7 +20,10 @@ it('plans a replay across a gap in the sequence, reports that it has stalled, an
   }
   const event = { contractName: 'placed', contractVersion: 1, topic: 'stream:orders', body: Buffer.from('1') }
   await outbox.append([{ id: uuidV7(), ...event }])
-  await pool.query('select setval($1, 10000000000)', [`${String(options[3])}.outbox_sequence`])
+  await query({
+    postgres: `select setval('${table('outbox_sequence')}', 10000000000)`,
+    mysql: `ALTER TABLE ${table('outbox_queue')} AUTO_INCREMENT = 10000000000`,
+  })
   await outbox.append([{ id: uuidV7(), ...event }])
   await relay()
 

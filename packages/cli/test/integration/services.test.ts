@@ -1,8 +1,11 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core'
 import { copyForGroup } from '@litebus/core/internal'
-import { postgresStorage } from '@litebus/storage-postgres'
-import { Client } from 'pg'
+import {
+  testDatabase,
+  type DatabaseOfKind,
+} from '../../../../integration-tests/support/storages/test-database.ts'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase, type Database } from '../arrange.ts'
 import { litebus, type Ran } from '../run-litebus.ts'
 
@@ -21,14 +24,8 @@ const act = [
 ]
 const billing = (...args: readonly string[]): Promise<Ran> =>
   litebus(['--database', database.url, '--service', 'billing', 'dead-letters', ...args], {
-    env: { LITEBUS_SCHEMA: 'other' },
+    env: { [databaseKind === 'PostgreSQL' ? 'LITEBUS_SCHEMA' : 'LITEBUS_TABLE_PREFIX']: 'other' },
   })
-
-async function sql(text: string): Promise<void> {
-  const client = new Client(database.url)
-  await client.connect()
-  await client.query(text).finally(() => client.end())
-}
 
 async function park(
   messageId: string,
@@ -47,8 +44,8 @@ async function park(
 }
 
 beforeAll(async () => {
-  database = await openDatabase()
-  await sql(`insert into ${String(database.options[3])}.service (name) values ('billing')`)
+  database = await openDatabase(databaseKind)
+  await database.assignTo('billing')
 })
 
 afterAll(async () => {
@@ -56,7 +53,7 @@ afterAll(async () => {
 })
 
 it.each(['status', 'dead-letters groups'])(
-  '%s lists the services if its schema is missing',
+  '%s lists the services if its tables are missing',
   async (command) => {
     const { code, err } = await litebus([
       '--database',
@@ -65,17 +62,15 @@ it.each(['status', 'dead-letters groups'])(
       'biling',
       ...command.split(' '),
     ])
-    expect([code, err]).toEqual([1, expect.stringMatching(/"litebus_biling" has no .*--service billing/)])
+    expect([code, err]).toEqual([1, expect.stringMatching(/"litebus_biling_?" has no .*--service billing/)])
   },
 )
 
-it('finds a service that owns the default schema, with read permission only', async () => {
-  await using storage = postgresStorage({ connection: database.url, listen: false, logger: silentLogger })
-  await storage.schema.migrate()
-  await sql(`insert into litebus.service (name) values ('old-shop')`)
-  const url = new URL(database.url)
-  url.searchParams.set('options', '-c role=pg_read_all_data')
-  expect(await litebus(['--database', url.href, '--service', 'old-shop', 'status'])).toMatchObject({
+it('finds a service that owns the default tables, with read permission only', async () => {
+  await using other = await testDatabase(databaseKind)
+  await other.assignTo('old-shop')
+  const { url } = await other.createLogin('read')
+  expect(await litebus(['--database', url, '--service', 'old-shop', 'status'])).toMatchObject({
     code: 0,
     err: '',
   })
@@ -90,7 +85,7 @@ it('shows dead letters per handler group, and redrives one group alone', async (
   const { code, err } = await billing('redrive', ...act, '--handler-group', 'mail', '--confirm', '1')
   expect([code, err]).toEqual([
     0,
-    expect.stringMatching(/schema cli_[\s\S]*outcome of 1 moved messages is unknown/),
+    expect.stringMatching(/(?:schema|table prefix) cli_[\s\S]*outcome of 1 moved messages is unknown/),
   ])
   const { records } = await database.storage.inbox.query({ contracts: ['placed'], limit: 9 })
   expect(Object.fromEntries(records.map(({ message, state }) => [message.group ?? '', state]))).toEqual({

@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
 
 it('show lists steps and waits, without their values', async () => {
-  await using database = await openDatabase()
+  await using database = await openDatabase(databaseKind)
   const { inbox } = database.storage
   const [parent, child] = [uuidV7(), uuidV7()]
   await inbox.append(
@@ -28,7 +29,7 @@ it('show lists steps and waits, without their values', async () => {
 })
 
 it('cancel lets a workflow clean up, unless --no-cleanup sets it aside', async () => {
-  await using database = await openDatabase()
+  await using database = await openDatabase(databaseKind)
   const { inbox } = database.storage
   const id = uuidV7()
   await inbox.append([{ id, contractName: 'job', contractVersion: 1, body: Buffer.from('1') }])

@@ -115,7 +115,7 @@ export function createSchema(parts: SchemaParts): Schema {
     const remedy =
       installed > expected
         ? 'update @litebus/storage-mysql'
-        : 'start the bus with migrate: true, or call storage.schema.migrate()'
+        : 'migrate first, with `litebus migrate`, storage.schema.migrate() or a bus that has migrate: true'
     return `expected schema version ${String(expected)} in the tables ${names.prefix}* of the database ${names.database}, found ${installed === 0 ? 'none' : `version ${String(installed)}`}: ${remedy}`
   }
 

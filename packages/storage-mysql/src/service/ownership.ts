@@ -19,18 +19,22 @@ export interface ClaimParts {
   readonly unnamed: Names | undefined
 }
 
+/** A table that is missing, or that this user may not read, has no rows. */
+function rowsOf(database: Database, sql: string): Promise<readonly Row[]> {
+  return database.read(doing, sql).catch(ifServerSays([errors.noSuchTable, errors.tableAccessDenied], []))
+}
+
+/** The service that has started on these tables, if any. */
+export async function ownerOf(database: Database, { inbox }: Names): Promise<string | undefined> {
+  return (await rowsOf(database, `SELECT name FROM ${inbox.service}`)).map(({ name }) => text(name))[0]
+}
+
 export function createServiceClaim(
   service: string,
   { database, schema, names, unnamed }: ClaimParts,
 ): ServiceClaim {
-  /** A table that is missing, or that this user may not read, has no rows. */
-  const rowsOf = (sql: string): Promise<readonly Row[]> =>
-    database.read(doing, sql).catch(ifServerSays([errors.noSuchTable, errors.tableAccessDenied], []))
-  const ownerOf = async ({ inbox }: Names): Promise<string | undefined> =>
-    (await rowsOf(`SELECT name FROM ${inbox.service}`)).map(({ name }) => text(name))[0]
-
   async function verify(): Promise<void> {
-    const owner = await ownerOf(names)
+    const owner = await ownerOf(database, names)
     if (owner === undefined || owner === service) return
     throw new OptionsError('bus', [
       `expected the tables ${names.prefix}* to belong to service ${service}, found that they belong to ${owner}; omit tablePrefix, or choose another one. If the service was renamed, delete the row of ${names.inbox.service}`,
@@ -40,12 +44,14 @@ export function createServiceClaim(
   return {
     async locate() {
       await schema.refuseUnsafe()
-      if (unnamed === undefined || (await ownerOf(names)) !== undefined) return
-      const owner = await ownerOf(unnamed)
+      if (unnamed === undefined || (await ownerOf(database, names)) !== undefined) return
+      const owner = await ownerOf(database, unnamed)
       if (owner !== undefined && owner !== service) return
       // Even finished messages matter, since their ids keep duplicates from running again.
       const used = await Promise.all(
-        [unnamed.inbox, unnamed.outbox].map(({ queue }) => rowsOf(`SELECT 1 FROM ${queue} LIMIT 1`)),
+        [unnamed.inbox, unnamed.outbox].map(({ queue }) =>
+          rowsOf(database, `SELECT 1 FROM ${queue} LIMIT 1`),
+        ),
       )
       if (used.flat().length === 0) return
       throw new OptionsError('bus', [
@@ -54,7 +60,7 @@ export function createServiceClaim(
     },
     async record() {
       await schema.ready()
-      if ((await ownerOf(names)) === undefined)
+      if ((await ownerOf(database, names)) === undefined)
         await database.write(
           doing,
           `INSERT IGNORE INTO ${names.inbox.service} VALUES (1, ${literal(service)})`,

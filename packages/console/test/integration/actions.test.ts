@@ -2,8 +2,9 @@ import { describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { pages } from '../src/routes.ts'
-import { openConsole, operator, order, startService, urlIn } from './arrange.ts'
+import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { pages } from '../../src/routes.ts'
+import { openConsole, operator, order, startService, urlIn } from '../arrange.ts'
 
 const reason = 'incident'
 
@@ -11,7 +12,7 @@ const digestIn = (html: string): string => /name="digest" value="(\w+)"/u.exec(h
 
 describe('an action', () => {
   it('needs its preview and count, changes no more than that, and is audited with the ids', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.park(1, { tenantId: 'other' })
     const ids = await service.park(4)
     const { action, post, text } = openConsole({ storage: service.storage })
@@ -31,7 +32,7 @@ describe('an action', () => {
   })
 
   it('says so if it no longer applies', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const [id = ''] = await service.park(1, { orderingKey: 'k' })
     const { action, post, text } = openConsole({ storage: service.storage })
     const url = await action(`?page=skip&id=${id}`)
@@ -40,7 +41,7 @@ describe('an action', () => {
   })
 
   it.each(['purge', 'correct'])('%s is refused to the user of the application', async (page) => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const { storage } = service
     const query = `?page=${page}&axis=inbox&id=${String(await service.park(1))}`
     const { html, post } = openConsole({ storage, principal: 'billing' })
@@ -51,7 +52,7 @@ describe('an action', () => {
   })
 
   it('moves a timer only to a time that exists, and cancels it', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.bus.schedule(order, {}, { key: 'k', afterMs: 3_600_000 })
     const { action, post, text } = openConsole({ storage: service.storage })
     const url = await action('?page=moveTimer&contract=order&key=k')
@@ -66,7 +67,7 @@ describe('an action', () => {
   it.each([[[]], [[order]]])(
     'corrects a payload if it is valid and unchanged, and keeps the original (%#)',
     async (contracts) => {
-      await using service = await startService()
+      await using service = await startService(storageKind)
       const message = `axis=inbox&id=${String(await service.park(1))}`
       const { action, html, post, text } = openConsole({ storage: service.storage, contracts })
       const url = await action(`?page=correct&${message}`)
@@ -83,9 +84,9 @@ describe('an action', () => {
 
 describe('several services', () => {
   it('are searched and changed only as far as the user may', async () => {
-    await using orders = await startService()
-    await using billing = await startService()
-    await using hidden = await startService()
+    await using orders = await startService(storageKind)
+    await using billing = await startService(storageKind)
+    await using hidden = await startService(storageKind)
     const [causationId = ''] = await orders.park(1, { orderingKey: 'k' })
     const [effect = ''] = await billing.park(1, { causationId })
     const [unseen = ''] = await hidden.park(1, { causationId })
@@ -107,7 +108,7 @@ describe('several services', () => {
   })
 
   it('stay usable while one is unavailable', async () => {
-    await using billing = await startService()
+    await using billing = await startService(storageKind)
     await billing.park(1, { orderingKey: 'k' })
     const storage = memoryStorage()
     const down = () => Promise.reject(new Error('down'))
@@ -124,7 +125,8 @@ describe('several services', () => {
 it('links to every page within its service, and shows text as text on each', async () => {
   const text = `"></textarea><u>&`
   const contract = defineContract({ name: '<u>order', version: 1 })
-  const storage = memoryStorage()
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
   await using bus = createBus({
     storage,
     handlers: [defineHandler({ contract, handle: () => reject({ code: 'REFUSED', reason: text }) })],
@@ -164,7 +166,7 @@ it('links to every page within its service, and shows text as text on each', asy
 })
 
 it('keeps every filter of a list in its action', async () => {
-  await using service = await startService()
+  await using service = await startService(storageKind)
   await service.park(2)
   const { html, text, get, action, post } = openConsole({ storage: service.storage })
   const list = '?page=messages&why=deadLettered&error=CLOSED&from=2020-01-01T00:00'

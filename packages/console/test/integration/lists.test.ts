@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
-import { reworded } from '../src/ui/wording.ts'
-import { openConsole, startService, urlIn } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { reworded } from '../../src/ui/wording.ts'
+import { openConsole, startService, urlIn } from '../arrange.ts'
 
 const list = '?page=messages&state=parked'
 
@@ -13,7 +14,7 @@ describe('the search field of a list', () => {
     ['unknown', 'key=unknown'],
     ['00000000-0000-7000-8000-00000000000A', 'id=00000000-0000-7000-8000-00000000000a'],
   ])('turns "%s" into the filter %s', async (text, filter) => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.park(1, { orderingKey: 'k', tenantId: 'acme' })
     const { get } = openConsole({ storage: service.storage, service: 'shop' })
     const { headers } = await get(`${list}&group=&find=${encodeURIComponent(text)}`)
@@ -40,7 +41,7 @@ describe('selected rows', () => {
   }
 
   it('are purged or redriven without the others', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const ids = await service.park(5)
     const { html, action, post, shows } = openConsole({ storage: service.storage })
     const page = await html(list)
@@ -53,7 +54,7 @@ describe('selected rows', () => {
   })
 
   it('never stand for the whole list if there are none', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.park(2)
     const { html, text } = openConsole({ storage: service.storage })
     const page = await html(list)
@@ -62,7 +63,7 @@ describe('selected rows', () => {
   })
 
   it('are not offered to a viewer', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.park(1)
     const authorize = () => ({ actor: 'viewer', permissions: ['view' as const] })
     expect(await openConsole({ storage: service.storage, authorize }).html(list)).not.toContain('Select ')

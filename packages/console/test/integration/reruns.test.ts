@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals'
-import { openConsole, operator, order, startService, urlIn } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, operator, order, startService, urlIn } from '../arrange.ts'
 
 const search = '?page=messages&state=succeeded&contract=order&payload=id%3D7'
 
 it('reruns the result of a payload search once, also if the form is submitted twice', async () => {
-  await using service = await startService()
+  await using service = await startService(storageKind)
   const { bus, storage, handled } = service
   service.fix()
   const [{ id }] = await Promise.all([bus.send(order, { id: 7 }), bus.send(order, { id: 8 })])

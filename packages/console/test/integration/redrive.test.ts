@@ -2,14 +2,15 @@ import { describe, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
-import { openConsole, startService, urlIn } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, startService, urlIn } from '../arrange.ts'
 
 const plan = '?page=redrive'
 const approval = (count: number) => ({ reason: 'reopened', count: String(count) })
 const locationOf = (response: Response): string => response.headers.get('location') ?? 'none'
 
 async function arrange(count: number) {
-  const service = await startService()
+  const service = await startService(storageKind)
   const ids = await service.park(count)
   const { storage } = service
   return { ...service, ids, one: openConsole({ storage }), other: openConsole({ storage }) }

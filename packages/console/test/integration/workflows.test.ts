@@ -2,7 +2,8 @@ import { expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, reject, retry, silentLogger } from '@litebus/core'
-import { openConsole, urlIn } from './arrange.ts'
+import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, urlIn } from '../arrange.ts'
 
 const job = defineJob<number, unknown>({ name: 'import', version: 1 })
 const approved = defineContract({ name: 'approved', version: 1 })
@@ -18,7 +19,11 @@ const workflow = defineWorkflow({
 })
 
 async function start(pages: number) {
-  const bus = await createTestBus({ handlers: [workflow], logger: silentLogger })
+  const bus = await createTestBus({
+    ...(await testStorage(storageKind)).forTestBus(),
+    handlers: [workflow],
+    logger: silentLogger,
+  })
   const { id } = await bus.send(job, pages)
   await bus.runUntilIdle()
   return { ...bus, id, url: `?page=message&axis=inbox&id=${id}` }
@@ -56,7 +61,11 @@ it('counts workflows by contract, step and state, and each count leads to its li
     handle: (_, { step }) => step('approval', () => reject({ code: 'NO' })),
   })
   const plain = defineHandler({ contract: approved, handle: () => reject({ code: 'NO' }) })
-  await using bus = await createTestBus({ handlers: [workflow, refund, plain], logger: silentLogger })
+  await using bus = await createTestBus({
+    ...(await testStorage(storageKind)).forTestBus(),
+    handlers: [workflow, refund, plain],
+    logger: silentLogger,
+  })
   for (const contract of [job, job, refund.contract]) await bus.send(contract, 0)
   await bus.send(approved, 0)
   await bus.runUntilIdle()
@@ -107,7 +116,11 @@ it('signals the workflows of a list once, and a dead letter only after that choi
       return receive('approval', approved, { timeoutMs: 3_600_000 })
     },
   })
-  await using bus = await createTestBus({ handlers: [gated], logger: silentLogger })
+  await using bus = await createTestBus({
+    ...(await testStorage(storageKind)).forTestBus(),
+    handlers: [gated],
+    logger: silentLogger,
+  })
   const dead = await bus.deliver(job, 0)
   const waiting = [await bus.send(job, 1, { tenantId: 'a' }), await bus.send(job, 2, { tenantId: 'a' })]
   const other = await bus.send(job, 3, { tenantId: 'b' })
@@ -151,7 +164,11 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
       await sleep('rest', 3_600_000)
     },
   })
-  await using bus = await createTestBus({ handlers: [charging], logger: silentLogger })
+  await using bus = await createTestBus({
+    ...(await testStorage(storageKind)).forTestBus(),
+    handlers: [charging],
+    logger: silentLogger,
+  })
   const { id } = await bus.deliver(job, 0)
   for (const number of [0, 1, 2]) await bus.send(job, number)
   await bus.runUntilIdle()
@@ -186,7 +203,11 @@ it('cancels a workflow with its cleanup, and then without', async () => {
     handle: (_, { sleep }) =>
       sleep('rent', 3_600_000).finally(() => sleep('return', 3_600_000, { mustFinish: true })),
   })
-  await using bus = await createTestBus({ handlers: [rental], logger: silentLogger })
+  await using bus = await createTestBus({
+    ...(await testStorage(storageKind)).forTestBus(),
+    handlers: [rental],
+    logger: silentLogger,
+  })
   const { id } = await bus.deliver(job, 1)
   const { html, text, action, post } = openConsole({ storage: bus.storage })
   const preview = `?page=cancel&axis=inbox&id=${id}`

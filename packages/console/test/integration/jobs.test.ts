@@ -2,11 +2,12 @@ import { expect, it } from '@jest/globals'
 import { defineResumableHandler, jobOf, reportProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, postpone } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
-import { openConsole } from './arrange.ts'
+import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole } from '../arrange.ts'
 
 it('the message page shows progress and result only with the permission for payloads', async () => {
-  const storage = memoryStorage()
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
   const contract = defineJob<string, string>({ name: 'report', version: 1 })
   const handler = defineHandler({
     contract,
@@ -29,7 +30,8 @@ it('the message page shows progress and result only with the permission for payl
 })
 
 it('the message page lists steps and waits, with their values as text', async () => {
-  const storage = memoryStorage()
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
   const contract = defineJob<number>({ name: 'report', version: 1 })
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
   const handler = defineResumableHandler({

@@ -5,13 +5,14 @@ import {
   open,
   succeeded,
   workflow,
-} from '../../../integration-tests/support/storages/resumable-service.ts'
-import { openConsole, operator, urlIn } from './arrange.ts'
+} from '../../../../integration-tests/support/storages/resumable-service.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, operator, urlIn } from '../arrange.ts'
 
 it('leads from a final failure to its rerun, which needs its permission and happens once', async () => {
   const calls = { ship: 0, tidy: 0 }
   await using service = await open(
-    'memory',
+    storageKind,
     workflow(({ step }) =>
       step('ship', () => calls.ship++ || reject({ code: 'DOWN' })).finally(() =>
         step('tidy', () => ++calls.tidy),
@@ -42,7 +43,7 @@ it('leads from a final failure to its rerun, which needs its permission and happ
 
 it('redrives a compensated child only after that choice', async () => {
   await using service = await open(
-    'memory',
+    storageKind,
     workflow(({ run, step }) => run('ship', child, -1).then(() => step('refund', () => 1))),
   )
   await service.start()

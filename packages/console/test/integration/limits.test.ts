@@ -1,11 +1,12 @@
 import { expect, it } from '@jest/globals'
-import { openConsole, startService } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, startService } from '../arrange.ts'
 
 const form = '?page=limits&group=default'
 const empty = { concurrency: '', globalConcurrency: '', max: '', seconds: '1', burst: '', reason: 'quota' }
 
 it('changes, shows, audits and resets the limits of a group', async () => {
-  await using service = await startService()
+  await using service = await startService(storageKind)
   const { post, text, html } = openConsole({ storage: service.storage })
   const fields = {
     ...empty,
@@ -43,7 +44,7 @@ it.each([
   { burst: '5' },
   { concurrency: '2', reason: ' ' },
 ])('refuses %j', async (fields) => {
-  await using service = await startService()
+  await using service = await startService(storageKind)
   const { post, text } = openConsole({ storage: service.storage })
   expect((await post(form, { ...empty, ...fields })).status).toBe(400)
   expect(await text('?page=audit')).toContain('Nobody has')

@@ -1,12 +1,13 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { systemClock, type Clock } from '@litebus/core'
-import { pages } from '../src/routes.ts'
-import { formatPayload, maxPayloadBytes } from '../src/ui/payload.ts'
-import { openConsole, startService, urlIn, order } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { pages } from '../../src/routes.ts'
+import { formatPayload, maxPayloadBytes } from '../../src/ui/payload.ts'
+import { openConsole, startService, urlIn, order } from '../arrange.ts'
 
 describe('pages', () => {
   it('never read a broker, and refer to nothing outside their own URL', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const [id = ''] = await service.park(1, { orderingKey: 'k' })
     const open = jest.fn(() => Promise.reject(new Error('a delivery')))
     const { get } = openConsole({ storage: service.storage, places: [{ name: 'queue', open }] })
@@ -25,7 +26,7 @@ describe('pages', () => {
   })
 
   it('offer only what a storage without operations.work supports', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const [id = ''] = await service.park(1, { orderingKey: 'k' })
     const operations = { ...service.storage.operations, work: undefined } as never
     const { crawl, get } = openConsole({ storage: { ...service.storage, operations } })
@@ -34,7 +35,7 @@ describe('pages', () => {
   })
 
   it('show the charts when the counts time out', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     await service.park(1)
     const inbox = { ...service.storage.inbox, statusCounts: () => new Promise<never>(() => undefined) }
     const clock: Clock = { ...systemClock, schedule: (_, callback) => systemClock.schedule(1, callback) }
@@ -45,7 +46,7 @@ describe('pages', () => {
   it.each(['search&q=+a%26b+', 'cause', 'messages&state=parked&no-tenant=on&group='])(
     'divide the list %s without losing a row',
     async (page) => {
-      await using service = await startService()
+      await using service = await startService(storageKind)
       const ids = await service.park(60, { correlationId: 'a&b' })
       const { html } = openConsole({ storage: service.storage })
       const first = await html(`?page=${page}`)
@@ -56,7 +57,7 @@ describe('pages', () => {
   )
 
   it('offer to resume the service while every group has its own pause', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const { post, text } = openConsole({ storage: service.storage })
     await post('?page=pause&group=default', { reason: 'first' })
     await post('?page=pause', { reason: 'second' })
@@ -66,7 +67,7 @@ describe('pages', () => {
   })
 
   it('say so if a pause of the service cannot be read', async () => {
-    await using service = await startService()
+    await using service = await startService(storageKind)
     const inbox = { ...service.storage.inbox, statusCounts: () => Promise.reject(new Error('too slow')) }
     const { post, text } = openConsole({ storage: { ...service.storage, inbox } })
     await post('?page=pause&group=default', { reason: 'first' })
@@ -111,7 +112,7 @@ describe('a payload', () => {
 })
 
 it('counts cancelled messages apart from dead letters', async () => {
-  await using service = await startService()
+  await using service = await startService(storageKind)
   await service.park(1, { orderingKey: 'k' })
   const { id } = await service.bus.send(order, 1, { orderingKey: 'k' })
   const { post, action, text } = openConsole({ storage: service.storage })

@@ -1,10 +1,11 @@
 import { expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
-import { openConsole } from './arrange.ts'
+import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole } from '../arrange.ts'
 
 it('plans, starts, stops and resumes a replay', async () => {
-  const storage = memoryStorage()
+  await using data = await testStorage(storageKind)
+  const storage = data.open()
   const relay = async () => {
     const { envelopes } = await storage.outbox.lease({
       owner: 'w',
