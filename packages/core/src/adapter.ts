@@ -75,6 +75,14 @@ export {
 export { addressedName, publishedName } from './transport-kit/wire/addressed-name.ts'
 export { sqlRequestFacts, sqlRequests } from './api/messages/sql-request.ts'
 export { receiverTopic } from './api/messages/stream-topic.ts'
+export {
+  closestReplayRows,
+  isReplayedToGroups,
+  replayedCopy,
+  replayRivalsOf,
+  replayVerdictOf,
+  type ReplayRow,
+} from './store-kit/stores/replay-selection.ts'
 export { addToSurvey, type SurveyedMessages } from './store-kit/stores/replay-survey.ts'
 export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'
 export { statusOf, type Axis, type MessageState, type MessageStatus } from './api/messages/message-state.ts'

@@ -1,7 +1,12 @@
 import { isLiteBusError, type Clock, type StoredMessage } from '@litebus/core'
 import {
   addToSurvey,
+  closestReplayRows,
+  defaultGroup,
   definedOptions,
+  isReplayedToGroups,
+  replayedCopy,
+  replayVerdictOf,
   type Axis,
   type GroupSubscription,
   type Replay,
@@ -9,11 +14,9 @@ import {
   type ReplayStore,
   type ReplaySurvey,
 } from '@litebus/core/adapter'
-import { defaultGroup, failurePrefix, forwardedCopy, lineageOfRow, sagaPrefix } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'
-import { closestRows, verdictOf } from './replay-selection.ts'
 import type { Row } from './row.ts'
 import type { Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
@@ -42,20 +45,20 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
     { message: { contractName } }: Row,
     { group }: ReplayFilter,
   ): GroupSubscription | undefined =>
-    [failurePrefix, sagaPrefix].some((prefix) => contractName.startsWith(prefix))
-      ? undefined
-      : subscribersOf(contractName).find((one) => one.group === group)
+    isReplayedToGroups(contractName)
+      ? subscribersOf(contractName).find((one) => one.group === group)
+      : undefined
   const isSource = (row: Row, filter: ReplayFilter): boolean =>
     filter.group === undefined
       ? row.place === 'done' || row.message.replayTo !== undefined
       : (row.message.group ?? defaultGroup) !== filter.group && targetOf(row, filter) !== undefined
   const scan = (filter: ReplayFilter) => {
     const rows = [...axisOf(filter).state.byId.values()].sort((a, b) => a.sequence - b.sequence)
-    const all = filter.group === undefined ? rows : closestRows(rows)
+    const all = filter.group === undefined ? rows : closestReplayRows(rows)
     const byKey = Map.groupBy(all, ({ message }) => message.orderingKey)
     return all
       .filter((row) => isSource(row, filter))
-      .map((row) => ({ row, verdict: verdictOf(row, filter, byKey.get(row.message.orderingKey)) }))
+      .map((row) => ({ row, verdict: replayVerdictOf(row, filter, byKey.get(row.message.orderingKey)) }))
   }
   const republish = (row: Row, { id, filter }: Replay): Row => {
     row.message = definedOptions<StoredMessage>({ ...row.message, replayId: id, replayTo: filter.to })
@@ -70,10 +73,10 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
     place === 'queue' && dueAt > clock.now() && attempts === 0 && wasReleased !== true
   const copyToGroup = (row: Row, { id, filter }: Replay): Row | undefined => {
     const { state } = axes.inbox
-    const { group = defaultGroup, lineage = group } = targetOf(row, filter) ?? {}
-    if (lineage === lineageOfRow(row.message)) return undefined
+    const replayed = replayedCopy(row.message, targetOf(row, filter) ?? { group: defaultGroup }, id)
+    if (replayed === undefined) return undefined
     const delay = isDelayed(row) && { visibility: { at: new Date(row.dueAt) } }
-    const copy = { ...forwardedCopy(row.message, { group, lineage }), ...delay, replayId: id }
+    const copy = { ...replayed, ...delay }
     const transaction = transactions.begin()
     try {
       append({ state, transactions, transaction, now: clock.now(), maxPendingRows: Infinity }, [copy])
