@@ -76,7 +76,7 @@ export function registerKit(server: MysqlService): void {
   for (const suite of [
     storeConformance({ adapter: 'mysql', capabilities: ofStore, open }, options),
     busStorageConformance({ adapter: 'mysql', capabilities: ofBus, open }),
-    operationsConformance({ adapter: 'mysql', capabilities: {}, open: openOperations }),
+    operationsConformance({ adapter: 'mysql', capabilities: { replays: true }, open: openOperations }),
     dedupConformance({ adapter: 'mysql', capabilities: ofStore, open: openDedup }),
   ])
     registerSuite(suite, { describe, it })

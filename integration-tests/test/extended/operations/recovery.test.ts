@@ -88,7 +88,7 @@ async function openReleases(kind: StorageKind) {
   }
 }
 
-describe.each(['memory', 'PostgreSQL'] as const)('in %s', (kind) => {
+describe.each(storageKinds)('in %s', (kind) => {
   test('a replay selects by receiver, id, key, tenant and age, and counts what it omits', async () => {
     await using world = await openOutbox(
       kind,

@@ -22,6 +22,7 @@ import {
   conditionOf,
   groupName,
   hasJson,
+  isDone,
   joined,
   stateName,
   unfinishedLines,
@@ -39,6 +40,7 @@ export type Browsing = Required<
     | 'browse'
     | 'scanPayloads'
     | 'count'
+    | 'countBySteps'
     | 'countRetryingSteps'
     | 'loads'
     | 'heldKeys'
@@ -52,6 +54,8 @@ const readyAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, pl
 /** Whether an unfinished row is due, or its lease has expired. */
 export const isDue: string = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at) <= ${now}`
 const queuedTurns = isAmong('turn', [State.leased, State.waiting], literal)
+
+const stepName = `IF(${isDone}, NULL, CAST(JSON_UNQUOTE(JSON_EXTRACT(CONVERT(job USING utf8mb4), '$.current.name')) AS BINARY))`
 
 /** A scan of payloads loads about this much at a time. */
 const scannedBytes = 8 * 1024 * 1024
@@ -93,6 +97,7 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
       })
     },
     count: (axis, filter, by) => count(axes[axis], filter, by),
+    countBySteps: (filter) => count(inbox, filter, 'step'),
     async countRetryingSteps() {
       const [row] = await operatorsReader(
         inbox,
@@ -110,15 +115,21 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
 async function count(
   context: Context,
   filter: WorkFilter,
-  by: Parameters<WorkStore['count']>[2],
+  by: Parameters<WorkStore['count']>[2] | 'step',
 ): Promise<WorkCount[]> {
   const selection = selectionOfWork(filter)
   if (selection.encryptionKey === undefined) {
-    const name = { state: stateName, group: groupName, contract: 'contract', tenant: 'tenant' }[by]
+    const name = {
+      state: stateName,
+      group: groupName,
+      contract: 'contract',
+      tenant: 'tenant',
+      step: stepName,
+    }[by]
     const rows = await operatorsReader(
       context,
     )(`SELECT ${name} AS named, COUNT(*) AS count FROM ${sourceOf(context, selection)}
-      WHERE ${conditionOf(selection)} GROUP BY named ORDER BY count DESC, named LIMIT 100`)
+      WHERE ${conditionOf(selection)} GROUP BY named HAVING named IS NOT NULL ORDER BY count DESC, named LIMIT 100`)
     return rows.map((row) => ({ name: text(row.named), count: integer(row.count) }))
   }
   const counts = new Map<string, number>()
@@ -129,8 +140,9 @@ async function count(
         group: row.group,
         contract: row.contractName,
         tenant: row.tenantId,
+        step: row.state === State.done ? undefined : row.job.current?.name,
       }[by]
-      counts.set(name, (counts.get(name) ?? 0) + 1)
+      if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1)
     }
   return largestFirst(counts).slice(0, 100)
 }

@@ -31,6 +31,7 @@ import { isDue, isUnfinished } from './browse.ts'
 import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { listTimers } from './pending-timers.ts'
+import { createReplayStore } from './replay/replay-store.ts'
 import { createReruns } from './reruns.ts'
 import { readFronts } from './work-items.ts'
 import { createWorkStore } from './work-store.ts'
@@ -53,9 +54,11 @@ export function createOperationsStore(installation: Installation): OperationsSto
   return {
     listsByEncryptionKey: true,
     listsByOutcome: true,
+    schemaName: () => installation.names.database,
     work: createWorkStore(installation),
     reruns: createReruns(inbox, outbox),
     families: createFamilies(inbox),
+    replays: createReplayStore(installation),
     find: (axis, search, range) => find(installation[axis], search, range),
     async waitsFor(axis, id) {
       const context = installation[axis]
