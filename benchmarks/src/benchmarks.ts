@@ -20,6 +20,7 @@ type OnDemand = () => Promise<Benchmark>
 
 const benchmarks = new Map<string, Benchmark | OnDemand>([
   ['live', async () => (await import('./live/live-benchmark.ts')).liveBenchmark],
+  ['mysql', async () => (await import('./mysql/mysql-benchmark.ts')).mysqlBenchmark],
   ['end-to-end', async () => (await import('./end-to-end/end-to-end-benchmark.ts')).endToEndBenchmark],
   [
     'transport-postgres-memory',

@@ -83,15 +83,15 @@ export const order = defineContract({ name: 'order', version: 1 })
 /** A running bus whose handler rejects every message until `fix` is called. */
 export async function startService(kind: StorageKind = 'memory') {
   const data = await testStorage(kind)
-  const own = data.open()
-  const storage = { redriveAudit: memoryAudit(), ...own }
+  // The console has a storage of its own, which stays open when the bus stops.
+  const storage = { redriveAudit: memoryAudit(), ...data.open() }
   const handled: string[] = []
   let isFixed = false
   const handler = defineHandler({
     contract: order,
     handle: (_, { messageId }) => (isFixed ? void handled.push(messageId) : reject({ code: 'CLOSED' })),
   })
-  const bus = createBus({ storage: own, handlers: [handler], logger: silentLogger })
+  const bus = createBus({ storage: data.open(), handlers: [handler], logger: silentLogger })
   await bus.start()
   const parked = async () => (await storage.inbox.statusCounts()).parked
   return {
@@ -99,6 +99,12 @@ export async function startService(kind: StorageKind = 'memory') {
     storage,
     handled,
     parked,
+    /** The options of a console that logs in as the application. A database knows its user, and memory is told. */
+    asApplication: async () => ({
+      storage,
+      principal: 'billing',
+      credentials: { application: [(await storage.operations?.user?.()) ?? 'billing'] },
+    }),
     fix: () => (isFixed = true),
     /** Adds dead letters, and returns their ids. */
     async park(count: number, options: Parameters<typeof bus.send>[2] = {}) {
@@ -111,6 +117,7 @@ export async function startService(kind: StorageKind = 'memory') {
     },
     async [Symbol.asyncDispose]() {
       await bus.stop()
+      await storage[Symbol.asyncDispose]?.()
       await data[Symbol.asyncDispose]()
     },
   }

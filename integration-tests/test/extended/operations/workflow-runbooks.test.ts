@@ -101,7 +101,7 @@ async function openServices() {
     return `exit ${String(code)}\n${out}\n${err}`
   }
   return Object.assign(scope, {
-    ...{ carrier, run },
+    ...{ database, carrier, run },
     shop: await start({ service: 'shop', sagas: [saga], sends: [bill] }),
     deploy: (rate: number) => start({ service: 'billing', handlers: release(rate), publishes: [invoiced] }),
     prints: (line: string, text: string) =>
@@ -150,7 +150,11 @@ test('the runbook for a faulty step corrects each invoice, and repeats no debit,
   )
   expect(await run(rerun, '4')).toContain('exit 0\n4 workflows')
   expect(await run(rerun)).toContain('0 workflows')
-  await fixed.storage.advanceTime?.(86_400_000)
+  const { query, table } = services.database
+  await query({
+    postgres: `update ${table('inbox_step')} set due_at = due_at - interval '1 day'`,
+    mysql: `UPDATE ${table('step')} SET doc = JSON_REPLACE(CONVERT(doc USING utf8mb4), '$.dueAt', 1)`,
+  })
   expect(await run(resume)).toContain('exit 0')
   const repaired = ['asleep', 'failed', 'finished'].map((order) => `${order}: debited mailed shipped 19`)
   repaired.push('refused: debited refunded')

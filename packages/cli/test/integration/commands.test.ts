@@ -138,7 +138,7 @@ describe('litebus', () => {
       out: '{"purged":2}',
     })
     expect((await own.storage.inbox.statusCounts()).parked).toBe(1)
-    expect((await own.storage.redriveAudit.countRedrives('inbox', [group])).size).toBe(0)
+    expect((await own.storage.redriveAudit.countRedrives('inbox', [group])).get(group) ?? 0).toBe(0)
   })
 
   it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(

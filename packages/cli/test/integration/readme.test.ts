@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it } from '@jest/globals'
+import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'
 
@@ -19,11 +20,11 @@ it.each([
 ])('does what %s shows', async (_, page, least) => {
   const commands = await commandsOf(page)
   const migrates = commands.includes('litebus migrate')
-  await using database = await openDatabase({ isMigrated: !migrates })
-  const [, url = '', , schema = ''] = database.options
+  await using database = await openDatabase(databaseKind, { isMigrated: !migrates })
+  const [, url = '', flag, place = ''] = database.options
   const env = {
     LITEBUS_DATABASE_URL: url,
-    LITEBUS_SCHEMA: schema,
+    [flag === '--schema' ? 'LITEBUS_SCHEMA' : 'LITEBUS_TABLE_PREFIX']: place,
     LITEBUS_APPLICATION_USERS: 'orders',
     USER: 'on-call',
   }

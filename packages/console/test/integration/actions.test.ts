@@ -44,7 +44,7 @@ describe('an action', () => {
     await using service = await startService(storageKind)
     const { storage } = service
     const query = `?page=${page}&axis=inbox&id=${String(await service.park(1))}`
-    const { html, post } = openConsole({ storage, principal: 'billing' })
+    const { html, post } = openConsole(await service.asApplication())
     expect(await html(query)).not.toContain('method="post"')
     expect(
       (await post(await openConsole({ storage }).action(query), { reason, count: '1', body: '{}' })).status,

@@ -35,7 +35,8 @@ describe('pages', () => {
   })
 
   it('show the charts when the counts time out', async () => {
-    await using service = await startService(storageKind)
+    // Only memory answers the other calls before the timers of this clock.
+    await using service = await startService('memory')
     await service.park(1)
     const inbox = { ...service.storage.inbox, statusCounts: () => new Promise<never>(() => undefined) }
     const clock: Clock = { ...systemClock, schedule: (_, callback) => systemClock.schedule(1, callback) }

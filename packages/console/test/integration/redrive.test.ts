@@ -91,8 +91,8 @@ describe('a redrive', () => {
 
   it("is refused to the application's user", async () => {
     await using service = await arrange(1)
-    const { text, post } = openConsole({ storage: service.storage, principal: 'billing' })
-    expect(await text(plan)).toMatch(/may not redrive.*role billing/u)
+    const { text, post } = openConsole(await service.asApplication())
+    expect(await text(plan)).toMatch(/may not redrive.*role (?:billing|root)/u)
     expect((await post(await service.one.action(plan), approval(1))).status).toBe(403)
   })
 
