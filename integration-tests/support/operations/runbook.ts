@@ -21,7 +21,7 @@ export async function runLine(
   options: { readonly env: Readonly<Record<string, string>>; readonly typed?: string; readonly cwd?: string },
 ): Promise<Ran> {
   const shell = { env: { PATH: process.env.PATH, ...options.env }, cwd: options.cwd }
-  const rest = /^(?:npx )?litebus (.*)/s.exec(line)?.[1]
+  const rest = /^litebus (.*)/s.exec(line)?.[1]
   if (rest === undefined)
     return { code: 0, out: await runCommand('bash', ['--norc', '-uc', line], shell), err: '' }
   const words = execFileSync('bash', ['--norc', '-uc', `printf '%s\\0' ${rest}`], {

@@ -1,10 +1,16 @@
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import process from 'node:process'
 import { expect, it } from '@jest/globals'
-import { createBus } from '@litebus/bus'
+import { createBus, type BusStorage } from '@litebus/bus'
 import { defineContract, defineHandler, reject, silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
+import { run } from '../../../../packages/cli/src/index.ts'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { eventually } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
+import { testDatabase } from '../../../support/storages/test-database.ts'
 
 const task = defineContract<string>({ name: 'task', version: 1 })
 const key = `o'Brien \\ "ü"`
@@ -79,5 +85,74 @@ await describeMysql('the CLI with a URL', (server) => {
     expect(await cli(...erase)).toMatchObject({ code: 0 })
     expect(await bus.storage.inbox.get(id)).toMatchObject({ payload: 'deleted' })
     expect((await cli('audit')).out).toMatch(/erase[^]*redrive|redrive[^]*erase/)
+  })
+
+  /** Starts a service, and gives it one dead letter with the ordering key `k`. */
+  async function failIn(service: string, storage: BusStorage<unknown>, options = {}) {
+    const handlers = [
+      defineHandler({ contract: task, handle: () => reject({ code: `IN_${service.toUpperCase()}` }) }),
+    ]
+    await using bus = createBus({ service, storage, handlers, logger: silentLogger })
+    await bus.start()
+    const { id } = await bus.send(task, service, { orderingKey: 'k', ...options })
+    await bus.drain()
+    return id
+  }
+
+  it('finds a service under its own prefix, in the database that --schema names', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await server.migratedDatabase('old_'))
+    await failIn('shop', mysqlStorage({ connection: url, tablePrefix: 'old_' }))
+    const env = {
+      LITEBUS_DATABASE_URL: scope.use(await server.createDatabase()).url.replace('mysql:', 'jdbc:mariadb:'),
+      LITEBUS_SCHEMA: new URL(url).pathname.slice(1),
+      LITEBUS_TABLE_PREFIX: 'another_',
+    }
+    const { out, err } = await litebus(['--service', 'shop', 'redrive', '--dry-run'], { env })
+    expect(out).toContain('IN_SHOP')
+    expect(err).toContain(`Database ${new URL(url).host}/${env.LITEBUS_SCHEMA}, table prefix old_`)
+  })
+
+  it('refuses the commands that need PostgreSQL', async () => {
+    await using database = await server.migratedDatabase()
+    for (const command of ['transport queues', 'partitions remove eu --reason test'])
+      expect([command, (await litebus(['--database', database.url, ...command.split(' ')])).code]).toEqual([
+        command,
+        2,
+      ])
+  })
+
+  it('serves and traces two services on MySQL beside one on PostgreSQL', async () => {
+    await using scope = new AsyncDisposableStack()
+    const { url } = scope.use(await server.createDatabase())
+    const other = scope.use(await testDatabase('PostgreSQL', 'litebus_mail'))
+    const causationId = await failIn('shop', mysqlStorage({ connection: url }))
+    await failIn('billing', mysqlStorage({ connection: url }), { causationId })
+    await failIn('mail', other.open(), { causationId })
+    const config = join(scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-'))).path, 'mail.json')
+    await writeFile(config, JSON.stringify({ database: other.url, service: 'mail' }))
+    const shop = ['--database', url, '--service', 'shop', '--with-config', config]
+
+    const { out, err } = await litebus(['trace', 'k', ...shop])
+    expect(err).toContain('Searched billing, shop, mail')
+    expect(out.match(/IN_\w+/gu)?.toSorted()).toEqual(['IN_BILLING', 'IN_MAIL', 'IN_SHOP'])
+
+    const printed = Promise.withResolvers<string>()
+    const terminal = {
+      out: printed.resolve,
+      err: () => undefined,
+      env: {},
+      isInteractive: false,
+      ask: () => Promise.resolve(undefined),
+    }
+    const listening = process.listeners('SIGTERM')
+    const serving = run(['console', '--read-only', '--with-service', 'billing', ...shop], terminal)
+    const address = await Promise.race([printed.promise, serving.then(String)])
+    for (const service of ['shop', 'billing', 'mail']) {
+      const page = await fetch(new URL(`?page=dead-letters&service=${service}`, address))
+      expect([...new Set((await page.text()).match(/IN_\w+/gu))]).toEqual([`IN_${service.toUpperCase()}`])
+    }
+    process.listeners('SIGTERM').find((one) => !listening.includes(one))?.('SIGTERM')
+    expect(await serving).toBe(0)
   })
 })

@@ -96,7 +96,7 @@ export async function writeBatch(
     await batch.keepOnly(fresh)
     if (conflicts.length > 0)
       throw new IdempotencyConflictError(
-        `expected each id and idempotency key to be free or to name the same message, found ${String(conflicts.length)} in use for another. Nothing was written`,
+        `expected each id and idempotency key to be free or to name the same message, found ${String(conflicts.length)} in use for one with another body, contract or topic. Nothing was written`,
         conflicts,
       )
     if ((await batch.insertKeys(fresh)) && (await batch.insertMessages(fresh))) {

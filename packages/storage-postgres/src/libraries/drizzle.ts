@@ -16,7 +16,7 @@ export interface DrizzleTransaction {
   rollback(): never
 }
 
-/** The result of `drizzle(client)`. */
+/** The result of `drizzle({ client })`. */
 export interface DrizzleDatabase<TTransaction> {
   /** Runs work in a transaction. */
   transaction(work: (transaction: TTransaction) => Promise<void>): Promise<void>
@@ -25,7 +25,7 @@ export interface DrizzleDatabase<TTransaction> {
 /**
  * Stores that take the transactions of Drizzle. Also pass your database to `trackTransactions`.
  *
- * @param open - `(client) => drizzle(client, { schema })`, for transactional handlers: they get its transaction.
+ * @param open - `(client) => drizzle({ client })`, for transactional handlers: they get its transaction.
  */
 export function drizzleStorage<TTransaction extends DrizzleTransaction = DrizzleTransaction>(
   storage: PostgresStorage,

@@ -74,7 +74,7 @@ function ofAxis(axis: Axis): AxisInstruments {
     ),
     persistRejected: counter(
       'processor.persist_rejected',
-      'The store refused an outcome under a lost lease.',
+      'The store refused an outcome under a lost lease. Equals persist_skipped.',
     ),
     persistFailed: counter(
       'processor.persist_failed',

@@ -19,6 +19,9 @@
  * rows of the key again with a new snapshot. Only that read decides what is leased, so a mistake in the line
  * can delay a row, but cannot reorder it.
  *
+ * Most keys have a single row, and `confirmSingles` checks those together. A busy key also has a scan position among
+ * its own rows, so that this read skips the rows that have been deleted.
+ *
  * Invariant. A key has at most one run at a time, and a run starts at the key's first committed row in the
  * queue. A dead letter of the key prevents any run, unless `onKeyDeadLetter` is `skip`.
  *
