@@ -30,17 +30,17 @@ export async function sidequest({ url, onStart }: Setting): Promise<Queue> {
     logger: { level: 'error' },
   }
   const pool = createPool({ uri: url, trace: false })
-  const sender = new Engine()
-  await sender.configure(config)
+  const engine = new Engine()
+  await engine.configure(config)
   return {
     async send(order) {
       await pool.query(insertOrder(order))
-      await sender.build(OrderJob).enqueue(order)
+      await engine.build(OrderJob).enqueue(order)
     },
     async work() {
-      const worker = new Engine()
-      await worker.start(config)
-      return () => worker.close()
+      await engine.start(config)
+      // Closing also ends the engine's ability to enqueue.
+      return () => engine.close().then(() => engine.configure(config))
     },
   }
 }

@@ -48,7 +48,8 @@ async function run(handler: MessageHandler<number, unknown>) {
 
 it('a batch whose handler commits is not run again', async () => {
   expect(await run(inserting((_, transaction) => database.queryIn(transaction, 'commit')))).toMatchObject({
-    effects: all,
+    // The storage for MySQL refuses that statement.
+    effects: databaseKind === 'PostgreSQL' ? all : [],
     parked: 8,
   })
 })
