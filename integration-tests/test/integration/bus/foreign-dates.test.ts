@@ -26,7 +26,7 @@ it('accepts a Date of another realm as the time of a send or timer', async () =>
 
 it('accepts a Date of another realm in the filter of a query', async () => {
   await using data = await testStorage(storageKind)
-  await using bus = await createTestBus(data.forTestBus())
+  await using bus = await createTestBus({ ...data.forTestBus(), sends: [remind] })
   const { inbox } = bus.storage
   await inbox.append([
     { id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') },

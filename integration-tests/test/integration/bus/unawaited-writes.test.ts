@@ -8,24 +8,23 @@ import {
   type TransactionalBusContext,
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { testDatabase } from '../../../support/storages/test-database.ts'
-import { databaseKind } from '../../../support/storages/tested-storages.ts'
+import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { postgres } from '../../../support/services/index.ts'
 
+const server = await postgres()
 const job = defineContract<number>({ name: 'job', version: 1 })
 const idle = defineHandler({ contract: job, handle: () => undefined })
 
 it('a timer that is chained to a statement of a handler joins its transaction', async () => {
-  await using database = await testDatabase(databaseKind)
+  await using database = await server.migratedDatabase()
   let chained: Promise<unknown> | undefined
   const handler = defineTransactionalHandler({
     contract: job,
-    handle(_, { transaction, schedule }: TransactionalBusContext<unknown>) {
-      chained = database
-        .queryIn(transaction, 'select 1')
-        .then(() => schedule(job, 2, { key: 'k', afterMs: 3_600_000 }))
+    handle(_, { transaction, schedule }: TransactionalBusContext<PostgresTransaction>) {
+      chained = transaction.query('select 1').then(() => schedule(job, 2, { key: 'k', afterMs: 3_600_000 }))
     },
   })
-  await using bus = createBus({ storage: database.open(), handlers: [handler] })
+  await using bus = createBus({ storage: postgresStorage({ connection: database.url }), handlers: [handler] })
   await bus.prepare()
   await bus.send(job, 1)
   await bus.drain()
