@@ -3,6 +3,7 @@ import { defineContract, defineHandler, reject, silentLogger } from '@litebus/co
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../integration-tests/support/services/eventually.ts'
+import { testStorage, type StorageKind } from '../../../integration-tests/support/storages/tested-storages.ts'
 import { createConsole, type Access, type ConsoleOptions } from '../src/index.ts'
 
 export const operator: Access = {
@@ -80,16 +81,17 @@ export function urlIn(html: string, pattern: RegExp): string {
 export const order = defineContract({ name: 'order', version: 1 })
 
 /** A running bus whose handler rejects every message until `fix` is called. */
-export async function startService() {
-  const memory = memoryStorage()
-  const storage = { ...memory, redriveAudit: memoryAudit() }
+export async function startService(kind: StorageKind = 'memory') {
+  const data = await testStorage(kind)
+  // The console has a storage of its own, which stays open when the bus stops.
+  const storage = { redriveAudit: memoryAudit(), ...data.open() }
   const handled: string[] = []
   let isFixed = false
   const handler = defineHandler({
     contract: order,
     handle: (_, { messageId }) => (isFixed ? void handled.push(messageId) : reject({ code: 'CLOSED' })),
   })
-  const bus = createBus({ storage: memory, handlers: [handler], logger: silentLogger })
+  const bus = createBus({ storage: data.open(), handlers: [handler], logger: silentLogger })
   await bus.start()
   const parked = async () => (await storage.inbox.statusCounts()).parked
   return {
@@ -97,6 +99,12 @@ export async function startService() {
     storage,
     handled,
     parked,
+    /** The options of a console that logs in as the application. A database knows its user, and memory is told. */
+    asApplication: async () => ({
+      storage,
+      principal: 'billing',
+      credentials: { application: [(await storage.operations?.user?.()) ?? 'billing'] },
+    }),
     fix: () => (isFixed = true),
     /** Adds dead letters, and returns their ids. */
     async park(count: number, options: Parameters<typeof bus.send>[2] = {}) {
@@ -109,6 +117,8 @@ export async function startService() {
     },
     async [Symbol.asyncDispose]() {
       await bus.stop()
+      await storage[Symbol.asyncDispose]?.()
+      await data[Symbol.asyncDispose]()
     },
   }
 }
