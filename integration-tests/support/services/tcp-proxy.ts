@@ -24,6 +24,11 @@ export interface TcpProxy extends AsyncDisposable {
   resume(): void
   /** Drops what the server answers on the connections open now; what clients send still arrives. Cut them afterwards. */
   loseAnswers(): void
+  /**
+   * Forwards the next chunk that matches as the last one of its connection, which then closes without an answer for the
+   * client. Resolves with what the server has answered.
+   */
+  loseAnswerTo(request: RegExp): Promise<Buffer>
   /** Resets every new connection at once, until `accept`. Open ones stay. */
   refuse(): void
   accept(): void
@@ -46,6 +51,7 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
   let refusing = false
   let lostAnswers = 0
   let targetPort = port
+  let doomed: { readonly request: RegExp; readonly resolve: (answer: Buffer) => void } | undefined
   const listener = createServer({ pauseOnConnect: true }, (client) => {
     if (refusing) {
       client.on('error', () => undefined).resetAndDestroy()
@@ -59,6 +65,17 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
     forward(server, client, () => {
       if (mute.has(server)) lostAnswers += 1
       return !mute.has(server)
+    })
+    client.on('data', (bytes: Buffer) => {
+      if (doomed?.request.test(bytes.toString('latin1')) !== true) return
+      const { resolve } = doomed
+      const answer: Buffer[] = []
+      doomed = undefined
+      mute.add(server)
+      server.on('data', (chunk: Buffer) => answer.push(chunk)).end()
+      server.once('close', () => {
+        resolve(Buffer.concat(answer))
+      })
     })
     client.once('close', () => pairs.delete(pair))
     if (!stalled) client.resume()
@@ -114,6 +131,7 @@ export async function startTcpProxy({ host = '127.0.0.1', port, tap }: TcpProxyT
     loseAnswers() {
       for (const [, server] of pairs) mute.add(server)
     },
+    loseAnswerTo: (request) => new Promise((resolve) => (doomed = { request, resolve })),
     refuse() {
       refusing = true
     },
