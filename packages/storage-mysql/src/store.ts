@@ -27,7 +27,7 @@ export function createStore<TTransaction>(
 ): MessageStore<TTransaction> {
   const { [axis]: context, schema, signals, sessions, suspects } = installation
   const leasing = createLeasing(context, sessions)
-  const settling = createSettling(context, leasing.rewind)
+  const settling = createSettling(context, leasing)
   const lease = (request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> => {
     signals.lower(axis, request.group)
     return leasing.lease(request, takesSuspect)

@@ -7,6 +7,7 @@ import { readerOf, type Context } from '../database/context.ts'
 import { isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { ifBusy } from '../errors/server-errors.ts'
+import { markTransaction } from '../lease/abandoned.ts'
 import { State } from '../schema/tables.ts'
 import { assertFits } from '../append/write-batch.ts'
 import { binary, jsonLiteral, literal, nameOf, randomKey } from '../sql/literals.ts'
@@ -77,10 +78,20 @@ export function createStepStore<TTransaction>(
     },
     async saveInTransaction(lease, work, { signal }) {
       let step: StepRecord | undefined
-      const result = await transactions.completeWith(async (handle) => void (step = await work(handle)), {
+      let unmark = ''
+      const inTransaction = async (handle: TTransaction): Promise<void> => {
+        unmark = await markTransaction(context, transactions, handle, lease)
+        step = await work(handle)
+      }
+      const result = await transactions.completeWith(inTransaction, {
         doing,
         signal,
-        complete: async (run) => step !== undefined && saveIn(run, lease, step),
+        async complete(run) {
+          const isSaved = step !== undefined && (await saveIn(run, lease, step))
+          // The lease goes on, while the connection may serve other work.
+          await run(unmark)
+          return isSaved
+        },
       })
       // Operators see the step at once. If this fails, a later call applies the note.
       if (result === 'applied')

@@ -18,6 +18,7 @@ import { Line, State } from '../schema/tables.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import { binary, isAmong } from '../sql/literals.ts'
 import { dateOf } from '../sql/rows.ts'
+import { createAbandonedSearch } from './abandoned.ts'
 import { Counters } from './group-limits.ts'
 import { createLook, type Candidate } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
@@ -29,6 +30,8 @@ export interface Leasing {
   lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease>
   /** Makes the next calls read their lines from the start, because rows have returned to earlier places. */
   readonly rewind: () => void
+  /** Ends the transactions that other processes keep open for lost leases. It never rejects. */
+  readonly endAbandoned: () => Promise<void>
 }
 
 /** The result of one round. */
@@ -59,6 +62,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   const turns = new PriorityTurns()
   const tenants = new TenantTurns(context)
   const { look, rewind } = createLook(context)
+  const endAbandoned = createAbandonedSearch(context, sessions)
   const doing = `lease from the ${context.axis}`
 
   async function take(unit: Unit, terms: Terms, candidates: readonly Candidate[]): Promise<Round> {
@@ -92,6 +96,8 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   async function see(request: LeaseRequest, count: number): Promise<FairSight> {
     const order = turns.order(request)
     let sight = await look(request, count, order)
+    // A transaction is found by its lease, so it has to end first.
+    if (sight.looseEnds.some(({ isLost }) => isLost)) await endAbandoned()
     if (await tidy(context, sight.looseEnds)) sight = await look(request, count, order)
     const isFair = request.fairTenants === true || request.tenantLimits !== undefined
     return isFair ? tenants.arrange(request, sight, order, count) : { ...sight, waitsMs: [] }
@@ -154,7 +160,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
     return { batch, suspectsWaiting: last.hasSuspects }
   }
 
-  return { lease, rewind }
+  return { lease, rewind, endAbandoned }
 }
 
 async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms): Promise<LeasedEnvelope[]> {

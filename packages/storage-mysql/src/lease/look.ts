@@ -137,6 +137,7 @@ export function createLook({ database, t, axis, rules }: Context): {
         .map(({ seq, line, place }) => ({
           seq,
           hasNote: line === noteRow,
+          isLost: line === Line.leased || line === orphanRow,
           deadSession: line === orphanRow ? place : undefined,
         })),
       nextDueInMs: untilDue <= 0 ? undefined : Math.ceil(untilDue / 1000),

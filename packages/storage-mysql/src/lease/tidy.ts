@@ -13,6 +13,8 @@ import { integer, nameOrNull } from '../sql/rows.ts'
 export interface LooseEnd {
   readonly seq: number
   readonly hasNote?: boolean
+  /** Whether its lease had expired, or its owner had died, when it was read. */
+  readonly isLost?: boolean
   /** Set if the process that has leased the row under this session is dead. */
   readonly deadSession?: number | undefined
 }

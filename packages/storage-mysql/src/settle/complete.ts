@@ -17,6 +17,7 @@ import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts
 import { withFreeIds } from '../jobs/caused-messages.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingOf, seqOf } from '../database/queue-row.ts'
+import { markTransaction } from '../lease/abandoned.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
@@ -109,11 +110,13 @@ export function createCompleting<TTransaction>(
     work,
     { signal } = {},
   ) =>
-    transactions.completeWith((handle) => work(handle), {
-      doing,
-      signal,
-      complete: (run) => markEnded(run, leases),
-    })
+    transactions.completeWith(
+      async (handle) => {
+        if (leases[0] !== undefined) await markTransaction(context, transactions, handle, leases[0])
+        await work(handle)
+      },
+      { doing, signal, complete: (run) => markEnded(run, leases) },
+    )
   return {
     completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),
     completeBatchInTransaction: completeBatch,

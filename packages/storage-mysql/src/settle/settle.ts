@@ -6,6 +6,7 @@ import { readRows, type SeenRow } from '../jobs/job-rows.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingOf, isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit, type UnitOptions } from '../database/unit.ts'
+import type { Leasing } from '../lease/lease.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, isAmong, literal, micros } from '../sql/literals.ts'
 import type { Read } from '../sql/rows.ts'
@@ -14,7 +15,7 @@ export type Settling = Required<
   Pick<MessageStore, 'renew' | 'settle' | 'release' | 'forward' | 'countRefundedRuns' | 'checkLeases'>
 >
 
-export function createSettling(context: Context, rewind: () => void): Settling {
+export function createSettling(context: Context, { rewind, endAbandoned }: Leasing): Settling {
   const { axis, t } = context
 
   /** Applies `rule` to the row of each lease that still stands. The result is undefined for each other lease. */
@@ -91,12 +92,15 @@ export function createSettling(context: Context, rewind: () => void): Settling {
   }
 
   return {
-    renew: async (leases, leaseMs) =>
-      leases.length === 0
-        ? []
-        : Unit.run(context, { doing: `renew leases in the ${axis}` }, (unit) =>
-            renewIn(unit, leases, leaseMs),
-          ),
+    async renew(leases, leaseMs) {
+      if (leases.length === 0) return []
+      const results = await Unit.run(context, { doing: `renew leases in the ${axis}` }, (unit) =>
+        renewIn(unit, leases, leaseMs),
+      )
+      // A worker makes no lease call while all its handlers wait for the locks of a frozen process.
+      void endAbandoned()
+      return results
+    },
     async checkLeases(leases) {
       const rows = await standing(readerOf(context, `check leases in the ${axis}`), leases)
       return leases.map((lease) => rows.get(lease)?.stateName === 'leased')
