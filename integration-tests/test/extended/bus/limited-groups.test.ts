@@ -24,9 +24,7 @@ describe.each(storageKinds)('a limited group in %s', (kind) => {
     await sendBatch(bus, job, copies(10, 'k'), { tenantId: 'a', orderingKey: 'order-7' })
     await sendBatch(bus, job, copies(3, '.'), { tenantId: 'a' })
     await bus.drain()
-    // MySQL reads its candidates before it locks the limit, so another message can slip into a turn.
-    const isExact = kind === 'memory' || kind === 'PostgreSQL'
-    expect(order).toMatch(new RegExp(isExact ? `^${expected.replaceAll('.', '[.]')}` : '^k[.]{0,2}k'))
+    expect(order.slice(0, expected.length)).toBe(expected)
   })
 
   it.each([{}, { orderingKey: 'key' }])(

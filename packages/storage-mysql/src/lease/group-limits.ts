@@ -19,6 +19,13 @@ import { integer, parsed, text, type Read } from '../sql/rows.ts'
 /** The token buckets that are not full, each with its tokens at a time. The bucket of the whole group has no tenant. */
 export type Buckets = readonly (readonly [tenant: string | null, tokens: number, at: number])[]
 
+/** The number of leased rows of each tenant. */
+export type Held = ReadonlyMap<string, number>
+
+export function countsLeases({ globalConcurrency, tenantLimits }: LeaseRequest): boolean {
+  return (globalConcurrency ?? tenantLimits) !== undefined
+}
+
 export function limitCellOf(axis: Axis, group: string): string {
   return nameOf('limit', axis, group)
 }
@@ -76,6 +83,16 @@ export class Counters {
     )
   }
 
+  /**
+   * Counts the slots that were taken when the candidates were read as still taken, and returns whether any was free. The
+   * row that has left such a slot may have woken the next row of its key, whose turn it is, but which is no candidate yet.
+   */
+  keepTaken(earlier: Held): boolean {
+    const freed = [...earlier].filter(([tenant, count]) => count > (this.#held.get(tenant) ?? 0))
+    for (const [tenant, count] of freed) this.#held.set(tenant, count)
+    return freed.length > 0
+  }
+
   /** What the limits of the whole group allow. */
   get allowance(): Allowance {
     const held = [...this.#held.values()].reduce((sum, count) => sum + count, 0)
@@ -123,7 +140,7 @@ export class Counters {
 }
 
 async function readHeld(read: Read, queue: string, request: LeaseRequest): Promise<Map<string, number>> {
-  if ((request.globalConcurrency ?? request.tenantLimits) === undefined) return new Map()
+  if (!countsLeases(request)) return new Map()
   const rows = await read(`SELECT tenant, COUNT(*) AS count FROM ${queue} FORCE INDEX (line)
     WHERE line = ${literal(Line.leased)} AND grp = ${literal(request.group ?? defaultGroup)} GROUP BY tenant`)
   return new Map(rows.map(({ tenant, count }) => [text(tenant), integer(count)]))

@@ -19,7 +19,7 @@ import type { OwnerSession } from '../signal/owner-session.ts'
 import { binary, isAmong } from '../sql/literals.ts'
 import { dateOf } from '../sql/rows.ts'
 import { createAbandonedSearch } from './abandoned.ts'
-import { Counters } from './group-limits.ts'
+import { Counters, type Held } from './group-limits.ts'
 import { createLook, type Candidate } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
 import { TenantTurns, type FairSight } from './tenant-turns.ts'
@@ -65,16 +65,24 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   const endAbandoned = createAbandonedSearch(context, sessions)
   const doing = `lease from the ${context.axis}`
 
-  async function take(unit: Unit, terms: Terms, candidates: readonly Candidate[]): Promise<Round> {
+  async function take(
+    unit: Unit,
+    terms: Terms,
+    candidates: readonly Candidate[],
+    held: Held,
+  ): Promise<Round> {
     const { request } = terms
     const hasLimits = hasGroupLimit(request) || request.tenantLimits !== undefined
     const counters = hasLimits ? await Counters.lock(unit, request) : undefined
+    const isOutdated = counters?.keepTaken(held) === true
     const limit = counters === undefined ? request.limit : allowedCount(request, counters.allowance)
     if (counters !== undefined && limit === 0)
-      return { ...nothing, limited: limitedBatch(request, counters.allowance, true) }
+      return isOutdated
+        ? { ...nothing, hasMore: true }
+        : { ...nothing, limited: limitedBatch(request, counters.allowance, true) }
     const selection = new Selection(unit, { ...terms, counters, request: { ...request, limit } })
     await selection.choose(candidates)
-    const { leased, parked, hasMore, hasSuspects } = selection
+    const { leased, parked, hasSuspects } = selection
     if (leased.length > 0) counters?.save(unit)
     const unserved = new Set(
       candidates.filter(({ seq }) => unit.get(seq)?.state !== State.leased).map(({ tenant }) => tenant),
@@ -86,7 +94,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       envelopes: await envelopesOf(unit, leased, terms),
       leased,
       parked,
-      hasMore,
+      hasMore: selection.hasMore || isOutdated,
       hasSuspects,
       waitsMs,
     }
@@ -123,7 +131,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       if (candidates.length === 0) return
       const terms = { request: { ...request, limit, maxBytes }, takesSuspect, session: session.id }
       const taken = await Unit.run(context, { doing, survivesRules: true }, (unit) =>
-        take(unit, terms, candidates),
+        take(unit, terms, candidates, sight.held),
       )
       envelopes.push(...taken.envelopes)
       parked.push(...taken.parked)

@@ -9,6 +9,7 @@ import { Line } from '../schema/tables.ts'
 import { isSessionDead } from '../signal/owner-session.ts'
 import { allOf, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
+import { countsLeases, type Held } from './group-limits.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
 
 /** A row that was due when it was read. */
@@ -32,6 +33,8 @@ export interface Sight {
   readonly hasMore: boolean
   readonly looseEnds: readonly LooseEnd[]
   readonly nextDueInMs: number | undefined
+  /** The number of leased rows of each tenant. Empty unless the group or its tenants have limits. */
+  readonly held: Held
 }
 
 /** Reads up to `count` rows of each line. `order` says which priority goes first. */
@@ -56,8 +59,8 @@ const slowMs = 8
 const overlap = 1_000_000
 const maxPositions = 1000
 
-/** In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, and a note. */
-const [clockRow, orphanRow, noteRow] = [-1, -2, -3]
+/** In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, a note, and a count of leases. */
+const [clockRow, orphanRow, noteRow, heldRow] = [-1, -2, -3, -4]
 
 export function createLook({ database, t, axis, rules }: Context): {
   readonly look: Look
@@ -94,6 +97,12 @@ export function createLook({ database, t, axis, rules }: Context): {
             `SELECT seq, NULL, ${literal(noteRow)}, 0, 0, NULL FROM ${t.note} n STRAIGHT_JOIN ${t.queue} q USING (seq)
             WHERE q.owner IS NULL OR n.step IS NOT NULL LIMIT 1000`,
           ]),
+      ...(countsLeases(request)
+        ? [
+            `SELECT 0, NULL, ${literal(heldRow)}, COUNT(*), 0, tenant FROM ${t.queue} FORCE INDEX (line)
+            WHERE ${inLine(Line.leased)} GROUP BY tenant`,
+          ]
+        : []),
       // The session is in the column `place`.
       ...(isSweep
         ? [
@@ -133,13 +142,14 @@ export function createLook({ database, t, axis, rules }: Context): {
       ...upToFirstCut(candidates, count),
       front: candidates,
       looseEnds: rows
-        .filter(({ line }) => line >= Line.leased || line < clockRow)
+        .filter(({ line }) => line >= Line.leased || line === orphanRow || line === noteRow)
         .map(({ seq, line, place }) => ({
           seq,
           hasNote: line === noteRow,
           isLost: line === Line.leased || line === orphanRow,
           deadSession: line === orphanRow ? place : undefined,
         })),
+      held: new Map(rows.filter(({ line }) => line === heldRow).map(({ tenant, place }) => [tenant, place])),
       nextDueInMs: untilDue <= 0 ? undefined : Math.ceil(untilDue / 1000),
     }
   }
