@@ -19,7 +19,8 @@
  *
  * Senders take no lock on an ordering key. The lease calls and settlements of one key exclude each other with a row of
  * the table `mutex`, which they only try to lock. Whoever does wait takes its locks in this order: cells, idempotency keys
- * by name, messages by id, and then queue rows. The store itself waits only for a cell or an insert, for at most a second.
+ * by name, messages by id, and then queue rows. The store itself waits only for a cell or an insert, for at most a second,
+ * and for cells on at most two connections at a time.
  *
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/selection.ts` for the
  * order of keys, `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.

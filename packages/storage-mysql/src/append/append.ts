@@ -7,6 +7,7 @@ import {
   type MessageAppender,
   type NewMessage,
 } from '@litebus/core/adapter'
+import { rowsNamed } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import { binary, micros, nameOf, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
@@ -41,9 +42,13 @@ export function createAppender<TTransaction>(
   /** For `ordering: 'commit'`: waits until no other open transaction has written one of these keys in that mode. */
   async function takeTurns(run: Run, messages: Batch): Promise<void> {
     const expiry = `${now} + ${String(turnLifetime)}`
-    for (const lane of [...new Set(messages.flatMap((message) => laneOf(message) ?? []))].sort())
-      await run(`INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(nameOf('turn', axis, lane))}, ${expiry})
-        ON DUPLICATE KEY UPDATE expires_at = ${expiry}`)
+    const lanes = [...new Set(messages.flatMap((message) => laneOf(message) ?? []))].sort()
+    for (const name of lanes.map((lane) => nameOf('turn', axis, lane)))
+      await run(
+        `INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(name)}, ${expiry})
+        ON DUPLICATE KEY UPDATE expires_at = ${expiry}`,
+        rowsNamed(t.cell, [name]),
+      )
   }
 
   function wake(messages: Batch): void {

@@ -1,5 +1,5 @@
 /* Small named documents, which transactions lock one at a time. */
-import { binary, jsonLiteral, literal, now } from '../sql/literals.ts'
+import { binary, isAmong, jsonLiteral, literal, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, parsed, type Run } from '../sql/rows.ts'
 
@@ -9,6 +9,11 @@ export interface LockedCell {
   readonly doc: unknown
   /** The server's time. */
   readonly now: number
+}
+
+/** A query for the rows of a table whose primary key is `name`, as the second argument of {@link Run}. */
+export function rowsNamed(table: string, names: readonly string[]): string {
+  return `SELECT 1 FROM ${table} FORCE INDEX (PRIMARY) WHERE ${isAmong('name', names, binary)}`
 }
 
 /**
@@ -23,6 +28,7 @@ export async function lockCell(
 ): Promise<LockedCell> {
   await run(
     `INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(name)}, ${isTransient ? '0' : 'NULL'}) ON DUPLICATE KEY UPDATE name = name`,
+    rowsNamed(t.cell, [name]),
   )
   const [row] = (
     await run(

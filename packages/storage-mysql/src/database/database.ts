@@ -55,6 +55,12 @@ type Send = (statements: readonly string[], mayCommit?: boolean) => Promise<Answ
 /** Deferred statements beyond this size are sent at once, so that a round trip stays below `max_allowed_packet`. */
 const largestTrip = 256 * 1024
 
+/**
+ * A transaction of the application can keep a row locked for any time. Only this many transactions of the store wait for
+ * such rows, so that its callers cannot use up the pool. The others fail at once if the row is locked, and try again.
+ */
+const maxWaiting = 2
+
 export function createDatabase(
   connections: Connections,
   { pool, reserve, limitMs }: DatabaseOptions,
@@ -106,6 +112,9 @@ export function createDatabase(
     }
   }
 
+  /** The transactions that may wait for a row. */
+  const waiting = new Set<Send>()
+
   async function inTransaction<T>(send: Send, work: (own: OwnTransaction) => Promise<T>): Promise<T> {
     const deferred = ['BEGIN']
     const run = async (sql: string, mayCommit = false): Promise<Answer> => {
@@ -121,9 +130,20 @@ export function createDatabase(
       }
       return send(trip, mayCommit)
     }
-    const result = await work({ run: (sql) => run(sql), defer: (sql) => void deferred.push(sql) })
-    await run('COMMIT', true)
-    return result
+    const runOwn: Run = (sql, awaited) => {
+      if (awaited !== undefined && !waiting.has(send)) {
+        if (waiting.size < maxWaiting) waiting.add(send)
+        else deferred.push(`${awaited} FOR UPDATE NOWAIT`)
+      }
+      return run(sql)
+    }
+    try {
+      const result = await work({ run: runOwn, defer: (sql) => void deferred.push(sql) })
+      await run('COMMIT', true)
+      return result
+    } finally {
+      waiting.delete(send)
+    }
   }
 
   const transaction: Database['transaction'] = (doing, work, { isSingle = false, signal } = {}) => {

@@ -15,8 +15,11 @@ export interface Answer {
   readonly status: number | undefined
 }
 
-/** Runs one statement. */
-export type Run = (sql: string) => Promise<Answer>
+/**
+ * Runs one statement. If it can wait for rows that a transaction of the application has locked, `awaited` is a query for
+ * these rows. A transaction of the store that may not wait tries their locks first.
+ */
+export type Run = (sql: string, awaited?: string) => Promise<Answer>
 
 export function text(cell: Cell): string {
   return cell?.toString() ?? ''

@@ -120,8 +120,8 @@ export function createTimerCalls<TTransaction>(
   }
 
   async function lock(writer: Writer, names: readonly string[], { isSerialized }: TimerCall) {
-    if (isSerialized === true)
-      await writer.run(`SELECT n FROM ${t.mutex} WHERE n = ${literal(mutexCount)} LIMIT 1 FOR UPDATE`)
+    const mutex = `SELECT n FROM ${t.mutex} WHERE n = ${literal(mutexCount)} LIMIT 1`
+    if (isSerialized === true) await writer.run(`${mutex} FOR UPDATE`, mutex)
     const documents = await lockDocuments(writer.run, t, names)
     if (writer.claim !== undefined) {
       const locked = lockedBy.get(writer.claim) ?? new Set()

@@ -1,6 +1,7 @@
 /* Reads and writes the table `timer`, and the cells that remember calls, reserved ids and ended jobs. */
 import { isUniqueJob, timerLimits, uniqueSendPrefix, type JobRecord } from '@litebus/core/adapter'
 import { assertFits } from '../append/write-batch.ts'
+import { rowsNamed } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import {
@@ -72,6 +73,7 @@ export async function readDocuments(
 export async function lockDocuments(run: Run, t: Tables, names: readonly string[]): Promise<Documents> {
   await run(
     `INSERT INTO ${t.timer} (name) VALUES ${names.map((name) => `(${binary(name)})`).join()} ON DUPLICATE KEY UPDATE name = name`,
+    rowsNamed(t.timer, names),
   )
   return readDocuments(async (sql) => (await run(sql)).rows, t, names, 'FOR UPDATE')
 }
