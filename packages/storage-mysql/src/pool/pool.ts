@@ -24,6 +24,7 @@ export interface PoolOptions<T> {
 
 interface Waiter<T> {
   readonly reserve: number
+  readonly holder: string | undefined
   readonly resolve: (connection: T) => void
   readonly reject: (error: unknown) => void
 }
@@ -36,7 +37,8 @@ export class Pool<T extends Pooled> {
   readonly #options: PoolOptions<T>
   /** The most recently used connection is last. */
   readonly #idle: { readonly connection: T; readonly since: number }[] = []
-  readonly #busy = new Set<T>()
+  /** The connections in use, with their holders. */
+  readonly #busy = new Map<T, string | undefined>()
   readonly #waiters = new Set<Waiter<T>>()
   #opening = 0
   /** Replaces `size` for a while, after the server has refused a connection. */
@@ -66,14 +68,14 @@ export class Pool<T extends Pooled> {
 
   /**
    * Takes a connection, and leaves at least `reserve` others to callers with a smaller reserve. Even so, a caller always
-   * gets a connection of a pool that is entirely unused.
+   * gets a connection of a pool that is entirely unused. A `holder` that has a connection already leaves one more.
    *
    * @throws StoreUnavailableError
    */
-  acquire(reserve = 0): Promise<T> {
+  acquire(reserve = 0, holder?: string): Promise<T> {
     const { waitMs, remedy } = this.#options
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const waiter = { reserve, resolve, reject }
+    const waiter = { reserve, holder, resolve, reject }
     this.#waiters.add(waiter)
     this.#serve()
     if (!this.#waiters.has(waiter)) return promise
@@ -107,7 +109,7 @@ export class Pool<T extends Pooled> {
     this.#closing ??= Promise.withResolvers()
     this.#serve()
     await withTimeoutOr(this.#closing.promise, { clock: systemClock, limitMs: graceMs }, undefined)
-    for (const connection of this.#busy) this.discard(connection)
+    for (const connection of this.#busy.keys()) this.discard(connection)
   }
 
   #serve(): void {
@@ -121,14 +123,18 @@ export class Pool<T extends Pooled> {
     // The number of waiters that may have a connection, but for which none is idle.
     let wanted = 0
     const size = this.#size
+    const holders = new Set(this.#busy.values())
     for (const waiter of this.#waiters) {
       if (this.#busy.size + wanted >= size) break
-      if (this.#busy.size + wanted >= Math.max(1, size - waiter.reserve)) continue
+      const { reserve, holder } = waiter
+      const isFurther = holder !== undefined && holders.has(holder)
+      if (this.#busy.size + wanted >= Math.max(1, size - reserve - Number(isFurther))) continue
+      holders.add(holder)
       const { connection } = this.#idle.pop() ?? {}
       if (connection === undefined) wanted += 1
       else {
         this.#waiters.delete(waiter)
-        this.#busy.add(connection)
+        this.#busy.set(connection, holder)
         connection.driver.stream.ref()
         waiter.resolve(connection)
       }

@@ -17,6 +17,10 @@ export interface Library<TTransaction> {
   keyOf(handle: object): unknown
   /** Sends a statement without parameters through a handle. It starts doing so before it returns. */
   send(handle: TTransaction, sql: string): PromiseLike<unknown>
-  /** Runs `work` in a new transaction of the library. */
-  transaction(work: (handle: TTransaction) => Promise<void>, purpose: Purpose): PromiseLike<unknown>
+  /** Runs `work` in a new transaction of the library. `owner` names the worker of a handler. */
+  transaction(
+    work: (handle: TTransaction) => Promise<void>,
+    purpose: Purpose,
+    owner?: string,
+  ): PromiseLike<unknown>
 }

@@ -12,10 +12,11 @@ import { checkOut, gateOf, seal } from './mysql2-gate.ts'
 export type MysqlTransaction = Connection
 
 /**
- * How many connections each kind of transaction leaves free. Busy handlers thus cannot keep a request from its
- * transaction, and an independent transaction inside another one does not wait for its own parent.
+ * How many connections the first transaction of a worker, and the first request, leave free. Further ones leave one more.
+ * Busy handlers thus cannot keep a request or another group from its transaction, and an independent transaction inside
+ * another one does not wait for its own parent.
  */
-const reserves: Readonly<Record<Purpose, number>> = { handler: 2, request: 1, nested: 0 }
+const reserves: Readonly<Record<Purpose, number>> = { handler: 1, request: 0, nested: 0 }
 
 export function ownLibrary(connections: Connections, limitMs: number): Library<MysqlTransaction> {
   const pool = connections.lent
@@ -27,8 +28,8 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
         ? handle
         : undefined,
     send: (handle, sql) => invoke(handle, 'query', sql),
-    async transaction(work, purpose) {
-      const connection = await pool.acquire(reserves[purpose])
+    async transaction(work, purpose, owner = '') {
+      const connection = await pool.acquire(reserves[purpose], purpose === 'nested' ? undefined : owner)
       const handle = checkOut(connection.driver, pool).promise() as MysqlTransaction
       const send = (sql: string, doing: string): Promise<unknown> =>
         connections.within(runOn(connection, sql), [pool, connection], {

@@ -19,6 +19,8 @@ interface Lending {
   readonly doing: string
   /** Runs directly before the commit. If it returns false, the transaction is rolled back. */
   readonly complete: (run: Run) => Promise<boolean>
+  /** The owner of the lease, unless the transaction is that of a request. */
+  readonly owner?: string | undefined
   /** Gives the work up: the transaction is rolled back at once, unless it is committing. */
   readonly signal?: AbortSignal | undefined
 }
@@ -106,7 +108,7 @@ export function createTransactions<TTransaction extends object>(
 
   async function lend(
     work: (handle: TTransaction) => Promise<void>,
-    { doing, complete, signal }: Lending,
+    { doing, complete, owner, signal }: Lending,
     purpose: Purpose,
   ): Promise<'applied' | 'leaseLost'> {
     signal?.throwIfAborted()
@@ -132,7 +134,7 @@ export function createTransactions<TTransaction extends object>(
       }
     }
     const failure = await untilAborted(
-      Promise.resolve(library.transaction(inTransaction, purpose)),
+      Promise.resolve(library.transaction(inTransaction, purpose, owner)),
       signal,
     ).then(
       () => undefined,
