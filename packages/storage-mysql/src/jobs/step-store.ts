@@ -80,11 +80,12 @@ export function createStepStore<TTransaction>(
       let step: StepRecord | undefined
       let unmark = ''
       const inTransaction = async (handle: TTransaction): Promise<void> => {
-        unmark = await markTransaction(context, transactions, handle, lease)
+        unmark = (await markTransaction(context, transactions, handle, lease)).unmark
         step = await work(handle)
       }
       const result = await transactions.completeWith(inTransaction, {
         doing,
+        owner: lease.owner,
         signal,
         async complete(run) {
           const isSaved = step !== undefined && (await saveIn(run, lease, step))

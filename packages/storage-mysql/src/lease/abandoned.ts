@@ -16,7 +16,7 @@ import { isSessionDead, type OwnerSession } from '../signal/owner-session.ts'
 import { literal, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { text, type Run } from '../sql/rows.ts'
-import type { ClaimedGate } from '../transaction/claim.ts'
+import type { Claim, ClaimedGate } from '../transaction/claim.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 
 /** A lease can have several transactions, as for steps that run in parallel. They take these numbers in turn. */
@@ -34,23 +34,24 @@ function markOf({ queue }: Tables, seq: string, generation: string, slot: number
   return `CONCAT_WS(':', 'litebus:lease:${nameOf(queue).slice(0, 12)}', ${seq}, ${generation}, ${literal(slot)})`
 }
 
-/** Marks a transaction that is lent to the work of a lease. Returns the statement that removes the mark. */
+/** Marks a transaction that is lent to the work of a lease. `unmark` is the statement that removes the mark. */
 export function markTransaction<TTransaction>(
   { t }: Context,
   transactions: Transactions<TTransaction>,
   handle: TTransaction,
   lease: Lease,
-): Promise<string> {
+): Promise<{ readonly claim: Claim; readonly unmark: string }> {
   const count = transactionCounts.get(lease) ?? 0
   transactionCounts.set(lease, count + 1)
   const mark = markOf(t, literal(seqOf(lease)), literal(Number(lease.generation)), count % slots.length)
   return transactions.join('begin a transaction', handle, {
     isSingle: true,
-    async perform(run, { gate }) {
+    async perform(run, claim) {
+      const { gate } = claim
       const earlier = marks.get(gate)
       marks.set(gate, mark)
       await run(`DO ${earlier === undefined ? '' : `RELEASE_LOCK(${earlier}), `}GET_LOCK(${mark}, 0)`)
-      return `DO RELEASE_LOCK(${mark})`
+      return { claim, unmark: `DO RELEASE_LOCK(${mark})` }
     },
   })
 }

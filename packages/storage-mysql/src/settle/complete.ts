@@ -112,10 +112,17 @@ export function createCompleting<TTransaction>(
   ) =>
     transactions.completeWith(
       async (handle) => {
-        if (leases[0] !== undefined) await markTransaction(context, transactions, handle, leases[0])
-        await work(handle)
+        const marked = leases[0] && (await markTransaction(context, transactions, handle, leases[0]))
+        // A handler may have ended the transaction, or caught a deadlock. The next message must not be blamed for that.
+        const beforeNext = (): Promise<void> =>
+          transactions
+            .join(doing, handle, { isSingle: true, perform: () => Promise.resolve() })
+            .catch((error: unknown) => {
+              throw marked?.claim.failure ?? error
+            })
+        await work(handle, beforeNext)
       },
-      { doing, signal, complete: (run) => markEnded(run, leases) },
+      { doing, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
     )
   return {
     completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),
