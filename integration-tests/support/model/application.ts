@@ -213,15 +213,15 @@ export class Instance {
     const contract = contractOf(name, this.#next)
     if (batchOf === undefined) {
       const { message, options } = this.#entry(operation, place)
-      const { sql } = this.#environment.world
-      if (operation.fromSql && sql) {
+      const { postgres } = this.#environment.world
+      if (operation.fromSql && postgres) {
         const idempotencyKey = once && place.label
         const values = [name, JSON.stringify(message), options.headers, key, idempotencyKey, { priority }]
         // It has no ordering key and a higher priority, and must still lose.
         const repeat = [name, '"repeat"', { label: 'repeat' }, null, idempotencyKey, { priority: 'high' }]
         return this.#call(what, place, async () => {
           for (const call of once ? [values, repeat] : [values])
-            await sql.enqueue(place.transaction, service, call)
+            await postgres.enqueue(place.transaction, service, call)
           return 'sent'
         })
       }
@@ -257,8 +257,11 @@ export class Instance {
     )
     await Promise.all(calls)
     const { world, journal } = this.#environment
-    if (batchOf >= 100 && place.transaction && world.sql)
-      journal.lockCounts.push({ label: place.label, locks: await world.sql.countLocks(place.transaction) })
+    if (batchOf >= 100 && place.transaction && world.postgres)
+      journal.lockCounts.push({
+        label: place.label,
+        locks: await world.postgres.countLocks(place.transaction),
+      })
   }
 
   #entry(operation: Send, { label, context, tenantId: inherited }: Place) {

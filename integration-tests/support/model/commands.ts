@@ -80,7 +80,7 @@ export function createCommands(history: History, system: System) {
     { flood: tenantId, meanwhile }: Extract<Command, { flood: unknown }>,
     label: string,
   ): Promise<void> => {
-    const rows = world.sql ? 4000 : 100
+    const rows = world.postgres ? 4000 : 100
     const entries = Array.from({ length: rows }, () => ({ message: 'flood' }))
     const before = { calls: journal.leaseCalls, ms: world.clock.monotonic() }
 
@@ -199,7 +199,7 @@ export function createCommands(history: History, system: System) {
     else if ('loseClaim' in command)
       instance.process.onLostClaim = (id) => journal.lostClaims.set(id, undefined)
     else if ('previousPackages' in command)
-      await start({ ...instance.release, ...(world.sql && { packages: await previousPackages() }) })
+      await start({ ...instance.release, ...(world.postgres && { packages: await previousPackages() }) })
     else if ('rotateKeys' in command) {
       if (environment.keys === undefined) return
       environment.keys += 1

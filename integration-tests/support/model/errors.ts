@@ -3,7 +3,7 @@ export function hasSqlState(error: unknown, state: string): boolean {
   return code === state || String(error).includes(state) || (cause !== undefined && hasSqlState(cause, state))
 }
 
-/** The memory storage has no SQLSTATE. */
+/** MySQL and the memory storage say so in their texts. */
 export function isDeadlock(error: unknown): boolean {
-  return hasSqlState(error, '40P01') || String(error).includes('deadlock')
+  return hasSqlState(error, '40P01') || /deadlock/iu.test(String(error))
 }

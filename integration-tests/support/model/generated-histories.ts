@@ -4,7 +4,7 @@ import { historiesOf, variations } from './generator.ts'
 import type { History } from './history.ts'
 import type { RuleName } from './model.ts'
 import { transportFaults } from './scenarios/services.ts'
-import { timeoutMs, type Store } from './suites.ts'
+import { canPlay, timeoutMs, type Store } from './suites.ts'
 import { fc } from '../random/fast-check.ts'
 
 const {
@@ -18,6 +18,7 @@ const limitMs = durationMs || 2 * timeoutMs
 const shortRuns = {
   memory: { histories: 25, commands: 30 },
   postgres: { histories: 6, commands: 12 },
+  mysql: { histories: 6, commands: 12 },
   partitions: { histories: 6, commands: 12 },
 }
 /** The rules that even a short run must reach. The scenarios reach all. */
@@ -31,7 +32,8 @@ const basicRules: readonly RuleName[] = [
   'progress',
 ]
 
-export function testHistories({ name, run }: Store): void {
+export function testHistories(store: Store): void {
+  const { name, run } = store
   it(
     'two services keep the guarantees through the faults of their transport',
     async () => {
@@ -56,7 +58,10 @@ export function testHistories({ name, run }: Store): void {
       // Scenarios count on the slots and limits of a single store.
       const inputs =
         durationMs > 0 && name !== 'partitions'
-          ? fc.oneof({ arbitrary: historiesOf(30), weight: 3 }, variations)
+          ? fc.oneof(
+              { arbitrary: historiesOf(30), weight: 3 },
+              variations.filter((history) => canPlay(store, history)),
+            )
           : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
       const result = await fc.check(
         fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),

@@ -1,26 +1,14 @@
-/*
- * PostgreSQL on a clock that skips idle time.
- * No time is skipped while a statement runs, so a slow machine does not make leases expire.
- */
-import { setImmediate, setTimeout } from 'node:timers/promises'
+/* PostgreSQL on a clock that skips idle time. */
 import { noTelemetry, silentLogger } from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { postgresTransport } from '@litebus/transport-postgres'
 import pg from 'pg'
 import { databaseClock } from '../services/postgres/database-clock.ts'
+import { passingTime } from './pass-time.ts'
 import { postgresBroker, transportSchema } from './postgres-broker.ts'
 import { backUp } from './postgres-backup.ts'
 import { Wire } from './wire.ts'
-import type { World } from './worlds.ts'
-
-/** Without timeouts, a call that is starved stays so, and the model reports it. */
-const timeouts = {
-  connectTimeoutMs: 86_400_000,
-  statementTimeoutMs: 86_400_000,
-  maintenanceTimeoutMs: 86_400_000,
-}
-/** The server detects deadlocks and times locks out in real time. While a statement waits, the clock is only this much faster. */
-const speedBesideLocks = 20
+import { timeouts, type World } from './worlds.ts'
 
 /** Matches the schemas of the services, of their partitions and of the transport. */
 const schemas = `^([ab](_.*)?|${transportSchema})$`
@@ -85,23 +73,12 @@ export async function postgresWorld(url: string): Promise<World> {
   const clock = await databaseClock(url)
   const wire = new Wire(clock)
 
-  const skip = (ms: number): Promise<void> => wire.holdDuring(clock.advance(ms))
-  const activity = async (): Promise<'idle' | 'blocked' | 'running'> => {
-    if (wire.busy > 0) await wire.answered(20)
-    const isSlow = wire.busy > 0
-    // The statement that follows an answer can take a turn of the event loop.
-    let quietTurns = 0
-    for (let turn = 0; turn < 3; turn += 1) {
-      await setImmediate()
-      if (wire.busy === 0) quietTurns += 1
-    }
-    if (quietTurns === 3) return 'idle'
-    if (!isSlow || wire.busy === 0) return 'running'
+  const countWaiting = async (): Promise<number> => {
     const { rows } = await client.query({
       name: 'blocked',
       text: "select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'",
     })
-    return rows.length > 0 && rows.length >= wire.busy ? 'blocked' : 'running'
+    return rows.length
   }
   const query = (transaction: unknown, text: string, values?: unknown[]) =>
     (transaction as PostgresTransaction).query(text, values)
@@ -115,8 +92,6 @@ export async function postgresWorld(url: string): Promise<World> {
         connection: { ...connectionTo(url), stream: () => wire.socket(link) },
         schema,
         clock,
-        // A process measures this one in real time, which a loaded machine can use up.
-        ownerTimeoutMs: 30_000,
         logger: silentLogger,
         telemetry: {
           ...noTelemetry,
@@ -128,12 +103,14 @@ export async function postgresWorld(url: string): Promise<World> {
     writeRow: (_, transaction, row) => query(transaction, 'insert into model.row values ($1)', [row]),
     readRows: async () => (await client.query<{ id: number }>('table model.row')).rows.map(({ id }) => id),
     sql: {
-      openBroker: () => postgresBroker({ connection: connectionTo(url), client, wire, clock }),
       lockRow: (transaction, row) =>
         query(transaction, 'insert into model.account values ($1) on conflict (id) do update set id = $1', [
           row,
         ]),
       rollBack: (transaction) => query(transaction, 'rollback'),
+    },
+    postgres: {
+      openBroker: () => postgresBroker({ connection: connectionTo(url), client, wire, clock }),
       enqueue: (transaction, schema, values) =>
         query(
           transaction,
@@ -147,24 +124,7 @@ export async function postgresWorld(url: string): Promise<World> {
       countRepairs: () => repairs,
       countReads: async () => (await totalReads()) - earlierReads,
     },
-    async pass(ms, isDone) {
-      // Busy time counts only in part: enough to end the wait for a system that never rests.
-      const elapsed = (): number => clock.advancedMs() + performance.now() / 10
-      for (const end = elapsed() + ms; elapsed() < end;) {
-        const state = await activity()
-        if (isDone?.()) return
-        if (state === 'running') continue
-        const leftMs = end - elapsed()
-        // A long wait takes growing steps, which saves most polls.
-        const leastMs = wire.delayed > 0 ? 1 : Math.min(isDone ? 1000 : 5000, 100 + (ms - leftMs) / 2)
-        const stepMs = Math.ceil(
-          Math.max(1, Math.min(leftMs, Math.max(leastMs, clock.nextTimerAt() - clock.monotonic()))),
-        )
-        await skip(stepMs)
-        if (state === 'blocked') await setTimeout(Math.max(0, stepMs / speedBesideLocks - 20))
-      }
-    },
-    jump: skip,
+    ...passingTime(clock, wire, { countWaiting }),
     async [Symbol.asyncDispose]() {
       await clock[Symbol.asyncDispose]()
       await client.end()

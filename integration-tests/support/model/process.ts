@@ -12,7 +12,7 @@ const transactional = new Set([
   'completeInTransaction',
   'completeBatchInTransaction',
 ])
-const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy', 'bind'])
+const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy', 'explainError', 'bind'])
 
 /** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {

@@ -12,8 +12,8 @@ import type { World } from './worlds.ts'
 /** Runs a history, and judges it. Rejects if a call never returns. */
 export async function runHistory(history: History, world: World): Promise<Verdict> {
   await using broker =
-    history.broker === 'queues' && world.sql
-      ? world.sql.openBroker()
+    history.broker === 'queues' && world.postgres
+      ? world.postgres.openBroker()
       : brokerInMemory(history.broker, world.clock)
   const system = createSystem(history, world, broker)
   const { journal, services, instances } = system
@@ -34,7 +34,7 @@ export async function runHistory(history: History, world: World): Promise<Verdic
     await system.close()
   }
   journal.committed = new Set(await world.readRows())
-  journal.repairs = world.sql?.countRepairs()
-  journal.rowsRead = await world.sql?.countReads()
+  journal.repairs = world.postgres?.countRepairs()
+  journal.rowsRead = await world.postgres?.countReads()
   return judge(journal)
 }

@@ -1,18 +1,21 @@
-/* Runs the model test on both stores. */
+/* Runs the model test on each store. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { postgres } from '../services/index.ts'
+import type { MysqlService, TestDatabase } from '../services/services.ts'
 import type { History } from './history.ts'
 import { ruleNames, type RuleName, type Verdict } from './model.ts'
 import { remotePartitions, sparePartition, withTenantLimits } from './partitions.ts'
+import { mysqlWorld, prepareMysql } from './mysql-world.ts'
 import { plantInClaim, postgresWorld, prepareDatabase } from './postgres-world.ts'
 import { runHistory } from './run-history.ts'
+import { twoLevels } from './scenarios/contention.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 import { memoryWorld } from './worlds.ts'
 
 /** For one history on a loaded machine. */
 export const timeoutMs = 300_000
 
-const needDatabase: readonly RuleName[] = [
+const needPostgres: readonly RuleName[] = [
   'lockTable',
   'rereads',
   'wakeUps',
@@ -23,7 +26,7 @@ const needDatabase: readonly RuleName[] = [
 const needExactTime: readonly RuleName[] = ['maxWait', 'ticks', 'pauses', 'reasons']
 
 export interface Store {
-  readonly name: 'memory' | 'postgres' | 'partitions'
+  readonly name: 'memory' | 'postgres' | 'partitions' | 'mysql'
   /** The rules that apply to it. */
   readonly rules: readonly RuleName[]
   /** `plant` changes the text of the function `a.inbox_claim` for this run. */
@@ -34,7 +37,7 @@ export function describeMemory(define: (store: Store) => void): void {
   describe('in memory', () => {
     define({
       name: 'memory',
-      rules: ruleNames.filter((rule) => !needDatabase.includes(rule)),
+      rules: ruleNames.filter((rule) => !needPostgres.includes(rule)),
       run: (history) => runHistory(history, memoryWorld()),
     })
   })
@@ -73,20 +76,60 @@ export function describePostgres(
   })
 }
 
+/** To be called within `describeMysql`. */
+export function mysqlStore(server: MysqlService): Store {
+  // InnoDB detects a deadlock at once, and chooses its victim itself, so a shared commit cannot give way to a request.
+  const unjudged = [...needExactTime, ...needPostgres, 'deadlocks']
+  const rules = ruleNames.filter((rule) => !unjudged.includes(rule))
+  let database: TestDatabase
+  beforeAll(async () => {
+    database = await server.createDatabase()
+    await prepareMysql(database.url, ['a', 'b'])
+  }, timeoutMs)
+  afterAll(async () => {
+    await database[Symbol.asyncDispose]()
+  })
+  return {
+    name: 'mysql',
+    rules,
+    async run(history) {
+      await using world = await mysqlWorld(database.url)
+      const { broken, judged } = await runHistory(history, world)
+      return { broken: broken.filter((text) => !text.startsWith('deadlocks: ')), judged }
+    },
+  }
+}
+
+/**
+ * MySQL has no `enqueue`, and its pool keeps a connection for only one level of independent transactions. The commands for
+ * claims, restores and previous packages do nothing there.
+ */
+export function canPlay({ name }: Store, { services, commands }: History): boolean {
+  const hasTwoLevels = twoLevels.history.commands.some((command) => commands.includes(command))
+  return name !== 'mysql' || !(hasTwoLevels || services.some(({ fromSql }) => fromSql))
+}
+
+export function testScenarios(store: Store, scenarios: readonly Scenario[]): void {
+  const { name, rules, run } = store
+  const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
+  const selected = scenarios.filter(
+    ({ isVariant, history }) => (hasVariants || !isVariant) && canPlay(store, history),
+  )
+  it.each(selected.map((one) => [one.name, one] as const))(
+    '%s',
+    async (_, { history, judges }) => {
+      const { broken, judged } = await run(history)
+      const unjudged = judges.filter((rule) => rules.includes(rule) && !judged.includes(rule))
+      expect({ broken, unjudged }).toEqual({ broken: [], unjudged: [] })
+    },
+    timeoutMs,
+  )
+}
+
 export function describeScenarios(scenarios: readonly Scenario[]): void {
   const hasTwo = scenarios.some(({ history }) => history.services.length > 1)
-  const define = ({ name, rules, run }: Store): void => {
-    const hasVariants = name === 'memory' || process.env['LITEBUS_LONG'] === '1'
-    const selected = scenarios.filter(({ isVariant }) => hasVariants || !isVariant)
-    it.each(selected.map((one) => [one.name, one] as const))(
-      '%s',
-      async (_, { history, judges }) => {
-        const { broken, judged } = await run(history)
-        const unjudged = judges.filter((rule) => rules.includes(rule) && !judged.includes(rule))
-        expect({ broken, unjudged }).toEqual({ broken: [], unjudged: [] })
-      },
-      timeoutMs,
-    )
+  const define = (store: Store): void => {
+    testScenarios(store, scenarios)
   }
   describeMemory(define)
   describePostgres('postgres', hasTwo ? ['a', 'b'] : ['a'], define)

@@ -1,4 +1,4 @@
-/* The connections to PostgreSQL. The model sees which of them await an answer, and can delay or cut those of a process. */
+/* The connections to a database. The model sees which of them await an answer, and can delay or cut those of a process. */
 import { Socket } from 'node:net'
 import type { Clock } from '@litebus/core'
 import { seededRandom } from '../random/seeded-random.ts'
@@ -15,6 +15,19 @@ export interface Link {
   readonly crashed: AbortSignal
   /** Set to lose the next answer with a claimed row. It gets the id of that row. */
   onLostClaim?: ((messageId: string) => void) | undefined
+}
+
+/** What the wire has to know about the bytes of one connection. */
+interface Protocol {
+  /** Returns what the server gets in place of these bytes. */
+  sending(bytes: Buffer): Buffer
+  /** Reads the next bytes of the server, and returns whether they complete its answer. */
+  completesAnswer(bytes: Buffer): boolean
+}
+
+const postgresProtocol: Protocol = {
+  sending: (bytes) => bytes,
+  completesAnswer: (bytes) => bytes.includes(readyForQuery),
 }
 
 export class Wire {
@@ -50,8 +63,8 @@ export class Wire {
     await work
   }
 
-  /** A socket for the `stream` option of `pg`. */
-  socket(link?: Link): Socket {
+  /** A socket for the `stream` option of a driver. */
+  socket(link?: Link, protocol: Protocol = postgresProtocol): Socket {
     const socket = new Socket()
     const write = socket._write.bind(socket)
     const cut = (): void => void socket.destroy()
@@ -63,7 +76,7 @@ export class Wire {
       if (link?.crashed.aborted) cut()
       if (!socket.destroyed) this.#busy.add(socket)
       if (this.#held) void this.#held.then(send.bind(undefined, bytes, done))
-      else write(bytes, encoding, done)
+      else write(protocol.sending(bytes), encoding, done)
     }
     socket._write = (bytes: Buffer, _, done) => {
       if (link?.jitterMs && this.#random() < 0.25) {
@@ -94,7 +107,7 @@ export class Wire {
     this.#busy.add(socket)
     link?.crashed.addEventListener('abort', cut)
     return socket.on('close', rest).on('data', (bytes: Buffer) => {
-      if (bytes.includes(readyForQuery)) rest()
+      if (protocol.completesAnswer(bytes)) rest()
     })
   }
 }

@@ -21,9 +21,12 @@ export interface World extends AsyncDisposable {
   readRows(): Promise<number[]>
   /** What only a database has. */
   readonly sql?: {
-    openBroker(): Broker
     lockRow(transaction: unknown, row: number): Promise<unknown>
     rollBack(transaction: unknown): Promise<unknown>
+  }
+  /** What only PostgreSQL has. */
+  readonly postgres?: {
+    openBroker(): Broker
     /** Nothing of the service may run during the restore. */
     backUp(service: string): Promise<{ restore(): Promise<void> }>
     enqueue(transaction: unknown, service: string, values: readonly unknown[]): Promise<unknown>
@@ -37,6 +40,15 @@ export interface World extends AsyncDisposable {
   pass(ms: number, isDone?: () => boolean): Promise<void>
   /** Lets time pass at once. */
   jump(ms: number): Promise<void>
+}
+
+/** The options of a storage on a database. Without timeouts, a call that is starved stays so, and the model reports it. */
+export const timeouts = {
+  connectTimeoutMs: 86_400_000,
+  statementTimeoutMs: 86_400_000,
+  maintenanceTimeoutMs: 86_400_000,
+  // A process measures this one in real time, which a loaded machine can use up.
+  ownerTimeoutMs: 30_000,
 }
 
 /** The memory storage on virtual time. Application rows are outbox messages that are never due. */

@@ -139,11 +139,11 @@ async function lostKey(scene: Scene): Promise<void> {
 /** `a` is backed up while it handles visits, and restored after it has billed these and later ones. */
 async function restore(scene: Scene): Promise<void> {
   const { system, world, journal, a, b, visit, publish, busOf, resultOf, finish } = scene
-  if (world.sql === undefined) return
+  if (world.postgres === undefined) return
   const running = ['ada', 'bob', 'ada'].map((customer) => visit(customer))
   await resultOf(publish(busOf(b), running))
   await scene.awaitRuns('a/visited', labelsOf(running))
-  const backup = await world.sql.backUp(a.name)
+  const backup = await world.postgres.backUp(a.name)
   const later = [visit('ada', { rounds: 2 }), visit('cy', { rounds: 1 })]
   await resultOf(publish(busOf(b), later))
   await finish([...running, ...later])

@@ -29,6 +29,23 @@ const unrelated: Command = {
 const timer = { schedule: 'k1', afterMs: 0 }
 const timers = Array.from({ length: crowd }, (_, index) => ({ schedule: `t${String(index)}`, afterMs: 0 }))
 
+export const twoLevels = scenario(
+  'more requests than connections each open two levels of independent transactions',
+  ['transactions'],
+  {},
+  [
+    {
+      ...request(
+        transaction(
+          { sleepMs: 100 },
+          { ...transaction({ ...transaction(job), independent: true }), independent: true },
+        ),
+      ),
+      copies: crowd,
+    },
+  ],
+)
+
 export const contention = [
   scenario('the callers of many locked timers stop no other work', ['isolation'], mail('transactional'), [
     {
@@ -127,22 +144,7 @@ export const contention = [
       meanwhile: [unrelated],
     },
   ]),
-  scenario(
-    'more requests than connections each open two levels of independent transactions',
-    ['transactions'],
-    {},
-    [
-      {
-        ...request(
-          transaction(
-            { sleepMs: 100 },
-            { ...transaction({ ...transaction(job), independent: true }), independent: true },
-          ),
-        ),
-        copies: crowd,
-      },
-    ],
-  ),
+  twoLevels,
   scenario(
     'requests open independent transactions while handlers fill the pool',
     ['isolation'],
