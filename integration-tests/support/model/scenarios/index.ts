@@ -1,4 +1,4 @@
-/* Histories for the states that generated commands rarely reach. Each runs on both stores. */
+/* Histories for the states that generated commands rarely reach. Each runs on every store. */
 import { backlogs } from './backlogs.ts'
 import { claims } from './claims.ts'
 import { contention } from './contention.ts'

@@ -7,7 +7,7 @@ export interface Scenario {
   /** The rules that must have a case to judge. */
   readonly judges: readonly RuleName[]
   readonly history: History
-  /** It differs little from another one, so PostgreSQL runs it only in `test:long`. */
+  /** It differs little from another one, so a database runs it only in `test:long`. */
   readonly isVariant?: boolean
 }
 
