@@ -18,7 +18,8 @@ import { Line, State } from '../schema/tables.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import { binary, isAmong } from '../sql/literals.ts'
 import { dateOf } from '../sql/rows.ts'
-import { Counters } from './group-limits.ts'
+import { createAbandonedSearch } from './abandoned.ts'
+import { Counters, type Held } from './group-limits.ts'
 import { createLook, type Candidate } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
 import { TenantTurns, type FairSight } from './tenant-turns.ts'
@@ -29,6 +30,8 @@ export interface Leasing {
   lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease>
   /** Makes the next calls read their lines from the start, because rows have returned to earlier places. */
   readonly rewind: () => void
+  /** Ends the transactions that other processes keep open for lost leases. It never rejects. */
+  readonly endAbandoned: () => Promise<void>
 }
 
 /** The result of one round. */
@@ -59,18 +62,27 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   const turns = new PriorityTurns()
   const tenants = new TenantTurns(context)
   const { look, rewind } = createLook(context)
+  const endAbandoned = createAbandonedSearch(context, sessions)
   const doing = `lease from the ${context.axis}`
 
-  async function take(unit: Unit, terms: Terms, candidates: readonly Candidate[]): Promise<Round> {
+  async function take(
+    unit: Unit,
+    terms: Terms,
+    candidates: readonly Candidate[],
+    held: Held,
+  ): Promise<Round> {
     const { request } = terms
     const hasLimits = hasGroupLimit(request) || request.tenantLimits !== undefined
     const counters = hasLimits ? await Counters.lock(unit, request) : undefined
+    const isOutdated = counters?.keepTaken(held) === true
     const limit = counters === undefined ? request.limit : allowedCount(request, counters.allowance)
     if (counters !== undefined && limit === 0)
-      return { ...nothing, limited: limitedBatch(request, counters.allowance, true) }
+      return isOutdated
+        ? { ...nothing, hasMore: true }
+        : { ...nothing, limited: limitedBatch(request, counters.allowance, true) }
     const selection = new Selection(unit, { ...terms, counters, request: { ...request, limit } })
     await selection.choose(candidates)
-    const { leased, parked, hasMore, hasSuspects } = selection
+    const { leased, parked, hasSuspects } = selection
     if (leased.length > 0) counters?.save(unit)
     const unserved = new Set(
       candidates.filter(({ seq }) => unit.get(seq)?.state !== State.leased).map(({ tenant }) => tenant),
@@ -82,7 +94,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       envelopes: await envelopesOf(unit, leased, terms),
       leased,
       parked,
-      hasMore,
+      hasMore: selection.hasMore || isOutdated,
       hasSuspects,
       waitsMs,
     }
@@ -92,6 +104,8 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   async function see(request: LeaseRequest, count: number): Promise<FairSight> {
     const order = turns.order(request)
     let sight = await look(request, count, order)
+    // A transaction is found by its lease, so it has to end first.
+    if (sight.looseEnds.some(({ isLost }) => isLost)) await endAbandoned()
     if (await tidy(context, sight.looseEnds)) sight = await look(request, count, order)
     const isFair = request.fairTenants === true || request.tenantLimits !== undefined
     return isFair ? tenants.arrange(request, sight, order, count) : { ...sight, waitsMs: [] }
@@ -117,7 +131,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       if (candidates.length === 0) return
       const terms = { request: { ...request, limit, maxBytes }, takesSuspect, session: session.id }
       const taken = await Unit.run(context, { doing, survivesRules: true }, (unit) =>
-        take(unit, terms, candidates),
+        take(unit, terms, candidates, sight.held),
       )
       envelopes.push(...taken.envelopes)
       parked.push(...taken.parked)
@@ -154,7 +168,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
     return { batch, suspectsWaiting: last.hasSuspects }
   }
 
-  return { lease, rewind }
+  return { lease, rewind, endAbandoned }
 }
 
 async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms): Promise<LeasedEnvelope[]> {

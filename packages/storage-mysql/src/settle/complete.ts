@@ -17,6 +17,7 @@ import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts
 import { withFreeIds } from '../jobs/caused-messages.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingOf, seqOf } from '../database/queue-row.ts'
+import { markTransaction } from '../lease/abandoned.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
@@ -109,11 +110,20 @@ export function createCompleting<TTransaction>(
     work,
     { signal } = {},
   ) =>
-    transactions.completeWith((handle) => work(handle), {
-      doing,
-      signal,
-      complete: (run) => markEnded(run, leases),
-    })
+    transactions.completeWith(
+      async (handle) => {
+        const marked = leases[0] && (await markTransaction(context, transactions, handle, leases[0]))
+        // A handler may have ended the transaction, or caught a deadlock. The next message must not be blamed for that.
+        const beforeNext = (): Promise<void> =>
+          transactions
+            .join(doing, handle, { isSingle: true, perform: () => Promise.resolve() })
+            .catch((error: unknown) => {
+              throw marked?.claim.failure ?? error
+            })
+        await work(handle, beforeNext)
+      },
+      { doing, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
+    )
   return {
     completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),
     completeBatchInTransaction: completeBatch,
