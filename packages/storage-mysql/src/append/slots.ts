@@ -36,9 +36,19 @@ export interface Slot {
   readonly known: Known
 }
 
+/** The digits at the start of the name of an idempotency key that do not depend on its tenant. 88 bits remain that do. */
+const sharedDigits = 10
+
+/** The first and the last name that an idempotency key can have. Operators search for a key without knowing its tenant. */
+export function keyNamesOfAllTenants(key: string): readonly [string, string] {
+  const start = nameOf(key).slice(0, sharedDigits)
+  return [start.padEnd(32, '0'), start.padEnd(32, 'f')]
+}
+
 /** The name of an idempotency key in the table `key`. */
 export function keyNameOf(tenantId: string | undefined, key: string | undefined): string | undefined {
-  return key === undefined ? undefined : nameOf(tenantId ?? '', key)
+  if (key === undefined) return undefined
+  return nameOf(key).slice(0, sharedDigits) + nameOf(tenantId ?? '', key).slice(sharedDigits)
 }
 
 /** The name of a message's ordering key within its group and tenant. */
