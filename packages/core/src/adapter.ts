@@ -554,7 +554,7 @@ export { keyIdsOf, payloadOf } from './engine-kit/encryption/envelope.ts'
 export { outcomeOf } from './store-kit/stores/outcomes.ts'
 export { isAbortedStep } from './api/jobs/job-rules.ts'
 export { rerunCopy } from './api/messages/group-copy.ts'
-export { errorContains } from './store-kit/stores/error-texts.ts'
+export { countErrors, errorContains } from './store-kit/stores/error-texts.ts'
 export {
   addedIdsOf,
   erasedSaga,

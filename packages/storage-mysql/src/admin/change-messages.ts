@@ -14,17 +14,19 @@ import { Line, State } from '../schema/tables.ts'
 import { literal } from '../sql/literals.ts'
 import { forget } from './forget.ts'
 import { keepFailure } from './past-failures.ts'
-import { conditionOf, joined, stateName } from './selection-sql.ts'
+import { conditionOf, sourceOf, stateName } from './selection-sql.ts'
 
 export function createChanges(context: Context): Pick<MessageAdministration, 'requeue' | 'purge'> {
   const { axis, t, logger, maintenance: database } = context
   const select = (filter: MessageFilter, condition: string, limit: number): string =>
-    `SELECT seq FROM ${joined(t)} WHERE ${condition} AND ${conditionOf(selectionOfFilter(filter))} ORDER BY seq LIMIT ${literal(limit)}`
+    `SELECT seq FROM ${sourceOf(t, selectionOfFilter(filter))} WHERE ${condition} AND ${conditionOf(selectionOfFilter(filter))} ORDER BY seq LIMIT ${literal(limit)}`
   return {
     async requeue(given, options) {
       const { filter, limit } = readRequeue(given, options, logger)
       return Unit.run(context, { doing: `requeue messages of the ${axis}`, database }, async (unit) => {
-        const found = await unit.lockFound(select(filter, conditionOf({ states: ['parked'] }), limit))
+        const found = await unit.lockFound(
+          select({ states: ['parked'], ...filter }, conditionOf({ states: ['parked'] }), limit),
+        )
         const rows = found.filter((row) => isDeadLetter(row) && row.line !== Line.ended)
         for (const row of rows) await requeue(unit, row)
         return { requested: found.length, requeued: rows.length }

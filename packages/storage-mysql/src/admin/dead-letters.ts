@@ -1,51 +1,47 @@
 /* Searches and counts dead letters. Their error texts are compared in TypeScript, by the rules of core. */
 import {
+  countErrors,
   errorContains,
-  normalizeError,
   selectionOfSearch,
   type DeadLetterCause,
   type DeadLetterCount,
   type DeadLetterReader,
   type DeadLetterSearch,
-  type ErrorCount,
 } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { scanMessages, type SeenMessage } from './seen-messages.ts'
 
-/** The dead letters of one cause that were read so far. */
-interface Tally extends Omit<DeadLetterCount, 'errors'> {
-  readonly errors: Map<string, ErrorCount>
-}
-
 export function createDeadLetterReader(context: Context): DeadLetterReader {
-  async function* select(search: DeadLetterSearch): AsyncGenerator<SeenMessage> {
+  async function* select(search: DeadLetterSearch): AsyncGenerator<readonly SeenMessage[]> {
     const causes = search.causes && new Set(search.causes.map(keyOf))
     for await (const page of scanMessages(context, { selection: selectionOfSearch(search) }))
-      for (const seen of page) {
+      yield page.filter((seen) => {
         const { text = '' } = seen.record.failures.at(-1) ?? {}
         const hasError = search.errors?.some((part) => errorContains(text, part)) ?? true
-        if (hasError && (causes?.has(keyOf(causeOf(seen))) ?? true)) yield seen
-      }
+        return hasError && (causes?.has(keyOf(causeOf(seen))) ?? true)
+      })
   }
   return {
     async count(search, { maxErrors }) {
-      const tallies = new Map<string, Tally>()
-      for await (const seen of select(search)) {
-        const key = keyOf(causeOf(seen))
-        tallies.set(key, added(tallies.get(key), seen))
-      }
-      return [...tallies.values()].map(({ errors, ...tally }) => ({
-        ...tally,
-        errors: [...errors.values()].sort((a, b) => b.count - a.count).slice(0, maxErrors),
-      }))
+      const counts = new Map<string, DeadLetterCount>()
+      for await (const page of select(search))
+        for (const [key, letters] of Map.groupBy(page, (seen) => keyOf(causeOf(seen))))
+          if (letters[0] !== undefined) counts.set(key, added(counts.get(key), causeOf(letters[0]), letters))
+      return [...counts.values()].map((count) => ({ ...count, errors: count.errors.slice(0, maxErrors) }))
     },
     async *read(search, { limit, history }) {
       let count = 0
-      for await (const { row, record } of select(search)) {
-        if (++count > limit) return
-        const failures = history ? record.failures : record.failures.slice(-1)
-        yield { ...record, message: { ...record.message, body: new Uint8Array() }, failures, bytes: row.size }
-      }
+      for await (const page of select(search))
+        for (const { row, record } of page) {
+          if (++count > limit) return
+          const failures = history ? record.failures : record.failures.slice(-1)
+          yield {
+            ...record,
+            message: { ...record.message, body: new Uint8Array() },
+            failures,
+            bytes: row.size,
+          }
+        }
     },
   }
 }
@@ -59,26 +55,25 @@ function keyOf({ contractName, group, category, code }: DeadLetterCause): string
   return JSON.stringify([contractName, group, category, code])
 }
 
-function added(tally: Tally | undefined, seen: SeenMessage): Tally {
-  const { attempts, endedAt = new Date(0), failures } = seen.record
-  const {
-    count = 0,
-    oldest = endedAt,
-    newest = endedAt,
-    errors = new Map<string, ErrorCount>(),
-  } = tally ?? {}
-  const sample = failures.at(-1)?.text
-  if (sample !== undefined) {
-    const text = normalizeError(sample)
-    const alike = errors.get(text) ?? { text, sample, count: 0 }
-    errors.set(text, { ...alike, count: alike.count + 1 })
-  }
+/** Adds dead letters of one cause to its count. */
+function added(
+  earlier: DeadLetterCount | undefined,
+  cause: DeadLetterCause,
+  letters: readonly SeenMessage[],
+): DeadLetterCount {
+  const records = letters.map(({ record }) => record)
+  const times = [...records.map(({ endedAt }) => endedAt), earlier?.oldest, earlier?.newest].flatMap(
+    (time) => time?.getTime() ?? [],
+  )
   return {
-    ...causeOf(seen),
-    count: count + 1,
-    attempts: Math.max(attempts, tally?.attempts ?? 0),
-    oldest: endedAt < oldest ? endedAt : oldest,
-    newest: endedAt > newest ? endedAt : newest,
-    errors,
+    ...cause,
+    count: (earlier?.count ?? 0) + records.length,
+    attempts: Math.max(earlier?.attempts ?? 0, ...records.map(({ attempts }) => attempts)),
+    oldest: new Date(Math.min(...times)),
+    newest: new Date(Math.max(...times)),
+    errors: countErrors(
+      records.flatMap(({ failures }) => failures.at(-1)?.text ?? []),
+      earlier?.errors,
+    ),
   }
 }

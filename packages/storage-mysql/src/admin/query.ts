@@ -13,7 +13,7 @@ import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { literal, now } from '../sql/literals.ts'
 import { dateOf, integer, integerOrNull, text, type Row } from '../sql/rows.ts'
-import { conditionOf, isDead, joined, stateName } from './selection-sql.ts'
+import { conditionOf, isDead, joined, sourceOf, stateName } from './selection-sql.ts'
 
 export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
 
@@ -31,7 +31,7 @@ export function createQueries(context: Context): Queries {
       `read the ${axis}`,
       // The inner query sorts only the keys of the rows, and not their bodies.
       `SELECT q.*, renewed_until, job, created_at, metadata, digest, ${skipBodies ? 'NULL' : 'body'} AS body, ${stateName} AS named
-      FROM ${joined(t)} JOIN (SELECT seq FROM ${joined(t)} WHERE seq > ${String(BigInt(after))} AND ${conditionOf(selectionOfFilter(filter))}
+      FROM ${joined(t)} JOIN (SELECT seq FROM ${sourceOf(t, selectionOfFilter(filter))} WHERE seq > ${String(BigInt(after))} AND ${conditionOf(selectionOfFilter(filter))}
         ORDER BY seq LIMIT ${literal(limit)}) page USING (seq)`,
     ).then((rows) => rows.toSorted((a, b) => integer(a.seq) - integer(b.seq)))
 

@@ -14,8 +14,9 @@ import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, queueRowOf, type QueueRow } from '../database/queue-row.ts'
 import { homeOf } from '../jobs/job-rows.ts'
 import { State } from '../schema/tables.ts'
-import { allOf, binary, inChunks, isAmong, literal, now } from '../sql/literals.ts'
+import { allOf, binary, bySize, inChunks, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, textOrNull, uuid, type Read } from '../sql/rows.ts'
+import { Paths, type Path } from './access-paths.ts'
 import { recordOf } from './query.ts'
 import { conditionOf, joined, stateName } from './selection-sql.ts'
 
@@ -26,6 +27,8 @@ export interface SeenMessage {
   readonly record: MessageRecord
   /** Present if its payload is deleted. */
   readonly digest: string | undefined
+  /** When it was stored, and when it was read, in microseconds. */
+  readonly storedAt: number
   readonly seenAt: number
 }
 
@@ -34,6 +37,8 @@ export interface Scan {
   readonly selection: RowSelection
   /** A further condition on the tables of `joined`. */
   readonly where?: string | undefined
+  /** Paths that together have every row that matches. @defaultValue those of the selection */
+  readonly paths?: (paths: Paths) => Promise<readonly Path[]>
   readonly isNewestFirst?: boolean
   /** The sequence after which it begins. */
   readonly after?: number | undefined
@@ -41,8 +46,10 @@ export interface Scan {
   readonly pageSize?: number
 }
 
-/** The condition for a message whose body is a line of JSON, followed by the body of the message that it reports on. */
-export const isReport: string = `(${[failurePrefix, sagaPrefix].map((prefix) => `LOCATE(${literal(prefix)}, contract) = 1`).join(' OR ')})`
+/** How the contracts of reports begin. A report's body is a line of JSON, followed by the body of the message that it reports on. */
+export const reportPrefixes: readonly string[] = [failurePrefix, sagaPrefix]
+
+export const isReport: string = `(${reportPrefixes.map((prefix) => `LOCATE(${literal(prefix)}, contract) = 1`).join(' OR ')})`
 
 /** More than the header of an encrypted payload. */
 export const headBytes = 256
@@ -65,6 +72,7 @@ export async function readMessages(context: Context, seqs: readonly number[]): P
         row: queueRowOf(row),
         record: recordOf(row),
         digest: textOrNull(row.digest) ?? undefined,
+        storedAt: integer(row.created_at),
         seenAt: integer(row.now),
       })
   return seqs.flatMap((seq) => found.get(seq) ?? [])
@@ -80,23 +88,53 @@ export async function readFound(context: Context, sql: string): Promise<SeenMess
 }
 
 /**
- * The FROM clause for a selection. The optimizer would read a whole table in the order of its primary key, to avoid
- * sorting the few rows among it that have not succeeded.
+ * Returns the function that finds the sequences of the next page. It first tries the next few thousand rows of the queue,
+ * which fill a page if many rows match. Otherwise the matches are rare, and it finds them by their indexes.
  */
-export function sourceOf({ t }: Context, { ids, orderingKeys, states }: RowSelection): string {
-  if (ids !== undefined) return joined(t, 'id')
-  return joined(t, orderingKeys === undefined && states?.includes('succeeded') === false ? 'line' : undefined)
+function pagerOf(
+  context: Context,
+  scan: Scan,
+  pageSize: number,
+): (after: number | undefined) => Promise<number[]> {
+  const { selection, isNewestFirst = false, paths: choose = (paths) => paths.of(selection) } = scan
+  const read = operatorsReader(context)
+  const paths = new Paths(context.t, read)
+  const [beyond, direction] = isNewestFirst ? ['<', 'DESC'] : ['>', 'ASC']
+  const sign = isNewestFirst ? -1 : 1
+  async function readPage(some: readonly Path[], rest: string | undefined): Promise<number[]> {
+    const queries = some.map(({ from, where, sortedBy = [] }) => {
+      const order = [...sortedBy, 'seq'].map((column) => `${column} ${direction}`)
+      return `SELECT seq FROM ${from} WHERE ${allOf([where, conditionOf(selection), scan.where, rest])}
+        ORDER BY ${order.join()} LIMIT ${literal(pageSize)}`
+    })
+    const seqs = new Set<number>()
+    for (const chunk of bySize(queries, ({ length }) => length, 256 * 1024))
+      for (const { seq } of await read(unionOf(chunk))) seqs.add(integer(seq))
+    return [...seqs].sort((a, b) => sign * (a - b)).slice(0, pageSize)
+  }
+  return async (after) => {
+    const rest = after === undefined ? undefined : `seq ${beyond} ${literal(after)}`
+    if (selection.ids !== undefined) return readPage(await choose(paths), rest)
+    const [next] = await read(
+      `SELECT ${isNewestFirst ? 'MAX' : 'MIN'}(seq) AS seq FROM ${context.t.queue} WHERE ${allOf([rest])}`,
+    )
+    const bounds = [integer(next?.seq), integer(next?.seq) + sign * (1000 + 10 * pageSize)].sort(
+      (a, b) => a - b,
+    )
+    const near = await readPage(
+      [{ ...paths.all(), where: `seq BETWEEN ${bounds.map(literal).join(' AND ')}` }],
+      rest,
+    )
+    return near.length === pageSize ? near : readPage(await choose(paths), rest)
+  }
 }
 
 /** Reads the messages of a scan page by page, in the order of their sequence. */
 export async function* scanMessages(context: Context, scan: Scan): AsyncGenerator<readonly SeenMessage[]> {
-  const { selection, where, isNewestFirst = false, pageSize = 500 } = scan
-  const [order, direction] = isNewestFirst ? ['<', 'DESC'] : ['>', 'ASC']
+  const { selection, pageSize = 500 } = scan
+  const pageAfter = pagerOf(context, scan, pageSize)
   for (let { after } = scan, isFull = true; isFull;) {
-    const rest = after !== undefined && `seq ${order} ${literal(after)}`
-    const rows = await operatorsReader(context)(`SELECT seq FROM ${sourceOf(context, selection)}
-      WHERE ${allOf([conditionOf(selection), where, rest])} ORDER BY seq ${direction} LIMIT ${literal(pageSize)}`)
-    const seqs = rows.map(({ seq }) => integer(seq))
+    const seqs = await pageAfter(after)
     const { encryptionKey } = selection
     const page = await readMessages(context, seqs)
     if (encryptionKey === undefined) yield page

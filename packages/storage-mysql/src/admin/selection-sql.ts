@@ -40,8 +40,20 @@ const linesOf: Readonly<Record<MessageState, readonly number[]>> = {
 
 /** `index` is the index by which the queue is read. By default, the optimizer chooses. */
 export function joined({ queue, message, side }: Tables, index?: string): string {
-  const first = index === undefined ? 'JOIN' : `FORCE INDEX (${index}) STRAIGHT_JOIN`
-  return `${queue} q ${first} ${message} m USING (id) LEFT JOIN ${side} s USING (seq)`
+  const second =
+    index === undefined
+      ? `JOIN ${message} m`
+      : `FORCE INDEX (${index}) STRAIGHT_JOIN ${message} m FORCE INDEX (PRIMARY)`
+  return `${queue} q ${second} USING (id) LEFT JOIN ${side} s USING (seq)`
+}
+
+/**
+ * The FROM clause for a selection in a single statement. The optimizer would read a whole table in the order of its primary
+ * key, to avoid sorting the few rows among it that have not succeeded.
+ */
+export function sourceOf(t: Tables, { ids, orderingKeys, states }: RowSelection): string {
+  if (ids !== undefined) return joined(t, 'id')
+  return joined(t, orderingKeys === undefined && states?.includes('succeeded') === false ? 'line' : undefined)
 }
 
 /** Whether a JSON document that this storage has written contains a piece. No string value can, since its quotes are escaped. */
@@ -51,7 +63,7 @@ export function hasJson(column: string, piece: string): string {
 
 export const isDone: string = `state = ${literal(State.done)}`
 export const isSetAside: string = `${isDead} AND failure_code = ${literal(cancelledByOperator.code)}`
-export const isCancelled: string = `(${hasJson('ending', '"isCancelled":true')} OR ${isSetAside})`
+export const isCancelled: string = `(is_cancelled OR ${isSetAside})`
 const hasCancellation = hasJson('job', '"cancelledAt":')
 
 /** Tells the outcomes of one state apart. */
@@ -65,6 +77,11 @@ const isOutcome: Readonly<Record<MessageOutcome, string>> = {
 
 /** A message without its payload counts as one of the default group, unless retention has kept its group. */
 export const groupName: string = `IF(line = ${literal(Line.stripped)} AND NOT ${hasJson('metadata', '"group":')}, ${literal(defaultGroup)}, grp)`
+
+/** The condition for the messages that have one of these ids, and for their copies. */
+export function isOrCopies(ids: readonly string[]): string {
+  return `(${isAmong('q.id', ids.filter(isUuid), binary)} OR ${isAmong('source', ids, (id) => binary(nameOf(id)))})`
+}
 
 /** The condition of a selection, apart from its `causes`, `errors` and `encryptionKey`. */
 export function conditionOf(selection: RowSelection): string {

@@ -15,7 +15,6 @@ import {
   readFound,
   readMessages,
   scanMessages,
-  sourceOf,
   type Scan,
 } from '../admin/seen-messages.ts'
 import {
@@ -26,12 +25,14 @@ import {
   joined,
   stateName,
   unfinishedLines,
+  sourceOf,
 } from '../admin/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued, messageOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
+import { sequencesAround } from './stored-between.ts'
 import { itemsOf, readFronts, readSetAsideChildren } from './work-items.ts'
 
 export type Browsing = Required<
@@ -62,14 +63,9 @@ const scannedBytes = 8 * 1024 * 1024
 
 export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing {
   const { inbox } = axes
-  const scanOf = (filter: WorkFilter, { after }: ListRange): Scan => ({
-    selection: selectionOfWork(filter),
-    isNewestFirst: filter.state === 'succeeded',
-    after: after && Number(after[0]),
-  })
   return {
     async browse(axis, filter, range) {
-      const page = await firstMessages(axes[axis], scanOf(filter, range), range.limit)
+      const page = await firstMessages(axes[axis], await scanOf(axes[axis], filter, range), range.limit)
       const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
       return (await itemsOf(axes[axis], page)).map((item, index) => ({
         item: { ...item, ...selected },
@@ -78,7 +74,11 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
     },
     async scanPayloads(axis, filter, _text, range) {
       const context = axes[axis]
-      const page = await firstMessages(context, scanOf(filter, range), Math.min(range.limit, 500))
+      const page = await firstMessages(
+        context,
+        await scanOf(context, filter, range),
+        Math.min(range.limit, 500),
+      )
       const [some = []] = bySize(
         page,
         ({ row, digest }) => (digest === undefined ? row.size : 0),
@@ -112,6 +112,18 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
   }
 }
 
+async function scanOf(context: Context, filter: WorkFilter, { after }: ListRange): Promise<Scan> {
+  const [selection, position] = [selectionOfWork(filter), after && Number(after[0])]
+  if (filter.state !== 'succeeded') return { selection, after: position }
+  // A message is stored before it is handled.
+  const { above, below } = await sequencesAround(context, {
+    from: filter.from,
+    before: filter.before ?? filter.handledBefore,
+  })
+  const where = above === undefined ? undefined : `seq > ${literal(above)}`
+  return { selection, where, isNewestFirst: true, after: position ?? below }
+}
+
 async function count(
   context: Context,
   filter: WorkFilter,
@@ -128,7 +140,7 @@ async function count(
     }[by]
     const rows = await operatorsReader(
       context,
-    )(`SELECT ${name} AS named, COUNT(*) AS count FROM ${sourceOf(context, selection)}
+    )(`SELECT ${name} AS named, COUNT(*) AS count FROM ${sourceOf(context.t, selection)}
       WHERE ${conditionOf(selection)} GROUP BY named HAVING named IS NOT NULL ORDER BY count DESC, named LIMIT 100`)
     return rows.map((row) => ({ name: text(row.named), count: integer(row.count) }))
   }

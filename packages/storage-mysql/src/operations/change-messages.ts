@@ -10,8 +10,8 @@ import {
   type WorkStore,
 } from '@litebus/core/adapter'
 import { forget } from '../admin/forget.ts'
-import { firstMessages, operatorsReader, scanMessages, sourceOf, type Scan } from '../admin/seen-messages.ts'
-import { conditionOf, isDead, joined, stateName } from '../admin/selection-sql.ts'
+import { firstMessages, operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
+import { conditionOf, isDead, joined, stateName, sourceOf } from '../admin/selection-sql.ts'
 import { assertFits } from '../append/write-batch.ts'
 import type { Context } from '../database/context.ts'
 import { cleansUp, isQueued, type QueueRow } from '../database/queue-row.ts'
@@ -50,7 +50,7 @@ export async function countChanged(context: Context, change: MessageChange): Pro
     return count
   }
   const [row] = await operatorsReader(context)(
-    `SELECT COUNT(*) AS count FROM ${sourceOf(context, selection)} WHERE ${conditionOf(selection)} AND ${where}`,
+    `SELECT COUNT(*) AS count FROM ${sourceOf(context.t, selection)} WHERE ${conditionOf(selection)} AND ${where}`,
   )
   return integer(row?.count)
 }

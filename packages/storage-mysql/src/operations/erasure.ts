@@ -18,7 +18,15 @@ import {
   type WorkStore,
 } from '@litebus/core/adapter'
 import { lockMessages } from '../admin/forget.ts'
-import { headBytes, isReport, operatorsReader, readKeyIds, scanMessages } from '../admin/seen-messages.ts'
+import {
+  headBytes,
+  isReport,
+  operatorsReader,
+  readKeyIds,
+  reportPrefixes,
+  scanMessages,
+  type Scan,
+} from '../admin/seen-messages.ts'
 import { strip } from '../admin/strip.ts'
 import type { Context } from '../database/context.ts'
 import { isDeadLetter, isQueued, type QueueRow } from '../database/queue-row.ts'
@@ -26,13 +34,13 @@ import type { Unit } from '../database/unit.ts'
 import { endAsCancelled } from '../jobs/families.ts'
 import { lockSaga, sagaOf, saveSaga } from '../sagas/saga-rows.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, binary, literal, nameOf } from '../sql/literals.ts'
+import { allOf, binary, inChunks, literal, nameOf } from '../sql/literals.ts'
 import { nameOrNull } from '../sql/rows.ts'
 import { audit } from './actions.ts'
 import { lockTidied, operate } from './change-messages.ts'
 import { cancelTimeouts } from './change-service.ts'
 import { changeTimer, scanTimers } from './pending-timers.ts'
-import { trailOf } from './trail.ts'
+import { hasIds, pathsToIds, trailOf } from './trail.ts'
 
 export type Erasing = Required<Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'>>
 
@@ -137,20 +145,52 @@ async function selectTimers(context: Context, selection: TracedErasure): Promise
 }
 
 async function* selectRows(context: Context, selection: TracedErasure): AsyncGenerator<readonly QueueRow[]> {
-  const { tenant, orderingKey, encryptionKey } = selection
   const matches = erasureMatcher(selection)
-  const mayHaveKey =
-    orderingKey !== undefined &&
-    addedIdsOf(selection).size === 0 &&
-    `(ordering_key = ${binary(nameOf(orderingKey))} OR digest IS NOT NULL OR ${isReport})`
-  const mayMatch = allOf([tenant !== undefined && `tenant = ${literal(tenant)}`, mayHaveKey])
-  // The address of an unreadable delivery is only in its headers.
-  const where = `NOT digest <=> '' AND (${mayMatch} OR contract = ${literal(unreadableContract.name)})`
-  for await (const page of scanMessages(context, { selection: {}, where })) {
-    const keysOf = encryptionKey === undefined ? () => [] : await readKeyIds(context, page)
-    yield page
-      .filter((seen) => matches({ message: seen.record.message, digest: seen.digest, keyIds: keysOf(seen) }))
-      .map(({ row }) => row)
+  const added = addedIdsOf(selection)
+  async function* select(scan: Scan, isOwn: (id: string) => boolean): AsyncGenerator<readonly QueueRow[]> {
+    for await (const page of scanMessages(context, scan)) {
+      const keysOf = selection.encryptionKey === undefined ? () => [] : await readKeyIds(context, page)
+      yield page
+        .filter((seen) =>
+          matches({ message: seen.record.message, digest: seen.digest, keyIds: keysOf(seen) }),
+        )
+        .map(({ row }) => row)
+        .filter(({ id }) => isOwn(id))
+    }
+  }
+  yield* select(candidatesOf(selection), (id) => !added.has(id))
+  for (const ids of inChunks([...added])) yield* select({ selection: { ids } }, () => true)
+}
+
+/** A scan that has every message which an erasure selects by its own fields. */
+function candidatesOf(selection: TracedErasure): Scan {
+  const { tenant, orderingKey, encryptionKey } = selection
+  const { name: unreadable } = unreadableContract
+  const hasAddress = allOf([
+    hasIds(selection),
+    orderingKey !== undefined && `(ordering_key = ${binary(nameOf(orderingKey))} OR ${isReport})`,
+  ])
+  const isRemnant = encryptionKey === undefined ? `line = ${literal(Line.stripped)}` : 'FALSE'
+  const mayMatch = allOf([
+    tenant !== undefined && `tenant = ${literal(tenant)}`,
+    `(${hasAddress} OR ${isRemnant})`,
+  ])
+  return {
+    selection: {},
+    // The address of an unreadable delivery is only in its headers.
+    where: `NOT digest <=> '' AND (${mayMatch} OR contract = ${literal(unreadable)})`,
+    async paths(paths) {
+      const deliveries = await paths.ofKinds(({ contract }) => contract === unreadable)
+      if (tenant !== undefined) return [...deliveries, ...(await paths.ofTenants([tenant]))]
+      const others = [...deliveries, paths.inLines(isRemnant)]
+      const byIds = pathsToIds(paths, selection)
+      if (byIds !== undefined) return [...others, ...byIds]
+      if (orderingKey === undefined) return [paths.all()]
+      const reports = await paths.ofKinds(({ contract }) =>
+        reportPrefixes.some((one) => contract.startsWith(one)),
+      )
+      return [...others, ...reports, paths.named('ordering_key', [orderingKey])]
+    },
   }
 }
 

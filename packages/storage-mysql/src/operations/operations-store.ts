@@ -1,49 +1,32 @@
 /* Assembles the queries of operators. */
 import {
-  isUuid,
   type BlockedKey,
   type Listed,
   type ListRange,
-  type MessageSummary,
   type OperationsStore,
   type ServiceInstance,
 } from '@litebus/core/adapter'
 import { groupsOf } from '../admin/groups.ts'
 import { listRedrives } from '../admin/redrive-audit.ts'
-import {
-  bareSummaryOf,
-  operatorsReader,
-  readFound,
-  readMessages,
-  withOutcome,
-} from '../admin/seen-messages.ts'
+import { bareSummaryOf, operatorsReader, readMessages } from '../admin/seen-messages.ts'
 import { stateName } from '../admin/selection-sql.ts'
-import { keyNameOf } from '../append/slots.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued } from '../database/queue-row.ts'
 import type { Installation } from '../installation.ts'
 import { readRows } from '../jobs/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, beyond, binary, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'
+import { allOf, beyond, isAmong, literal, now } from '../sql/literals.ts'
 import { dateOf, integer, parsed, text, type Cell } from '../sql/rows.ts'
 import { readActivity } from './activity.ts'
 import { isDue, isUnfinished } from './browse.ts'
 import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
+import { find } from './find.ts'
 import { listTimers } from './pending-timers.ts'
 import { createReplayStore } from './replay/replay-store.ts'
 import { createReruns } from './reruns.ts'
 import { readFronts } from './work-items.ts'
 import { createWorkStore } from './work-store.ts'
-
-type Search = Parameters<OperationsStore['find']>[1]
-
-const columnOf = {
-  sourceId: 'source',
-  orderingKey: 'ordering_key',
-  correlationId: 'correlation',
-  causationId: 'causation',
-} as const
 
 /** The name of an account without its host, as a connection string has it. */
 const userOf = (account: Cell): string => text(account).replace(/@[^@]*$/u, '')
@@ -104,43 +87,6 @@ export function createOperationsStore(installation: Installation): OperationsSto
       userOf((await inbox.database.read('read the user', 'SELECT CURRENT_USER() AS user'))[0]?.user),
     diagnose: () => diagnose(installation),
   }
-}
-
-/** Each field is read from its own index. */
-async function find(
-  context: Context,
-  search: Search,
-  { limit, after }: ListRange,
-): Promise<Listed<MessageSummary>[]> {
-  const { queue, message, key } = context.t
-  const { text: wanted, by, idempotencyKeys = [] } = search
-  const pageOf = (
-    table: string,
-    condition: string,
-  ): string => `(SELECT seq FROM ${table} STRAIGHT_JOIN ${queue} USING (id)
-    WHERE ${allOf([condition, beyond('seq', '<', after)])} ORDER BY seq DESC LIMIT ${literal(limit)})`
-  const pages = by.map((field) =>
-    pageOf(
-      message,
-      field === 'id'
-        ? isAmong('id', [wanted].filter(isUuid), binary)
-        : `${columnOf[field]} = ${binary(nameOf(wanted))}`,
-    ),
-  )
-  // An idempotency key is found by a name that includes its tenant.
-  const tenants =
-    idempotencyKeys.length === 0 ? [] : await operatorsReader(context)(`SELECT DISTINCT tenant FROM ${queue}`)
-  const names = tenants.flatMap(({ tenant }) => idempotencyKeys.map((one) => keyNameOf(text(tenant), one)))
-  for (const some of inChunks(names)) pages.push(pageOf(key, isAmong('name', some, binary)))
-  if (pages.length === 0) return []
-  const found = await readFound(
-    context,
-    `SELECT DISTINCT seq FROM (${pages.join(' UNION ALL ')}) found ORDER BY seq DESC LIMIT ${literal(limit)}`,
-  )
-  return found.map((seen) => ({
-    item: withOutcome(bareSummaryOf(context, seen), seen),
-    position: [String(seen.row.seq)],
-  }))
 }
 
 async function blockedKeys(context: Context, { limit, after }: ListRange): Promise<Listed<BlockedKey>[]> {

@@ -11,8 +11,8 @@ import {
   type RerunCopies,
   type RerunStore,
 } from '@litebus/core/adapter'
-import { firstMessages, operatorsReader, sourceOf, type SeenMessage } from '../admin/seen-messages.ts'
-import { conditionOf } from '../admin/selection-sql.ts'
+import { firstMessages, operatorsReader, type SeenMessage } from '../admin/seen-messages.ts'
+import { conditionOf, sourceOf } from '../admin/selection-sql.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, endingOf, type Metadata, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
@@ -51,7 +51,7 @@ export function createReruns(context: Context, outbox: Context): RerunStore {
     },
     async countExpired(filter) {
       const selection = selectionOfWork(filter)
-      const [row] = await read(`SELECT COUNT(*) AS count FROM ${sourceOf(context, selection)}
+      const [row] = await read(`SELECT COUNT(*) AS count FROM ${sourceOf(context.t, selection)}
         WHERE line = ${literal(Line.stripped)} AND ${conditionOf(selection)}`)
       return integer(row?.count)
     },

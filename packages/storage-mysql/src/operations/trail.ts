@@ -8,7 +8,9 @@ import {
   type ErasureSelection,
   type ErasureTrail,
 } from '@litebus/core/adapter'
-import { operatorsReader, scanMessages } from '../admin/seen-messages.ts'
+import type { Path, Paths } from '../admin/access-paths.ts'
+import { operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
+import { hasJson, isOrCopies } from '../admin/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { messageOf } from '../database/queue-row.ts'
 import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../sql/literals.ts'
@@ -26,7 +28,7 @@ export async function trailOf(
     for (const id of trailIdsOf(message)) ids.add(id)
   }
   for (const context of [inbox, outbox])
-    for await (const page of scanMessages(context, { selection: {}, where: mayStart(selection) })) {
+    for await (const page of scanMessages(context, startsOf(selection))) {
       for (const { record } of page) if (startsTrail(selection, record.message)) add(record.message)
       if (ids.size > maxIds) return undefined
     }
@@ -49,15 +51,34 @@ export async function trailOf(
   return { ids, published: [...ids].filter((id) => published.has(id)) }
 }
 
-/** A condition that every message meets at which the trail begins. */
-function mayStart({ tenant, orderingKey, correlationId, ids }: ErasureSelection): string {
-  const mentions = (text: string): string => `LOCATE(${literal(JSON.stringify(text))}, metadata) > 0`
-  return allOf([
-    'digest IS NULL',
-    tenant !== undefined && `tenant = ${literal(tenant)}`,
-    ...[orderingKey, correlationId].map((text) => text !== undefined && mentions(text)),
-    ids && `(${isAmong('q.id', ids, binary)} OR ${isAmong('source', ids, (id) => binary(nameOf(id)))})`,
-  ])
+/** A scan that has every message at which the trail begins. No index has the key of a timer, or the first key of a saga's row. */
+function startsOf(selection: ErasureSelection): Scan {
+  const { tenant, orderingKey } = selection
+  const mentionsKey = orderingKey !== undefined && hasJson('metadata', JSON.stringify(orderingKey))
+  const ofTenant = { tenants: tenant === undefined ? undefined : [tenant] }
+  return {
+    selection: ofTenant,
+    where: allOf(['digest IS NULL', hasIds(selection), mentionsKey]),
+    paths: async (paths) => pathsToIds(paths, selection) ?? paths.of(ofTenant),
+  }
+}
+
+/** A condition that every message meets which has the ids and the correlation id of a selection. */
+export function hasIds({ ids, correlationId }: ErasureSelection): string {
+  // A message without a correlation id begins a correlation under its own id.
+  const isCorrelated = (id: string): string => `(correlation = ${binary(nameOf(id))} OR ${isOrCopies([id])})`
+  return allOf([ids && isOrCopies(ids), correlationId !== undefined && isCorrelated(correlationId)])
+}
+
+/** The paths to those messages, unless the selection has neither. */
+export function pathsToIds(
+  paths: Paths,
+  { ids, correlationId }: ErasureSelection,
+): readonly Path[] | undefined {
+  if (ids !== undefined) return paths.ofSources(ids)
+  return correlationId === undefined
+    ? undefined
+    : [paths.named('correlation', [correlationId]), ...paths.ofSources([correlationId])]
 }
 
 /** The messages with a payload that have one of these ids, or name one as their source, cause or correlation. */

@@ -98,17 +98,13 @@ export async function* versionUses(
   const places = [
     ['unfinished', inbox, `line <= ${literal(Line.leased)}`],
     ['deadLetters', inbox, `line <= ${literal(Line.dead)} AND ${isDead}`],
-    [
-      'results',
-      inbox,
-      `line BETWEEN ${literal(Line.ended)} AND ${literal(Line.done)} AND ${isDone} AND ${hasResult}`,
-    ],
+    ['results', inbox, `line BETWEEN ${literal(Line.ended)} AND ${literal(Line.done)} AND ${isDone}`],
     ['outbox', outbox, `line <= ${literal(Line.done)} AND size > 0`],
   ] as const
   for (const [place, context, condition] of places)
     for (const row of await operatorsReader(context)(`SELECT contract, used, grp, COUNT(*) AS count FROM (
-        SELECT contract, ${place === 'results' ? resultVersion : 'version'} AS used, grp FROM ${context.t.queue} FORCE INDEX (line)
-        WHERE ${condition} LIMIT ${literal(maxRows)}) uses GROUP BY contract, used, grp`))
+        SELECT contract, ${place === 'results' ? `IF(${hasResult}, ${resultVersion}, NULL)` : 'version'} AS used, grp FROM ${context.t.queue} FORCE INDEX (line)
+        WHERE ${condition} LIMIT ${literal(maxRows)}) uses WHERE used IS NOT NULL GROUP BY contract, used, grp`))
       yield {
         ...{
           contractName: text(row.contract),

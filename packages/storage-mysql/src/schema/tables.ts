@@ -6,6 +6,7 @@
  * - A `BINARY(16)` is a UUID, or a name from `nameOf`.
  * - No secondary index is unique, because the check for a duplicate in such an index locks gaps.
  */
+import { literal } from '../sql/literals.ts'
 import type { Names, Tables } from '../sql/names.ts'
 
 /**
@@ -59,11 +60,13 @@ function tablesOfAxis(t: Tables): readonly string[] {
   id BINARY(16) PRIMARY KEY, token BIGINT NOT NULL, created_at BIGINT NOT NULL, digest VARBINARY(200),
   metadata LONGBLOB NOT NULL, body LONGBLOB, original LONGBLOB,
   ordering_key BINARY(16), correlation BINARY(16), causation BINARY(16), source BINARY(16),
-  KEY ordering_key (ordering_key), KEY correlation (correlation), KEY causation (causation), KEY source (source))`,
+  KEY ordering_key (ordering_key, created_at), KEY correlation (correlation, created_at),
+  KEY causation (causation, created_at), KEY source (source, created_at))`,
     // The idempotency keys, by the name of tenant and key.
     `${t.key} (name BINARY(16) PRIMARY KEY, token BIGINT NOT NULL, id BINARY(16) NOT NULL)`,
     // The state of each message. A lane is an ordering key within its group and tenant. The generated columns
-    // keep the indexes `lane` and `tenant` from changing for rows that they are not used to find.
+    // keep the indexes `lane` and `tenant` from changing for rows that they are not used to find. Only operators use the
+    // index `kind`, whose entry for a row is written once, unless the row is cancelled.
     `${t.queue} (
   seq BIGINT AUTO_INCREMENT PRIMARY KEY, id BINARY(16) NOT NULL, grp VARBINARY(64) NOT NULL,
   contract VARBINARY(1024) NOT NULL, version INT NOT NULL, tenant VARBINARY(512) NOT NULL, size INT NOT NULL,
@@ -74,7 +77,9 @@ function tablesOfAxis(t: Tables): readonly string[] {
   turn TINYINT AS (IF(lane IS NULL, NULL, state)) STORED,
   ready_line TINYINT AS (IF(line <= ${String(Line.low)}, line, NULL)) STORED,
   ready_place BIGINT AS (IF(line <= ${String(Line.low)}, place, NULL)) STORED,
-  KEY line (line, grp, place), KEY lane (lane, turn), KEY id (id), KEY tenant (ready_line, grp, tenant, ready_place))`,
+  is_cancelled TINYINT AS (COALESCE(LOCATE(${literal('"isCancelled":true')}, ending), 0) > 0) STORED,
+  KEY line (line, grp, place), KEY lane (lane, turn), KEY id (id), KEY tenant (ready_line, grp, tenant, ready_place),
+  KEY kind (is_cancelled, grp, contract))`,
     // What changes often while a queue row is leased, and what only jobs have.
     `${t.side} (seq BIGINT PRIMARY KEY, renewed_until BIGINT, saga BINARY(16), job LONGBLOB, KEY saga (saga))`,
     `${t.mutex} (n SMALLINT PRIMARY KEY)`,

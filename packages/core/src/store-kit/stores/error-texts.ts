@@ -22,9 +22,12 @@ export function errorContains(text: string, part: string): boolean {
   return part !== '' && (text.includes(part) || normalizeError(text).includes(part))
 }
 
-/** Counts texts by their normalized form, the most frequent first. */
-export function countErrors(texts: readonly string[]): readonly ErrorCount[] {
-  const counts = new Map<string, { text: string; sample: string; count: number }>()
+/** Counts texts by their normalized form, the most frequent first. It continues the counts of `earlier` texts. */
+export function countErrors(
+  texts: readonly string[],
+  earlier: readonly ErrorCount[] = [],
+): readonly ErrorCount[] {
+  const counts = new Map(earlier.map((one) => [one.text, { ...one }]))
   for (const sample of texts) {
     const text = normalizeError(sample)
     const entry = counts.get(text) ?? { text, sample, count: 0 }

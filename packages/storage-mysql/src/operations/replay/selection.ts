@@ -2,14 +2,14 @@
 import {
   closestReplayRows,
   isReplayedToGroups,
-  isUuid,
   replayRivalsOf,
   replayVerdictOf,
   type ReplayFilter,
   type ReplayRow,
   type SurveyedMessages,
 } from '@litebus/core/adapter'
-import { conditionOf, hasJson, isDead, isDone } from '../../admin/selection-sql.ts'
+import { Paths } from '../../admin/access-paths.ts'
+import { conditionOf, hasJson, isDead, isDone, isOrCopies } from '../../admin/selection-sql.ts'
 import { messageOf } from '../../database/queue-row.ts'
 import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../../sql/literals.ts'
 import type { Tables } from '../../sql/names.ts'
@@ -110,7 +110,7 @@ export async function judgeNext(
       ...(from && { createdFrom: from }),
       ...(before && { createdBefore: before }),
     }),
-    ids && `(${hasSourceAmong(ids).join(' OR ')})`,
+    ids && isOrCopies(ids),
   ])
   const found =
     await read(`SELECT ${columns} ${rowsOfSource(source)} AND seq > ${literal(after)} AND seq <= ${literal(last)}
@@ -170,7 +170,7 @@ async function readLater(
       FROM ${t.message} m FORCE INDEX (ordering_key) LEFT JOIN ${t.queue} q FORCE INDEX (id) USING (id)
       WHERE ordering_key = ${binary(nameOf(orderingKey))}
         AND (seq IS NULL OR seq > ${literal(sequence)} AND tenant = ${literal(tenantId)} AND ${isRival})
-      ORDER BY m.id DESC LIMIT ${literal(limit)}`
+      ORDER BY created_at DESC LIMIT ${literal(limit)}`
     },
   )
   const found = Map.groupBy(await read(unionOf(queries)), ({ position }) => integer(position))
@@ -188,19 +188,13 @@ async function representatives(
   )
   const all = new Map(rows.map((row) => [row.message.id, row]))
   for (const some of inChunks([...new Set(sourceIds)])) {
-    const queries = hasSourceAmong(some).map(
-      (condition) =>
-        `SELECT ${columns} FROM ${t.message} m STRAIGHT_JOIN ${t.queue} q USING (id) WHERE ${condition}`,
-    )
+    const queries = new Paths(t, read)
+      .ofSources(some)
+      .map(({ from, where }) => `SELECT ${columns} FROM ${from} WHERE ${where}`)
     for (const sibling of (await read(unionOf(queries))).map(candidateOf))
       all.set(sibling.message.id, sibling)
   }
   const closest = closestReplayRows([...all.values()].sort((a, b) => a.sequence - b.sequence))
   const ids = new Set(closest.map(({ message }) => message.id))
   return rows.filter(({ message }) => ids.has(message.id))
-}
-
-/** The conditions for the rows that have one of these ids, and for those that are copies of such a message. */
-function hasSourceAmong(ids: readonly string[]): string[] {
-  return [isAmong('m.id', ids.filter(isUuid), binary), isAmong('source', ids, (id) => binary(nameOf(id)))]
 }

@@ -1,0 +1,178 @@
+/*
+ * Chooses the indexes by which a scan finds its rows. The optimizer cannot be left to do this. It reads a whole table in the
+ * order of its primary key to avoid sorting a few rows, and its statistics of a queue are often stale.
+ */
+import { defaultGroup, isUuid, type RowSelection } from '@litebus/core/adapter'
+import { Line } from '../schema/tables.ts'
+import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
+import type { Tables } from '../sql/names.ts'
+import { integer, text, type Read } from '../sql/rows.ts'
+import { joined } from './selection-sql.ts'
+
+/** One range of an index. It may have more rows than are wanted. */
+export interface Path {
+  /** The tables of `joined`, in the order in which they are read. */
+  readonly from: string
+  readonly where: string
+  /** The columns that the server needs in ORDER BY before `seq`, to see that the range is already sorted. */
+  readonly sortedBy?: readonly string[]
+}
+
+/** The columns of the index `kind`. A service has few combinations of them. */
+interface Kind {
+  readonly isCancelled: boolean
+  readonly group: string
+  readonly contract: string
+}
+
+/** The columns of the table `message` that have the name of a text, each with an index of its own. */
+export type NamedColumn = 'ordering_key' | 'correlation' | 'causation' | 'source'
+
+/** The paths of one store. They are meant for one scan, because they remember which kinds of messages exist. */
+export class Paths {
+  readonly #t: Tables
+  readonly #read: Read
+  #kinds: Promise<readonly Kind[]> | undefined
+
+  constructor(t: Tables, read: Read) {
+    this.#t = t
+    this.#read = read
+  }
+
+  /** Paths that together have every row of a selection. */
+  async of(selection: RowSelection): Promise<readonly Path[]> {
+    const { ids, sourceIds, orderingKeys, states, tenants, groups, contracts, outcome, step } = selection
+    if (ids !== undefined) return [this.ofIds(ids)]
+    if (sourceIds !== undefined) return this.ofSources(sourceIds)
+    const hasSuccesses = states?.includes('succeeded') ?? true
+    const ofKeys = orderingKeys && this.named('ordering_key', orderingKeys)
+    if (ofKeys !== undefined && (hasSuccesses || (await this.#hasShortHistory(ofKeys)))) return [ofKeys]
+    const beforeDone = this.inLines(`line <= ${literal(Line.dead)}`)
+    if (!hasSuccesses) return [beforeDone]
+    if ((step ?? selection.failureCode) !== undefined) return [beforeDone]
+    if (outcome === 'cancelled')
+      return [beforeDone, ...(await this.ofKinds(({ isCancelled }) => isCancelled))]
+    if (outcome === 'succeededAfterCancel') return [this.#ofJobs()]
+    if (tenants !== undefined) return this.ofTenants(tenants)
+    if (selection.handledFrom !== undefined)
+      return [await this.#endedSince(selection.handledFrom, selection.handledBefore)]
+    if ((groups ?? contracts) === undefined) return [this.all()]
+    const wanted = await this.ofKinds(
+      ({ group, contract }) => (groups?.includes(group) ?? true) && (contracts?.includes(contract) ?? true),
+    )
+    if (groups?.includes(defaultGroup) !== true) return wanted
+    // A message without its payload can count as one of the default group; see `groupName`.
+    return [
+      ...wanted,
+      this.inLines(`line = ${literal(Line.stripped)} AND NOT ${isAmong('grp', groups, literal)}`),
+    ]
+  }
+
+  all(): Path {
+    return { from: joined(this.#t, 'PRIMARY'), where: 'TRUE' }
+  }
+
+  inLines(where: string): Path {
+    return { from: joined(this.#t, 'line'), where }
+  }
+
+  ofIds(ids: readonly string[]): Path {
+    return { from: joined(this.#t, 'id'), where: isAmong('q.id', ids.filter(isUuid), binary) }
+  }
+
+  /** The messages with these ids, and their copies. */
+  ofSources(ids: readonly string[]): readonly Path[] {
+    return [this.ofIds(ids), this.named('source', ids)]
+  }
+
+  named(column: NamedColumn, texts: readonly string[]): Path {
+    const { message, queue, side } = this.#t
+    return {
+      from: `${message} m FORCE INDEX (${column}) STRAIGHT_JOIN ${queue} q FORCE INDEX (id) USING (id) LEFT JOIN ${side} s USING (seq)`,
+      where: isAmong(column, texts, (one) => binary(nameOf(one))),
+    }
+  }
+
+  async ofKinds(isWanted: (kind: Kind) => boolean): Promise<readonly Path[]> {
+    return (await this.#allKinds()).filter(isWanted).map(({ isCancelled, group, contract }) => ({
+      from: joined(this.#t, 'kind'),
+      where: `is_cancelled = ${literal(Number(isCancelled))} AND grp = ${literal(group)} AND contract = ${literal(contract)}`,
+    }))
+  }
+
+  /** The index `tenant` is made for the rows that are ready. It has all others under NULL, in the order of their sequence. */
+  async ofTenants(tenants: readonly string[]): Promise<readonly Path[]> {
+    const from = joined(this.#t, 'tenant')
+    const groups = await this.#groups()
+    const isReady = isAmong('ready_line', [Line.high, Line.normal, Line.low], literal)
+    return [
+      {
+        from,
+        where: `${isReady} AND ${isAmong('grp', groups, literal)} AND ${isAmong('tenant', tenants, literal)}`,
+      },
+      ...groups.flatMap((group) =>
+        tenants.map((tenant) => ({
+          from,
+          where: `ready_line IS NULL AND grp = ${literal(group)} AND tenant = ${literal(tenant)} AND ready_place IS NULL`,
+          sortedBy: ['ready_line', 'grp', 'tenant', 'ready_place'],
+        })),
+      ),
+    ]
+  }
+
+  async #hasShortHistory({ where }: Path): Promise<boolean> {
+    const more = await this.#read(
+      `SELECT 1 FROM ${this.#t.message} FORCE INDEX (ordering_key) WHERE ${where} LIMIT 1 OFFSET 1000`,
+    )
+    return more.length === 0
+  }
+
+  /** The rows that have a side row, as every workflow does. */
+  #ofJobs(): Path {
+    const { message, queue, side } = this.#t
+    return {
+      from: `${side} s FORCE INDEX (PRIMARY) STRAIGHT_JOIN ${queue} q FORCE INDEX (PRIMARY) USING (seq) STRAIGHT_JOIN ${message} m FORCE INDEX (PRIMARY) USING (id)`,
+      where: 'TRUE',
+    }
+  }
+
+  async #endedSince(from: Date, before: Date | undefined): Promise<Path> {
+    const hasEnded = allOf([
+      isAmong('line', [Line.done, Line.stripped], literal),
+      isAmong('grp', await this.#groups(), literal),
+      `place >= ${literal(micros(from.getTime()))}`,
+      before && `place < ${literal(micros(before.getTime()))}`,
+    ])
+    return this.inLines(`(${isAmong('line', [Line.ended, Line.handover], literal)} OR ${hasEnded})`)
+  }
+
+  async #groups(): Promise<string[]> {
+    return [...new Set((await this.#allKinds()).map(({ group }) => group))]
+  }
+
+  #allKinds(): Promise<readonly Kind[]> {
+    return (this.#kinds ??= readKinds(this.#t, this.#read))
+  }
+}
+
+/** Steps through the index from one kind to the next. */
+async function readKinds({ queue }: Tables, read: Read): Promise<readonly Kind[]> {
+  const kinds: Kind[] = []
+  for (let rest = 'TRUE'; ;) {
+    const [row] =
+      await read(`SELECT is_cancelled, grp, contract FROM ${queue} FORCE INDEX (kind) WHERE ${rest}
+      ORDER BY is_cancelled, grp, contract LIMIT 1`)
+    if (row === undefined) return kinds
+    kinds.push({
+      isCancelled: integer(row.is_cancelled) === 1,
+      group: text(row.grp),
+      contract: text(row.contract),
+    })
+    const [flag, group, contract] = [
+      literal(integer(row.is_cancelled)),
+      literal(row.grp),
+      literal(row.contract),
+    ]
+    rest = `is_cancelled > ${flag} OR is_cancelled = ${flag} AND (grp > ${group} OR grp = ${group} AND contract > ${contract})`
+  }
+}
