@@ -45,6 +45,7 @@ export function openServer(options: ResolvedOptions): Server {
     pool: connections.own,
     reserve: 2,
     limitMs: maintenanceTimeoutMs,
+    lockedReadMs: statementTimeoutMs,
   })
   const probes = createDatabase(connections, {
     pool: connections.probes,

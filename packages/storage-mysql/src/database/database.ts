@@ -47,6 +47,8 @@ export interface DatabaseOptions {
   readonly reserve: number
   /** The limit for each statement, and for all attempts of a call that meets locks. */
   readonly limitMs: number
+  /** The limit for all attempts of a read, which only a lock on a whole table can hold up. @defaultValue `limitMs` */
+  readonly lockedReadMs?: number
 }
 
 /** Sends statements in one round trip, and returns the last answer. */
@@ -57,7 +59,7 @@ const largestTrip = 256 * 1024
 
 export function createDatabase(
   connections: Connections,
-  { pool, reserve, limitMs }: DatabaseOptions,
+  { pool, reserve, limitMs, lockedReadMs = limitMs }: DatabaseOptions,
 ): Database {
   const sendOn = (connection: OwnConnection, doing: string): Send => {
     return (statements, mayCommit = false) =>
@@ -93,8 +95,12 @@ export function createDatabase(
     }
   }
 
-  async function whileBusy<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const until = performance.now() + limitMs
+  async function whileBusy<T>(
+    work: () => Promise<T>,
+    signal?: AbortSignal,
+    patienceMs = limitMs,
+  ): Promise<T> {
+    const until = performance.now() + patienceMs
     for (let attempt = 0; ; attempt += 1) {
       signal?.throwIfAborted()
       try {
@@ -131,7 +137,7 @@ export function createDatabase(
     return isSingle ? attempt() : whileBusy(attempt, signal)
   }
   const rowsOf = (doing: string, statements: readonly string[]): Promise<readonly Row[]> =>
-    whileBusy(() => borrow(doing, async (send) => (await send(statements)).rows))
+    whileBusy(() => borrow(doing, async (send) => (await send(statements)).rows), undefined, lockedReadMs)
   return {
     read: (doing, sql) => rowsOf(doing, [sql]),
     // Without SESSION, the level applies only to the next transaction, which is the query.
