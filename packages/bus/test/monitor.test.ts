@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineHandler, noTelemetry, type Telemetry } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
+import { memoryStorage } from '@litebus/storage-memory'
 import { fixture } from './fixture.ts'
 import { partitionFixture, storeOf, task } from './partition-fixture.ts'
 
@@ -59,6 +60,26 @@ it('counts a problem that only the tables show', async () => {
   await bus.send(task, 1)
   await f.clock.advance(61_000)
   expect(read('litebus.problems')).toEqual({ 'workers error': 1 })
+})
+
+it('does not count a finding that only says that a check could not run', async () => {
+  await using f = fixture()
+  const { telemetry, read } = meters()
+  const storage = memoryStorage({ clock: f.clock })
+  const finding = { severity: 'warning', problem: 'A problem.', remedy: 'A remedy.' } as const
+  const findings = [
+    { ...finding, check: 'permissions', isUnchecked: true },
+    { ...finding, check: 'retention' },
+  ] as const
+  const operations = { ...storage.operations, diagnose: () => Promise.resolve(findings) }
+  await f.start([], {
+    transport: undefined,
+    telemetry,
+    storage: { ...storage, operations },
+    handlers: [defineHandler({ contract: task, handle: () => undefined })],
+  })
+  await f.clock.advance(61_000)
+  expect(read('litebus.problems')).toEqual({ 'retention warning': 1 })
 })
 
 it('counts a partition that is unavailable, at the start or later', async () => {

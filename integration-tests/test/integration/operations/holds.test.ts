@@ -2,7 +2,8 @@ import { once } from 'node:events'
 import { expect, it, jest } from '@jest/globals'
 import { sendSignal, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler } from '@litebus/core'
-import type { WaitReason } from '@litebus/core/adapter'
+import type { OperationsStore, WaitReason } from '@litebus/core/adapter'
+import { createOperations } from '@litebus/operations'
 import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { job } from '../../../support/operations/installation.ts'
 import { hour, note, parent, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
@@ -154,6 +155,14 @@ it.each<Case>([
   const { reason } = (await operations.message('inbox', id)) ?? {}
   expect(reason).toMatchObject({ hold, text: expect.stringMatching(says), remedy })
   expect(await operations.doctor()).toMatchObject([{ problem: expect.stringMatching(says), remedy }])
+  const ofMysql = {
+    ...bus.storage,
+    operations: { ...bus.storage.operations, system: 'mysql' } as OperationsStore,
+  }
+  const remedies = [reason, ...(await createOperations({ storage: ofMysql, clock }).doctor())].map(
+    (one) => one?.remedy,
+  )
+  expect(remedies.map((text) => text?.includes('pg_stat_activity'))).toEqual([hold === 'openSender', false])
   expect([reason?.detail ?? reason?.code, ...(await service.causes())]).toEqual(names)
 })
 

@@ -41,7 +41,7 @@ const checks: readonly Finding['check'][] = [
   'queues',
 ]
 
-type Kind = Pick<Finding, 'check' | 'severity'>
+type Kind = Pick<Finding, 'check' | 'severity' | 'isUnchecked'>
 
 /**
  * The number of problems of each kind. Only the numbers are stored, because the text of a problem can name keys and
@@ -228,6 +228,7 @@ export function createMonitor<TTransaction>(
 }
 
 function tallyOf(findings: readonly Kind[]): Tally {
-  const kinds = Map.groupBy(findings, ({ check, severity }) => `${check} ${severity}`)
+  const problems = findings.filter(({ isUnchecked }) => isUnchecked !== true)
+  const kinds = Map.groupBy(problems, ({ check, severity }) => `${check} ${severity}`)
   return Object.fromEntries([...kinds].map(([kind, { length }]) => [kind, length]))
 }

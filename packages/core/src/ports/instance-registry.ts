@@ -12,6 +12,8 @@ export interface Finding {
   readonly problem: string
   /** What to do. */
   readonly remedy: string
+  /** Set if it only says that this login cannot run a check. The gauge of problems does not count it. @defaultValue false */
+  readonly isUnchecked?: boolean
   /** Present if it reports a past event on the broker, which an operator can acknowledge. */
   readonly alarm?: {
     /** The stream or queue. */

@@ -94,6 +94,8 @@ export interface GroupBacklog {
 
 /** The queries of operators. Apart from `work`, they need read permission only, and load no payloads. */
 export interface OperationsStore {
+  /** The database system, such as `mysql`. Only for `postgresql` do remedies name the tools of PostgreSQL. @defaultValue 'postgresql' */
+  readonly system?: string
   /** Runs succeeded messages again. @defaultValue unsupported */
   readonly reruns?: RerunStore
   /** Parents and their child jobs. @defaultValue actions consider only the selected messages */

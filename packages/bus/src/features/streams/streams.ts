@@ -21,19 +21,21 @@ export function createStreams<TTransaction>(
 
 /** Reports the commands for other services on a bus without a transport. Released programs may rely on their staying here. */
 function reportStrandedCommands<TTransaction>(
-  { options: { service, transport, sends }, handled }: BusPlan<TTransaction>,
+  { options: { service, transport, sends }, handled, storage }: BusPlan<TTransaction>,
   logger: Logger,
 ): Feature<TTransaction> {
   if (service === undefined || transport !== undefined) return {}
   const own = valuesOf(handled, 'name')
   const stranded = sends.filter(({ name, receiver = service }) => receiver !== service && !own.includes(name))
   if (stranded.length === 0) return {}
+  const { system = 'postgresql' } = storage.given.operations ?? {}
+  const hint =
+    system === 'postgresql' ? '; postgresTransport of @litebus/transport-postgres needs no broker' : ''
   const finding: Finding = {
     check: 'queues',
     severity: 'warning',
     problem: `${service} has no transport, so its commands for ${valuesOf(stranded, 'receiver').join(', ')} stay in its own inbox: ${valuesOf(stranded, 'name').join(', ')}.`,
-    remedy:
-      'Give these services a transport; postgresTransport of @litebus/transport-postgres needs no broker. Then send the waiting commands again, and purge them here.',
+    remedy: `Give these services a transport${hint}. Then send the waiting commands again, and purge them here.`,
   }
   return {
     startCheck: {

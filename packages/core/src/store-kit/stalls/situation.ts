@@ -26,6 +26,8 @@ export interface SituationSource {
 
 /** The state of a service, apart from its messages. */
 export interface Situation extends TimerState {
+  /** See {@link OperationsStore.system}. */
+  readonly system?: string | undefined
   /** The running buses. */
   readonly instances: readonly LiveInstance[]
   /** The pauses that are in effect. */
@@ -38,6 +40,7 @@ export interface Situation extends TimerState {
 export async function readSituation({ store, control, timers, clock }: SituationSource): Promise<Situation> {
   const backlogs: Partial<Record<Axis, ReturnType<OperationsStore['backlogs']>>> = {}
   return {
+    system: store.system,
     instances: await store.instances(),
     pauses: (await control?.pauses()) ?? [],
     ...((await timers?.state()) ?? { now: clock.now(), nextTimerAt: undefined, schedules: [] }),

@@ -17,7 +17,7 @@ export function stepWaitOf({ step, state }: MessageSummary): string | undefined 
 /** The reason of a workflow whose wait an instance keeps from ending. It has a remedy once the wait is a minute overdue. */
 export function heldWaitOf(
   { id, step }: MessageSummary,
-  { instances, now }: Situation,
+  { instances, now, system = 'postgresql' }: Situation,
 ): { readonly hold: 'backlog' | 'openSender'; readonly text: string; readonly remedy?: string } | undefined {
   if (step?.activity !== 'signal' && step?.activity !== 'children') return undefined
   const reported = instances.flatMap(({ heldWaits = [] }) => heldWaits)
@@ -27,7 +27,7 @@ export function heldWaitOf(
       hold: 'openSender',
       text: `Its step "${step.name}" cannot end while an open transaction is sending it a signal.`,
       ...(sender.overdueMs > overdueMs && {
-        remedy: 'If that transaction hangs, find it in pg_stat_activity, and end it.',
+        remedy: `If that transaction hangs, find it ${system === 'postgresql' ? 'in pg_stat_activity' : 'with litebus doctor'}, and end it.`,
       }),
     }
   // A backlog holds all timeouts that are due, and not only those in the report.
