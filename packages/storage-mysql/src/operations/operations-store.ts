@@ -16,10 +16,11 @@ import type { Installation } from '../installation.ts'
 import { readRows } from '../jobs/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, beyond, isAmong, literal, now } from '../sql/literals.ts'
-import { dateOf, integer, parsed, text, type Cell } from '../sql/rows.ts'
+import { dateOf, integer, parsed, text } from '../sql/rows.ts'
 import { readActivity } from './activity.ts'
 import { isDue, isUnfinished } from './browse.ts'
-import { diagnose } from './diagnose.ts'
+import { diagnose } from './doctor/diagnose.ts'
+import { readLogin, userOf } from './doctor/login.ts'
 import { createFamilies } from './families.ts'
 import { find } from './find.ts'
 import { listTimers } from './pending-timers.ts'
@@ -28,13 +29,11 @@ import { createReruns } from './reruns.ts'
 import { readFronts } from './work-items.ts'
 import { createWorkStore } from './work-store.ts'
 
-/** The name of an account without its host, as a connection string has it. */
-const userOf = (account: Cell): string => text(account).replace(/@[^@]*$/u, '')
-
 export function createOperationsStore(installation: Installation): OperationsStore {
   const { inbox, outbox } = installation
   const read = operatorsReader(inbox)
   return {
+    system: 'mysql',
     listsByEncryptionKey: true,
     listsByOutcome: true,
     schemaName: () => installation.names.database,
@@ -83,9 +82,8 @@ export function createOperationsStore(installation: Installation): OperationsSto
       ),
     timers: (key, range, withVersions) => listTimers(inbox, key, range, withVersions),
     redrives: (range) => listRedrives(inbox, range),
-    user: async () =>
-      userOf((await inbox.database.read('read the user', 'SELECT CURRENT_USER() AS user'))[0]?.user),
-    diagnose: () => diagnose(installation),
+    user: async () => (await readLogin((sql) => inbox.database.read('read the user', sql))).user,
+    diagnose: (users) => diagnose(installation, users),
   }
 }
 

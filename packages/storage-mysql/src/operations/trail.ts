@@ -28,8 +28,8 @@ export async function trailOf(
     for (const id of trailIdsOf(message)) ids.add(id)
   }
   for (const context of [inbox, outbox])
-    for await (const page of scanMessages(context, startsOf(selection))) {
-      for (const { record } of page) if (startsTrail(selection, record.message)) add(record.message)
+    for await (const page of readStarts(context, selection)) {
+      for (const message of page) if (startsTrail(selection, message)) add(message)
       if (ids.size > maxIds) return undefined
     }
   for (let followed = 0; followed < ids.size;) {
@@ -51,15 +51,31 @@ export async function trailOf(
   return { ids, published: [...ids].filter((id) => published.has(id)) }
 }
 
-/** A scan that has every message at which the trail begins. No index has the key of a timer, or the first key of a saga's row. */
-function startsOf(selection: ErasureSelection): Scan {
-  const { tenant, orderingKey } = selection
+/** Reads at least the messages at which the trail begins. */
+async function* readStarts(
+  context: Context,
+  selection: ErasureSelection,
+): AsyncGenerator<readonly StoredMessage[]> {
+  const { tenant, orderingKey, correlationId, ids } = selection
   const mentionsKey = orderingKey !== undefined && hasJson('metadata', JSON.stringify(orderingKey))
-  const ofTenant = { tenants: tenant === undefined ? undefined : [tenant] }
-  return {
-    selection: ofTenant,
-    where: allOf(['digest IS NULL', hasIds(selection), mentionsKey]),
-    paths: async (paths) => pathsToIds(paths, selection) ?? paths.of(ofTenant),
+  const where = allOf(['digest IS NULL', hasIds(selection), mentionsKey])
+  if ((tenant ?? correlationId ?? ids) !== undefined) {
+    const ofTenant = { tenants: tenant === undefined ? undefined : [tenant] }
+    const paths: Scan['paths'] = async (all) => pathsToIds(all, selection) ?? all.of(ofTenant)
+    for await (const page of scanMessages(context, { selection: ofTenant, where, paths }))
+      yield page.map(({ record }) => record.message)
+    return
+  }
+  // No index has the key of a timer, or the first key of a saga's row. One pass over this table alone is the quickest way.
+  const pageSize = 500
+  for (let after = "X''", isFull = true; isFull;) {
+    const rows = await operatorsReader(
+      context,
+    )(`SELECT id, created_at, metadata FROM ${context.t.message} FORCE INDEX (PRIMARY)
+      WHERE ${where} AND id > ${after} ORDER BY id LIMIT ${literal(pageSize)}`)
+    yield rows.map(messageOf)
+    after = literal(rows.at(-1)?.id)
+    isFull = rows.length === pageSize
   }
 }
 

@@ -54,7 +54,7 @@ export function prefixOfService(service: string): string {
 }
 
 /** Backticks quote a name in every `sql_mode`. */
-function quoted(name: string): string {
+export function quoted(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``
 }
 

@@ -1,112 +1,108 @@
-/* The checks of `doctor` that concern the server. */
+/* The checks of `doctor` that concern the server. A remedy has each statement on a line of its own, which ends with a semicolon. */
 import type { Finding } from '@litebus/core/adapter'
-import { explainError } from '../errors/server-errors.ts'
-import type { Installation } from '../installation.ts'
-import { examineServer } from '../schema/server.ts'
-import { literal } from '../sql/literals.ts'
-import { integer, text, type Read, type Row } from '../sql/rows.ts'
+import type { Installation } from '../../installation.ts'
+import { examineServer } from '../../schema/server.ts'
+import { quoted } from '../../sql/names.ts'
+import { integer, rowsOf, type Read } from '../../sql/rows.ts'
+import { readLogin } from './login.ts'
+import { checkSessions } from './sessions.ts'
+import { checkTables } from './tables.ts'
 
-/** A transaction that is open for this many seconds is reported. */
-const longTransactionSeconds = 300
-/** The same for a statement that waits for the metadata lock of a table. */
-const longLockSeconds = 5
+const doing = 'check the installation'
 
 /** See `OperationsStore.diagnose`. A check is left out if an earlier finding would make it fail. */
-export async function diagnose({ inbox, names, schema }: Installation): Promise<Finding[]> {
-  const read: Read = (sql) => inbox.maintenance.read('check the installation', sql)
-  const { faults, untransactional } = await examineServer(inbox.maintenance, names)
-  const findings = faults.map((fault) =>
-    finding('schema', 'error', `The storage ${fault}.`, 'No bus starts until this is corrected.'),
-  )
-  const { installed, expected } = await schema.manager.version()
-  if (installed !== expected)
-    return [
-      ...findings,
-      finding(
-        'schema',
-        'error',
-        `The tables ${names.prefix}* have schema version ${String(installed)}, and this package needs version ${String(expected)}.`,
-        installed < expected
-          ? 'Check the name of the service. If it is right, migrate the schema.'
-          : 'Update @litebus/storage-mysql.',
-      ),
-    ]
-  if (untransactional.length > 0)
-    findings.push(
-      finding(
-        'schema',
-        'warning',
-        `A rollback does not undo writes to these tables, so their rows can exist without their messages: ${untransactional.slice(0, 20).join(', ')}.`,
-        'Convert each with ALTER TABLE name ENGINE = InnoDB.',
-      ),
-    )
-  return [...findings, ...(await checkServer(read)), ...(await checkSessions(read))]
-}
-
-function finding(
-  check: Finding['check'],
-  severity: Finding['severity'],
-  problem: string,
-  remedy: string,
-): Finding {
-  return { check, severity, problem, remedy }
-}
-
-async function checkServer(read: Read): Promise<Finding[]> {
+export async function diagnose(
+  installation: Installation,
+  applicationUsers: readonly string[],
+): Promise<Finding[]> {
+  const { inbox, names } = installation
+  const read: Read = (sql) => inbox.maintenance.read(doing, sql)
+  const login = await readLogin(read)
   const [server] = await read(
-    `SELECT CAST(@@read_only AS CHAR) IN ('1', 'ON') AS is_read_only, @@max_connections AS allowed`,
+    `SELECT CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS is_read_only, @@max_connections AS allowed`,
   )
-  const [status] = await read(`SHOW GLOBAL STATUS LIKE 'Threads_connected'`)
-  const [allowed, used] = [integer(server?.allowed), integer(status?.Value)]
-  const findings: Finding[] = []
-  if (integer(server?.is_read_only) === 1)
-    findings.push(
-      finding(
-        'permissions',
-        'error',
-        'The server is read-only, so no message can be sent or handled on it.',
-        'Connect to the source of this replica. If it is the source, run SET GLOBAL read_only = OFF.',
-      ),
-    )
-  if (used > 0.9 * allowed)
-    findings.push(
-      finding(
-        'pooler',
-        'warning',
-        `${String(used)} of the server's ${String(allowed)} connections are in use.`,
-        'Raise max_connections, or lower connectionLimit in the instances.',
-      ),
-    )
+  const isReadOnly = integer(server?.is_read_only) === 1
+  const terms = { login, isApplication: applicationUsers.includes(login.user), isReadOnly }
+  const ofTables = await inbox.maintenance.session(doing, (run) => checkTables(rowsOf(run), names, terms))
+  const findings = [
+    ...(await checkSettings(installation)),
+    ...(isReadOnly ? [readOnly] : []),
+    ...(await checkConnections(read, integer(server?.allowed))),
+    ...(await checkSessions(read, { login, database: names.database, lockedTable: ofTables.locked })),
+    ...ofTables.findings,
+  ]
+  return ofTables.isReadable
+    ? [...findings, ...(await checkVersion(installation, ofTables.missing))]
+    : findings
+}
+
+/** What the start of a bus refuses, and what it warns of. */
+async function checkSettings({ inbox, names }: Installation): Promise<Finding[]> {
+  const { faults, untransactional } = await examineServer(inbox.maintenance, names)
+  const findings = faults.map((fault): Finding => {
+    // A fault ends with its remedy, if it has one.
+    const [found, remedy = 'use another server'] = fault.split(/: (?!.*: )/u)
+    return {
+      check: 'schema',
+      severity: 'error',
+      problem: `No bus can start, because the storage ${String(found)}.`,
+      remedy: `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`,
+    }
+  })
+  const shown = untransactional.filter((table) => !names.all.includes(table)).slice(0, 20)
+  if (shown.length > 0)
+    findings.push({
+      check: 'schema',
+      severity: 'warning',
+      problem: `A rollback does not undo writes to these tables, so their rows can exist without their messages: ${shown.join(', ')}.`,
+      remedy: [
+        'Convert them. Each statement blocks the writes to its table while it copies the rows.',
+        ...shown.map((table) => `ALTER TABLE ${quoted(names.database)}.${quoted(table)} ENGINE = InnoDB;`),
+      ].join('\n'),
+    })
   return findings
 }
 
-/** Without the right PROCESS, a user sees no transactions, and only its own sessions. */
-async function checkSessions(read: Read): Promise<Finding[]> {
-  const transactions =
-    await read(`SELECT trx_mysql_thread_id AS id, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS seconds
-    FROM information_schema.innodb_trx WHERE trx_started < NOW() - INTERVAL ${literal(longTransactionSeconds)} SECOND
-    ORDER BY trx_started LIMIT 3`).catch((error: unknown): readonly Row[] => {
-      if (explainError(error)?.condition === 'denied') return []
-      throw error
-    })
-  const waits = await read(`SELECT id AS id, time AS seconds FROM information_schema.processlist
-    WHERE state = 'Waiting for table metadata lock' AND time >= ${literal(longLockSeconds)} AND db = DATABASE() ORDER BY time DESC LIMIT 1`)
+/** Turning `read_only` off turns `super_read_only` off too. */
+const readOnly: Finding = {
+  check: 'permissions',
+  severity: 'error',
+  problem: 'The server is read-only, so no message can be sent or handled on it.',
+  remedy:
+    'If it is a replica, connect to its source. If it is the source, run as an administrator:\nSET GLOBAL read_only = OFF;',
+}
+
+async function checkConnections(read: Read, allowed: number): Promise<Finding[]> {
+  const used = integer((await read(`SHOW GLOBAL STATUS LIKE 'Threads_connected'`))[0]?.Value)
+  if (used <= 0.9 * allowed) return []
   return [
-    ...transactions.map(({ id, seconds }) =>
-      finding(
-        'retention',
-        'warning',
-        `Session ${text(id)} has had a transaction open for ${text(seconds)} seconds. InnoDB keeps all old versions of rows for it, which slows every queue.`,
-        `End that transaction, or run KILL ${text(id)}.`,
-      ),
-    ),
-    ...waits.map(({ id, seconds }) =>
-      finding(
-        'schema',
-        'error',
-        `Session ${text(id)} has waited for the metadata lock of a table for ${text(seconds)} seconds. If it changes that table, all later statements on the table wait behind it.`,
-        `End the open transaction that has used the table, or run KILL QUERY ${text(id)}.`,
-      ),
-    ),
+    {
+      check: 'pooler',
+      severity: 'warning',
+      problem: `${String(used)} of the server's ${String(allowed)} connections are in use, so a further instance may not get its own.`,
+      remedy: `Lower connectionLimit in the instances. Or raise max_connections in the configuration of the server, and run as an administrator:\nSET GLOBAL max_connections = ${String(2 * allowed)};`,
+    },
   ]
+}
+
+async function checkVersion({ names, schema }: Installation, missing: readonly string[]): Promise<Finding[]> {
+  const { installed, expected } = await schema.manager.version()
+  const error = { check: 'schema', severity: 'error' } as const
+  if (installed !== expected)
+    return [
+      {
+        ...error,
+        problem: `The tables ${names.prefix}* have schema version ${String(installed)}, and this package needs version ${String(expected)}.`,
+        remedy:
+          installed < expected
+            ? 'Check the name of the service. If it is right, run litebus migrate.'
+            : 'Update @litebus/storage-mysql.',
+      },
+    ]
+  return missing.map((table) => ({
+    ...error,
+    problem: `The table ${table} is missing.`,
+    remedy:
+      'Restore the database from a backup. A migration does not create the table again, since its rows are lost.',
+  }))
 }
