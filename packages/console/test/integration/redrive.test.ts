@@ -2,14 +2,15 @@ import { describe, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
-import { openConsole, startService, urlIn } from './arrange.ts'
+import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
+import { openConsole, startService, urlIn } from '../arrange.ts'
 
 const plan = '?page=redrive'
 const approval = (count: number) => ({ reason: 'reopened', count: String(count) })
 const locationOf = (response: Response): string => response.headers.get('location') ?? 'none'
 
 async function arrange(count: number) {
-  const service = await startService()
+  const service = await startService(storageKind)
   const ids = await service.park(count)
   const { storage } = service
   return { ...service, ids, one: openConsole({ storage }), other: openConsole({ storage }) }
@@ -90,8 +91,8 @@ describe('a redrive', () => {
 
   it("is refused to the application's user", async () => {
     await using service = await arrange(1)
-    const { text, post } = openConsole({ storage: service.storage, principal: 'billing' })
-    expect(await text(plan)).toMatch(/may not redrive.*role billing/u)
+    const { text, post } = openConsole(await service.asApplication())
+    expect(await text(plan)).toMatch(/may not redrive.*role (?:billing|root)/u)
     expect((await post(await service.one.action(plan), approval(1))).status).toBe(403)
   })
 
