@@ -33,7 +33,22 @@
  * key still been running, `claim` would have declined row 41, and this process would have notified the group
  * after the commit.
  *
- * "Claims" in docs/contributing/leasing.md lists all conditions for a claim.
+ * Conditions. A row is claimed only if all of these hold:
+ * - The group is caught up, and `leaseOnWrite` is not `false`.
+ * - At least one slot is still free after the claim.
+ * - The handlers have had a break in the last 500 ms, and no message has failed in the last second.
+ * - The group has no pause, limit or suspect, and may prefetch. Citus partitions, `runOnce` and the requests of
+ *   `enqueue` never claim.
+ * - The process is five seconds old, or a poll has found work. A script that sends and exits would otherwise leave its
+ *   message leased.
+ * - There are at most 16 rows, without a delay or priority, and of at most 64 KiB each. A notification names a row (as
+ *   `axis:group:sequence`) only if its transaction has one such row.
+ * - Under its key's mutex, the row is alone in the key, which has no blocking dead letter. One keyed row in 128 is
+ *   declined, so that a lease advances the key's position.
+ *
+ * Claims do not postpone the periodic poll, which finds retries and lost leases. A claim waits at most 100 ms for a
+ * table lock. A commit of unknown outcome is treated as a lost response (`lost-responses.ts`). A release notifies the
+ * group, since no other process has heard of a claimed row.
  */
 import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { inFreshContext, matchesFilter } from '@litebus/core/internal'

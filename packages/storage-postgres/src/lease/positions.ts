@@ -43,6 +43,13 @@
  *   nothing.
  * - Transaction 700 commits. The next scan finds in its own snapshot that 700 has ended, starts at 100, and
  *   leases the row. Once a scan from there reaches 200 again, 700 is forgotten.
+ *
+ * Limits.
+ * - A process has one position for each filter. A new process or filter starts at the beginning of the line, so its
+ *   first few calls also read the rows that the filter excludes.
+ * - With tenant limits, a scan goes back by at most 500 rows or ten scans.
+ * - The position of a busy ordering key among its own rows is in the table `…_lane`. It moves only when all older
+ *   transactions have ended.
  */
 
 /** A snapshot of PostgreSQL, which tells which transactions had ended when it was taken. */

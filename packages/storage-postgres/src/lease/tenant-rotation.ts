@@ -1,3 +1,13 @@
+/*
+ * With tenant limits, a lease has two statements:
+ * 1. `find_tenants` reads the rows that have joined the line since its scan position, and adds their tenants to the
+ *    rotation of the process. A tenant stays there, with a position of its own, until it has no due row.
+ * 2. `lease` visits the next tenants through the index by tenant. Under a tenant's mutex, it reads the counter in
+ *    `…_tenant`, lists no more rows than that allows, and charges those that it has leased.
+ *
+ * The ordinary position and the sweep cover only rows without a tenant. A visit ends the lost leases of its tenant. The
+ * repair pass deletes counters that have no lease and have been full for a minute.
+ */
 import type { LeaseBatch } from '@litebus/core/adapter'
 import type { DecodedLease, TenantVisit } from './decode-leased.ts'
 

@@ -34,9 +34,25 @@
  * - When the backlog is gone, and a wait of 20 ms passes without work, each process subscribes again and
  *   rechecks.
  *
- * This file is a pure function from state and event to actions. `GroupSignal` in `work-signal.ts` reports the
- * events and performs the actions. "Polling" in docs/contributing/leasing.md has the diagram and all
- * conditions. Waking a workflow is a separate mechanism, explained in `schema/current/wake-ups.ts`.
+ * Further conditions.
+ * - A process is busy if a batch fills its slots or leaves rows behind, or its handlers have had no break for 500 ms.
+ *   It then polls instead of listening.
+ * - It is over budget if notifying commits take more than a quarter of the time, and then polls for at least 250 ms. It
+ *   cannot measure the commits of others, so it uses the duration of its own lease calls as an estimate.
+ * - It also rechecks if another processor of the group has consumed a notification.
+ * - A listening process polls on a notification, unless it is caught up and can claim the row (`lease/claim.ts`). A
+ *   process that stands by claims only rows that it commits itself, and one in the mode `polling` claims none.
+ * - After a success, a process that is caught up polls only if the group has ordering keys or delayed rows, and the
+ *   epoch has changed.
+ * - A leader announces itself at most every 200 ms, by a notification outside the senders' commits. If it becomes busy
+ *   or a message fails, it resigns for a second. It does not resign because of high CPU load, since the competition
+ *   would raise that load further.
+ * - Without a leader, all processes compete for each message. A process with several processors for one group always
+ *   competes.
+ *
+ * This file is a pure function from state and event to actions. `GroupSignal` in `work-signal.ts` reports the events
+ * and performs the actions. "Polling" in docs/contributing/leasing.md has the diagram. Waking a workflow is a separate
+ * mechanism, explained in `schema/current/wake-ups.ts`.
  */
 
 /**

@@ -2,6 +2,7 @@
  * Scans of timers start at the fronts: the first due time of each share, for its timers and for its triggers. A process keeps
  * them with the snapshot that saw them. A row can only have come before a front since if a transaction that this snapshot did
  * not see has written it, and `written_by` finds those rows. The positions of the line would not do, since a due time can be past.
+ * Once a minute, the scans start at the beginning, to find rows that were written with triggers off.
  */
 import { literal, type Names } from '../../sql/names.ts'
 import { serverStart } from './check-server.ts'

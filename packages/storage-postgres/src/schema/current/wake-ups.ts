@@ -20,7 +20,8 @@
  * wake-up. At .020, the run postpones the row until tomorrow. The next lease call finds the job unleased,
  * with a signal that it waits for. It makes the row due now, and deletes the wake-up.
  *
- * "Waking workflows" in docs/contributing/leasing.md lists the effect of a wake-up in each case.
+ * An unleased job becomes due now if it has a signal that it waits for, or a step whose children have all ended. If it
+ * still waits for other children, it becomes due within a minute, to copy the results.
  */
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
