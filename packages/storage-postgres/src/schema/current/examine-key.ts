@@ -34,7 +34,16 @@
  *   the anchor, and row 3 falls asleep too. For the next hour, no call reads these rows.
  * - Then a call leases row 2, alone because it is a retry, and wakes row 3 as the new anchor.
  *
- * "Sleeping rows" in docs/contributing/leasing.md lists the rules that keep a row from sleeping forever.
+ * These rules ensure that no row sleeps forever:
+ * 1. A sender never locks a key, and its row is always awake.
+ * 2. Only a lease call that holds the key's mutex puts rows to sleep.
+ * 3. The anchor is the key's first row without a lease, or its blocking dead letter. Rows fall asleep only while the
+ *    lease holds the anchor's row lock.
+ * 4. A lease that takes a run makes the next row the anchor. If that row is locked, the last row of the run is the
+ *    anchor.
+ * 5. Whatever deletes an anchor wakes the key's first remaining row, through the trigger `wake_key`.
+ * 6. A sleeping row may stay asleep while it is leased, if a ready anchor follows it. A retry, a release and a lost
+ *    lease wake it.
  */
 import type { AxisNames } from '../../sql/names.ts'
 import { block, sql } from './blocks.ts'
