@@ -28,7 +28,8 @@ const longestWaitMs = 5000
 /**
  * Runs the nested transactions of one transaction in savepoints. A rollback to a savepoint undoes every statement since,
  * so the statements of other levels wait while one is open. After `longestWaitMs` all levels run together instead, and the
- * failure of one fails the whole transaction.
+ * failure of one fails the whole transaction. An unlimited wait could deadlock, and a
+ * timeout would refuse slow but correct programs.
  */
 export class NestedTransactions {
   readonly #clock: Clock

@@ -20,7 +20,8 @@ export function turnOf({ lockSeed }: AxisNames, lane: string): string {
 
 /**
  * The lock that large batches share while they are open. They would crowd the lock table of the server with their
- * identities, so others only learn that there is one, and write with care then.
+ * identities, so others only learn that there is one, and write with care then:
+ * they use a savepoint, and wait at most 100 ms, which is below the deadlock timeout.
  */
 export function largeBatchLock({ lockSeed }: AxisNames): string {
   return `${literal(lockSeed)}::bigint`
