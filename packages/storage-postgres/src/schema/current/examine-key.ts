@@ -44,6 +44,16 @@
  * 5. Whatever deletes an anchor wakes the key's first remaining row, through the trigger `wake_key`.
  * 6. A sleeping row may stay asleep while it is leased, if a ready anchor follows it. A retry, a release and a lost
  *    lease wake it.
+ *
+ * Choices.
+ * - The anchor follows the run, and is not part of it. Marking a leased row would fail its handler at REPEATABLE READ,
+ *   and a wake-up in that transaction would miss newer rows. In return, a lease passes one anchor for each run in
+ *   flight.
+ * - Sleeping changes an indexed column, so it cannot be a HOT update. In a backlog of few keys, it costs one more write
+ *   for nearly every row. If these rows stayed awake, each lease would have to read past all of them, or a message of
+ *   another key would wait for the whole backlog.
+ * - The mutexes are 1,024 advisory locks, so that most keys need no row. A key gets a row for its position when it has
+ *   a backlog, or after about 32 rows. The repair pass deletes that row when it has been idle for five minutes.
  */
 import type { AxisNames } from '../../sql/names.ts'
 import { block, sql } from './blocks.ts'
