@@ -7,7 +7,7 @@ import { claimantOf, defaultGroup, type ContractSelector, type LeaseRequest } fr
 import type { Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isSessionDead } from '../signal/owner-session.ts'
-import { allOf, isAmong, literal, now, unionOf } from '../sql/literals.ts'
+import { allOf, endsAtItsBound, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { countsLeases, type Held } from './group-limits.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
@@ -43,8 +43,8 @@ export type Look = (request: LeaseRequest, count: number, order: readonly Priori
 /**
  * Where the scans of one processor begin. Reading a line from its start is slow behind index entries that an old snapshot
  * keeps from being purged, and behind rows that the processor's filter excludes. While that is so, scans begin shortly
- * before the first candidate of the last scan. Once a second, a sweep reads from the start, and finds the rows that were
- * committed late.
+ * before the first candidate of the last scan, and look only for the group's recent loose ends. A sweep reads from the start,
+ * and finds the rest, such as rows that were committed late. It runs once a second, but for at most a tenth of the time.
  */
 interface Position {
   readonly from: number
@@ -67,7 +67,7 @@ export function createLook({ database, t, axis, rules }: Context): {
   readonly rewind: () => void
 } {
   const positions = new Map<string, Position>()
-  const columns = `SELECT seq, lane, line, place, priority, tenant FROM ${t.queue} q FORCE INDEX (line)`
+  const columns = `SELECT ${endsAtItsBound} seq, lane, line, place, priority, tenant FROM ${t.queue} q FORCE INDEX (line)`
 
   function queriesOf(
     request: LeaseRequest,
@@ -78,6 +78,8 @@ export function createLook({ database, t, axis, rules }: Context): {
     const { group = defaultGroup, onKeyDeadLetter = 'block' } = request
     const inLine = (line: number): string => `line = ${literal(line)} AND grp = ${literal(group)}`
     const filter = filterOf(request)
+    // A row that has ended keeps the expiry of its lease as its place.
+    const isRecent = from > 0 && `grp = ${literal(group)} AND place >= ${now} - ${literal(overlap)}`
     const front = (line: number, least: number): string =>
       `${columns} WHERE ${inLine(line)} AND place BETWEEN ${literal(least)} AND ${now} AND ${filter}
       ORDER BY place, seq LIMIT ${literal(count)}`
@@ -85,11 +87,11 @@ export function createLook({ database, t, axis, rules }: Context): {
       ...[Line.high, Line.normal, Line.low].map((line) => front(line, from)),
       ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
       // The time, and in the column `priority` how long it is until the next row is due.
-      `SELECT 0, NULL, ${literal(clockRow)}, ${now}, (SELECT place - ${now} FROM ${t.queue} FORCE INDEX (line)
-        WHERE ${inLine(Line.normal)} AND place > ${now} ORDER BY place LIMIT 1), NULL`,
-      `${columns} WHERE ${inLine(Line.leased)} AND place <= ${now}
+      `SELECT 0, NULL, ${literal(clockRow)}, ${now}, (SELECT ${endsAtItsBound} place - ${now} FROM ${t.queue} q FORCE INDEX (line)
+        WHERE ${inLine(Line.normal)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1), NULL`,
+      `${columns} WHERE ${allOf([inLine(Line.leased), isRecent])} AND place <= ${now}
         AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = q.seq), 0) <= ${now} LIMIT 1000`,
-      `${columns} WHERE ${looseEnds} LIMIT 1000`,
+      `${columns} WHERE ${allOf([looseEnds, isRecent])} LIMIT 1000`,
       // A wake-up waits while its job has a lease.
       ...(rules === undefined
         ? []
@@ -118,7 +120,8 @@ export function createLook({ database, t, axis, rules }: Context): {
     const position = positions.get(claimant) ?? { from: 0, sweepAt: 0, durationsMs: [0] }
     const started = performance.now()
     const isSweep = started >= position.sweepAt
-    const from = isSweep || Math.min(...position.durationsMs) < slowMs ? 0 : position.from
+    const sweepMs = Math.min(...position.durationsMs)
+    const from = isSweep || sweepMs < slowMs ? 0 : position.from
     const answer = await database.read(
       `lease from the ${axis}`,
       unionOf(queriesOf(request, count, from, isSweep)),
@@ -134,7 +137,7 @@ export function createLook({ database, t, axis, rules }: Context): {
     if (positions.size >= maxPositions) positions.clear()
     positions.set(claimant, {
       from: Math.max(0, candidates.reduce((least, { place }) => Math.min(least, place), time) - overlap),
-      sweepAt: isSweep ? started + sweepEveryMs : position.sweepAt,
+      sweepAt: isSweep ? started + Math.max(sweepEveryMs, 10 * sweepMs) : position.sweepAt,
       durationsMs:
         from > 0 ? position.durationsMs : [...position.durationsMs, performance.now() - started].slice(-8),
     })

@@ -7,7 +7,7 @@
 import { clampTimerMs, defaultGroup, inFreshContext, type Axis } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { Line } from '../schema/tables.ts'
-import { isAmong, literal, now } from '../sql/literals.ts'
+import { endsAtItsBound, isAmong, literal, now } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { textOrNull } from '../sql/rows.ts'
 
@@ -60,9 +60,9 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
   let notesMark: string | null = null
 
   function markOf({ axis, group }: Watched, index: number): string {
-    return `(SELECT SUM(seq) FROM (SELECT seq FROM ${names[axis].queue} FORCE INDEX (line)
+    return `(SELECT SUM(seq) FROM (SELECT ${endsAtItsBound} seq FROM ${names[axis].queue} q FORCE INDEX (line)
       WHERE ${isAmong('line', [Line.high, Line.normal, Line.low], literal)} AND grp = ${literal(group)}
-        AND place BETWEEN ${now} - ${literal(recentMicros)} AND ${now} LIMIT 100) recent) AS m${String(index)}`
+        AND place BETWEEN ${now} - ${literal(recentMicros)} AND ${now} AND size >= 0 LIMIT 100) recent) AS m${String(index)}`
   }
 
   async function peek(): Promise<void> {

@@ -9,6 +9,14 @@ import { ArgumentError } from '@litebus/core'
 /** The server's clock in microseconds since 1970, whatever the time zone of the session. All stored times use this unit. */
 export const now: string = `TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))`
 
+/**
+ * A hint for a range scan of the table `q`. InnoDB normally ends a range only at an entry that is not deleted. Beside an old
+ * snapshot, even the scan of an empty range then reads all deleted entries that follow it. MySQL checks the bound on each page
+ * only if no condition is pushed down to the index, and if the query needs a column outside the index, as with `size >= 0`.
+ * MariaDB ignores the hint.
+ */
+export const endsAtItsBound = '/*+ NO_ICP(q) */'
+
 /** What {@link literal} accepts. A string is stored as UTF-8. */
 export type Value = string | number | Uint8Array | null | undefined
 

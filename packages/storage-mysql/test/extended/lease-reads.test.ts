@@ -83,7 +83,7 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
 
     /**
      * For each kind of request, the least that a lease of ten rows from a backlog reads. That leaves out the
-     * server's background work.
+     * server's background work, the sweeps, and the first eight calls, from which the store learns that sweeps are slow.
      */
     async function measure() {
       await using storage = mysqlStorage({ connection: url })
@@ -91,13 +91,13 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
       const costs = new Map<string, { rows: number; pages: number }>()
       for (const [kind, terms] of Object.entries(requests)) {
         await inbox.append(
-          Array.from({ length: 120 }, (_, n) =>
+          Array.from({ length: 160 }, (_, n) =>
             messageOf({ tenantId: n % 2 === 0 ? 'a' : 'c', ...(n % 3 === 0 && { orderingKey: String(n) }) }),
           ),
         )
         const request = { ...plain, ...terms }
         const least = { rows: Infinity, pages: Infinity }
-        for (let call = 0; call < 8; call += 1) {
+        for (let call = 0; call < 12; call += 1) {
           const before = await counters()
           const { envelopes } = await inbox.lease(request)
           const after = await counters()
@@ -145,8 +145,9 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
         const grown = [...(await measure())].filter(([name, { rows, pages }]) => {
           const { rows: usualRows = 0, pages: usualPages = 0 } = alone.get(name) ?? {}
           // Larger indexes have another level, which each lookup reads. A scan of the rows would add 500 pages or more.
-          // Beside a snapshot, the pages do grow: InnoDB ends a range only at an entry that is not deleted.
-          return rows > usualRows + 50 || (hasSnapshot !== true && pages > usualPages + 400)
+          // Beside a snapshot, the pages do grow on MariaDB, and for limits and turns, as the manual says.
+          const mayGrow = hasSnapshot === true && (flavour === 'MariaDB' || name !== 'plain')
+          return rows > usualRows + 50 || (!mayGrow && pages > usualPages + 400)
         })
         expect(grown).toEqual([])
       },
