@@ -13,7 +13,7 @@ export class ProducerUnavailable extends Error {
  * duplicate and acknowledges it without storing it (observed: the same `firstSequence` twice). The same happens with
  * two concurrent writes to one partition when the client retries one internally. Such writes can overlap because a
  * timed-out write may still be in flight, and the partition's leader may have changed. So a producer never has two open
- * writes to the same partition.
+ * writes to the same partition. A partition that no response names is not confirmed.
  */
 export interface Producers {
   /**
