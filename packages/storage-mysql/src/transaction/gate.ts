@@ -57,6 +57,7 @@ export class Gate implements ClaimedGate {
   #source: object | undefined
   #session: Session | undefined
   #hasLent = false
+  #isJustBegun = false
 
   constructor(link: Link) {
     this.#link = link
@@ -86,6 +87,11 @@ export class Gate implements ClaimedGate {
     this.#boundaryAt = tick()
   }
 
+  /** To be called after a successful BEGIN, if the next command is a ticket. That ticket then needs no question to the server. */
+  noteBegin(): void {
+    this.#isJustBegun = true
+  }
+
   submit(statement: Statement): void {
     const ticket = ticketIn(statement.sql)
     const kind = statement.kind ?? kindOf(statement.sql)
@@ -102,7 +108,7 @@ export class Gate implements ClaimedGate {
   /** To be called when `source`, a pool or database object, lends the connection to its next user. */
   checkOut(source: object): void {
     this.#source = source
-    this.#hasLent = false
+    this.#hasLent = this.#isJustBegun = false
     this.#checkedOutAt = this.#boundaryAt = tick()
     if (!this.#isAwake) return
     this.#turns.enqueue(async () => {
@@ -159,7 +165,8 @@ export class Gate implements ClaimedGate {
     // The driver sends this question after all commands that it was given while the gate slept.
     const isOpen =
       this.#claim !== undefined ||
-      (this.#refusal === undefined && (await this.#askIfOpen().catch(() => false)))
+      (this.#refusal === undefined && (this.#isJustBegun || (await this.#askIfOpen().catch(() => false))))
+    this.#isJustBegun = false
     const call = redeem(number)
     ticket.acknowledge()
     if (call === undefined) return

@@ -40,6 +40,7 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
       let isClean = true
       try {
         await send('BEGIN', 'begin')
+        gateOf(connection.driver)?.noteBegin()
         await work(handle)
         await send('COMMIT AND NO CHAIN', 'commit')
       } catch (error) {
