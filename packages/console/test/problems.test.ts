@@ -34,3 +34,22 @@ it('shows a banner to those who may view the service, until its problem is ackno
   await post(await action('?page=acknowledge&name=q&service=billing'), { reason: 'replayed' })
   expect(await shown()).toEqual([false, false])
 })
+
+it('lists a check that could not run with each line of its remedy, but counts it in no banner', async () => {
+  const storage = memoryStorage()
+  const finding = {
+    check: 'permissions',
+    severity: 'warning',
+    problem: 'Not checked.',
+    remedy: 'Run:\nGRANT;',
+    isUnchecked: true,
+  } as const
+  const { text } = openConsole({
+    storage: {
+      ...storage,
+      operations: { ...storage.operations, diagnose: () => Promise.resolve([finding]) },
+    },
+  })
+  expect(await text('?page=stalls')).toContain('Not checked. Run: GRANT;')
+  expect(await text('')).not.toMatch(/1 problem|Not checked/u)
+})

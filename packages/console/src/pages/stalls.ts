@@ -23,7 +23,7 @@ export async function stallsPage(visit: Visit): Promise<View> {
       {
         Check: ({ check, severity }) => badge(severity === 'error' ? 'bad' : 'warning', check),
         Problem: ({ problem }) => reworded(problem),
-        Remedy: ({ remedy }) => remedy,
+        Remedy: ({ remedy }) => remedy.split('\n').map((line) => tag('div', line)),
         Action: ({ alarm }) => alarm && alarmLinks(alarm, visit),
       },
     ),

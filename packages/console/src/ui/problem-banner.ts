@@ -21,7 +21,8 @@ export function problemsOf(
 }
 
 /** Counts the problems, and quotes the first ones. Those of workers change too quickly to be quoted. */
-export function problemBanner(findings: readonly Finding[], { work }: Service): Content {
+export function problemBanner(all: readonly Finding[], { work }: Service): Content {
+  const findings = all.filter(({ isUnchecked }) => isUnchecked !== true)
   const count = counted(findings.length, 'problem')
   return (
     findings.length > 0 &&
