@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
-import { createServiceOperations } from '@litebus/operations'
+import { createServiceOperations, createStepQueries } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
@@ -67,8 +67,13 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
         const { id } = own
         const lease = { owner: text, limit: 10, leaseMs: 600_000, maxAttempts: 9 }
         await storage.inbox.append([own, ...lookalikes.map((one) => messageOf(one))])
+        const { envelopes } = await storage.inbox.lease(lease)
+        for (const one of envelopes.filter(({ message }) => message.id === id))
+          await storage.inbox.steps?.setCurrent?.(one.lease, { name: text, activity: 'running' })
+        expect(await createStepQueries({ storage }).counts()).toEqual([{ name: text, count: 1 }])
+        expect((await operations.messages({ step: text })).items).toMatchObject([{ message: { id } }])
         await storage.inbox.settle(
-          (await storage.inbox.lease(lease)).envelopes.map(({ lease: one, message }) => ({
+          envelopes.map(({ lease: one, message }) => ({
             ...({ kind: 'deadLettered', category: 'REJECTED', code: 'NO' } as const),
             ...{ lease: one, text: String(message.tenantId) },
           })),
@@ -108,7 +113,7 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
         expect(
           (await operations.messages({ axis: 'outbox', state: 'succeeded', tenant: text })).items,
         ).toHaveLength(1)
-        for (const filter of [{ contract: text }, { step: text }, { encryptionKey: 'none' }])
+        for (const filter of [{ contract: text }, { encryptionKey: 'none' }])
           expect((await operations.messages(filter)).items).toEqual([])
         expect(await operations.counts('tenant', { state: 'parked' })).toEqual(
           expect.arrayContaining([text, ...lookalikes].map((one) => ({ name: one, count: 1 }))),

@@ -129,21 +129,28 @@ function pagerOf(
   }
 }
 
-/** Reads the messages of a scan page by page, in the order of their sequence. */
-export async function* scanMessages(context: Context, scan: Scan): AsyncGenerator<readonly SeenMessage[]> {
-  const { selection, pageSize = 500 } = scan
+/** Finds the sequences of a scan page by page, in order. It ignores the encryption key of the selection. */
+export async function* scanSequences(context: Context, scan: Scan): AsyncGenerator<readonly number[]> {
+  const { pageSize = 500 } = scan
   const pageAfter = pagerOf(context, scan, pageSize)
   for (let { after } = scan, isFull = true; isFull;) {
     const seqs = await pageAfter(after)
-    const { encryptionKey } = selection
+    yield seqs
+    after = seqs.at(-1)
+    isFull = seqs.length === pageSize
+  }
+}
+
+/** Reads the messages of a scan page by page, in the order of their sequence. */
+export async function* scanMessages(context: Context, scan: Scan): AsyncGenerator<readonly SeenMessage[]> {
+  const { encryptionKey } = scan.selection
+  for await (const seqs of scanSequences(context, scan)) {
     const page = await readMessages(context, seqs)
     if (encryptionKey === undefined) yield page
     else {
       const keysOf = await readKeyIds(context, page)
       yield page.filter((seen) => keysOf(seen).includes(encryptionKey))
     }
-    after = seqs.at(-1)
-    isFull = seqs.length === pageSize
   }
 }
 

@@ -23,8 +23,9 @@ import {
   isReport,
   operatorsReader,
   readKeyIds,
+  readMessages,
   reportPrefixes,
-  scanMessages,
+  scanSequences,
   type Scan,
 } from '../admin/seen-messages.ts'
 import { strip } from '../admin/strip.ts'
@@ -146,20 +147,33 @@ async function selectTimers(context: Context, selection: TracedErasure): Promise
 
 async function* selectRows(context: Context, selection: TracedErasure): AsyncGenerator<readonly QueueRow[]> {
   const matches = erasureMatcher(selection)
-  const added = addedIdsOf(selection)
-  async function* select(scan: Scan, isOwn: (id: string) => boolean): AsyncGenerator<readonly QueueRow[]> {
-    for await (const page of scanMessages(context, scan)) {
-      const keysOf = selection.encryptionKey === undefined ? () => [] : await readKeyIds(context, page)
-      yield page
-        .filter((seen) =>
-          matches({ message: seen.record.message, digest: seen.digest, keyIds: keysOf(seen) }),
-        )
-        .map(({ row }) => row)
-        .filter(({ id }) => isOwn(id))
-    }
+  for await (const seqs of candidateSequences(context, selection)) {
+    const page = await readMessages(context, seqs)
+    const keysOf = selection.encryptionKey === undefined ? () => [] : await readKeyIds(context, page)
+    yield page
+      .filter((seen) => matches({ message: seen.record.message, digest: seen.digest, keyIds: keysOf(seen) }))
+      .map(({ row }) => row)
   }
-  yield* select(candidatesOf(selection), (id) => !added.has(id))
-  for (const ids of inChunks([...added])) yield* select({ selection: { ids } }, () => true)
+}
+
+/**
+ * Merges the rows that an erasure may select with those on its trail. A parent and its children then usually share a batch,
+ * so that the children are erased in the state in which the plan has counted them.
+ */
+async function* candidateSequences(
+  context: Context,
+  selection: TracedErasure,
+): AsyncGenerator<readonly number[]> {
+  let waiting: number[] = []
+  for (const ids of inChunks([...addedIdsOf(selection)]))
+    for await (const seqs of scanSequences(context, { selection: { ids } })) waiting.push(...seqs)
+  const pageSize = 500
+  for await (const seqs of scanSequences(context, { ...candidatesOf(selection), pageSize })) {
+    const all = [...new Set([...waiting, ...seqs])].sort((a, b) => a - b)
+    const last = seqs[pageSize - 1] ?? Infinity
+    yield* inChunks(all.filter((seq) => seq <= last))
+    waiting = all.filter((seq) => seq > last)
+  }
 }
 
 /** A scan that has every message which an erasure selects by its own fields. */

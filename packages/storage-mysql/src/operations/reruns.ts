@@ -21,7 +21,7 @@ import { rewriteStep, stepsOf } from '../jobs/families.ts'
 import { readRows } from '../jobs/job-rows.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, inChunks, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
-import { integer, parsed, uuid, type Read } from '../sql/rows.ts'
+import { integer, parsed, uuid, type Read, type Row } from '../sql/rows.ts'
 import { timerNamesOf } from '../timers/timer-document.ts'
 import { readDocuments } from '../timers/timer-table.ts'
 import { audit } from './actions.ts'
@@ -36,12 +36,13 @@ export function createReruns(context: Context, outbox: Context): RerunStore {
   return {
     async examine(ids) {
       const candidates: RerunCandidate[] = []
+      const lastOfKey = lastOfKeys(context, { countsCopies: false })
       for (const { row, record, seenAt } of await withIds(ids, 'succeeded')) {
         const { message } = record
         candidates.push({
           id: row.id,
           kind: await kindOf(context, read, { row, message, time: seenAt }),
-          lastOfKey: await lastOfKey(context, row, message, { countsCopies: false }),
+          lastOfKey: await lastOfKey(row, message),
           messageId: message.originalId,
           copyId: endingIn(row).movedTo,
           hasSteps: row.job.hasSteps === true,
@@ -56,12 +57,11 @@ export function createReruns(context: Context, outbox: Context): RerunStore {
       return integer(row?.count)
     },
     async countOvertakenCopies(ids) {
+      const lastOfKey = lastOfKeys(context, { countsCopies: true })
       let count = 0
       for (const { row, record } of await withIds(ids, 'parked'))
         if (row.state === State.aside && record.message.rerunId !== undefined)
-          count += Number(
-            (await lastOfKey(context, row, record.message, { countsCopies: true })) !== undefined,
-          )
+          count += Number((await lastOfKey(row, record.message)) !== undefined)
       return count
     },
     async countSent(messageIds) {
@@ -156,22 +156,31 @@ async function kindOf(
   return doc?.firings.some((one) => one.id === timerId && one.isCancelled) === true ? 'unhandled' : 'handled'
 }
 
-/** The id of the newest later message with the same group, tenant and ordering key. */
-async function lastOfKey(
+/**
+ * Returns the function that finds the id of the newest later message with the same group, tenant and ordering key. It reads
+ * the history of each key once.
+ */
+function lastOfKeys(
   context: Context,
-  { seq, group, tenantId }: QueueRow,
-  { orderingKey }: StoredMessage,
   { countsCopies }: { readonly countsCopies: boolean },
-): Promise<string | undefined> {
-  if (orderingKey === undefined) return undefined
+): (row: QueueRow, message: StoredMessage) => Promise<string | undefined> {
   const { message, queue } = context.t
   const isCopy = `JSON_CONTAINS_PATH(CONVERT(metadata USING utf8mb4), 'one', '$.rerunId')`
-  const [row] = await operatorsReader(
-    context,
-  )(`SELECT id FROM ${message} FORCE INDEX (ordering_key) STRAIGHT_JOIN ${queue} USING (id)
-    WHERE ordering_key = ${binary(nameOf(orderingKey))} AND grp = ${literal(group)} AND tenant = ${literal(tenantId)}
-      AND seq > ${literal(seq)} ${countsCopies ? '' : `AND NOT ${isCopy}`} ORDER BY seq DESC LIMIT 1`)
-  return row && uuid(row.id)
+  const newest = new Map<string, readonly Row[]>()
+  return async ({ seq, group, tenantId }, { orderingKey }) => {
+    if (orderingKey === undefined) return undefined
+    const lane = nameOf(group, tenantId, orderingKey)
+    const rows =
+      newest.get(lane) ??
+      (await operatorsReader(
+        context,
+      )(`SELECT seq, id FROM ${message} FORCE INDEX (ordering_key) STRAIGHT_JOIN ${queue} FORCE INDEX (id) USING (id)
+        WHERE ordering_key = ${binary(nameOf(orderingKey))} AND grp = ${literal(group)} AND tenant = ${literal(tenantId)}
+          ${countsCopies ? '' : `AND NOT ${isCopy}`} ORDER BY seq DESC LIMIT 1`))
+    newest.set(lane, rows)
+    const [last] = rows
+    return integer(last?.seq) > seq ? uuid(last?.id) : undefined
+  }
 }
 
 export function createRerunCopies(context: Context): RerunCopies {
