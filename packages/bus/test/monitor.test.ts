@@ -72,12 +72,7 @@ it('does not count a finding that only says that a check could not run', async (
     { ...finding, check: 'retention' },
   ] as const
   const operations = { ...storage.operations, diagnose: () => Promise.resolve(findings) }
-  await f.start([], {
-    transport: undefined,
-    telemetry,
-    storage: { ...storage, operations },
-    handlers: [defineHandler({ contract: task, handle: () => undefined })],
-  })
+  await f.start(['task'], { telemetry, storage: { ...storage, operations } })
   await f.clock.advance(61_000)
   expect(read('litebus.problems')).toEqual({ 'retention warning': 1 })
 })

@@ -8,7 +8,7 @@ import { mysqlStorage } from '@litebus/storage-mysql'
 import { createAccount } from '../../../../packages/storage-mysql/test/accounts.ts'
 import { openSession } from '../../../../packages/storage-mysql/test/sessions.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
 import type { ServiceNode } from '../../../support/services/service-node.ts'
 
@@ -43,14 +43,16 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
         "SET GLOBAL init_connect = '', time_zone = 'SYSTEM', read_only = OFF, max_connections = 151",
       ]),
     )
-    afterAll(() => node[Symbol.asyncDispose]())
+    afterAll(async () => {
+      await node[Symbol.asyncDispose]()
+    })
 
-    /** Expects a finding, runs the statements of its remedy as an administrator, and expects that nothing is left. */
-    async function expectCure(
+    /** Waits for a finding, runs the statements of its remedy as an administrator, and returns the findings that are left. */
+    async function cure(
       problem: RegExp,
       connection = url,
       application?: readonly string[],
-    ): Promise<void> {
+    ): Promise<readonly Finding[]> {
       let remedy = ''
       await eventually(
         async () => {
@@ -65,9 +67,11 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       const statements = remedy.match(/^.*;$/gm) ?? []
       expect(statements).not.toEqual([])
       await queryMysql(node.url, statements.join('\n'))
-      await eventually(() => expect(doctor(connection, application)).resolves.toEqual([]), {
-        expectation: 'no finding',
-      })
+      // The server ends a killed session or statement in the background.
+      await until(
+        async () => !(await doctor(connection, application)).some((one) => problem.test(one.problem)),
+      )
+      return doctor(connection, application)
     }
 
     async function createOperator(rights = 'SELECT, INSERT, UPDATE, DELETE') {
@@ -87,10 +91,12 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       expect(await doctor(operator.url)).toEqual([])
       // The clock of each new session, except those of administrators, is ten minutes ahead.
       await node.ctl(["SET GLOBAL init_connect = 'SET timestamp = UNIX_TIMESTAMP() + 600'"])
-      await expectCure(
-        new RegExp(`^Session ${String(session.threadId)} has had a transaction open for 6\\d\\d seconds`),
-        operator.url,
-      )
+      expect(
+        await cure(
+          new RegExp(`^Session ${String(session.threadId)} has had a transaction open for 6\\d\\d seconds`),
+          operator.url,
+        ),
+      ).toEqual([])
     })
 
     test('finds the statement that waits for the metadata lock of the queue', async () => {
@@ -101,7 +107,9 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       const change = changer
         .query('ALTER TABLE shop.litebus_inbox_queue ADD COLUMN mine INT')
         .then(String, String)
-      await expectCure(new RegExp(`^Session ${String(changer.threadId)} has waited for the metadata lock`))
+      expect(
+        await cure(new RegExp(`^Session ${String(changer.threadId)} has waited for the metadata lock`)),
+      ).toEqual([])
       expect(await change).toContain('interrupted')
     })
 
@@ -117,7 +125,9 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
         }),
       )
       await holder.query('UNLOCK TABLES')
-      await expectCure(/cannot see other sessions, so long transactions .* were not checked/, account.url)
+      expect(
+        await cure(/cannot see other sessions, so long transactions .* were not checked/, account.url),
+      ).toEqual([])
     })
 
     test.each(flavour === 'MySQL' ? ['read_only', 'super_read_only'] : ['read_only'])(
@@ -125,7 +135,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       async (setting) => {
         await using operator = await createOperator()
         await node.ctl([`SET GLOBAL ${setting} = ON`])
-        await expectCure(/^The server is read-only/, operator.url)
+        expect(await cure(/^The server is read-only/, operator.url)).toEqual([])
         await queryMysql(operator.url, 'DELETE FROM litebus_cell')
       },
     )
@@ -134,7 +144,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       using sessions = new DisposableStack()
       for (let count = 0; count < 37; count += 1) sessions.use(await openSession(url))
       await node.ctl(['SET GLOBAL max_connections = 41'])
-      await expectCure(/of the server's 41 connections are in use/)
+      expect(await cure(/of the server's 41 connections are in use/)).toEqual([])
     })
 
     test.each([
@@ -148,7 +158,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       ['a reader', 'SHOW VIEW', false, /lacks SELECT on litebus_migration/],
     ])('finds the rights that %s lacks', async (_, rights, isApplication, problem) => {
       await using account = await createOperator(rights)
-      await expectCure(problem, account.url, isApplication ? [account.user] : undefined)
+      expect(await cure(problem, account.url, isApplication ? [account.user] : undefined)).toEqual([])
     })
 
     test('accepts rights that a login has through a role', async () => {
@@ -165,7 +175,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
 
     test('finds a table of the application that a rollback does not undo', async () => {
       await queryMysql(url, 'CREATE TABLE `old orders` (id INT) ENGINE = MyISAM')
-      await expectCure(/can exist without their messages: old orders/)
+      expect(await cure(/can exist without their messages: old orders/)).toEqual([])
     })
 
     test.each([

@@ -50,7 +50,9 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
     beforeAll(async () => {
       node = await startMysqlNode({ flavour })
     })
-    afterAll(() => node[Symbol.asyncDispose]())
+    afterAll(async () => {
+      await node[Symbol.asyncDispose]()
+    })
 
     test.each(modesOf[flavour])(
       "stays text with sql_mode '%s' and the character set %s",

@@ -96,7 +96,7 @@ function pagerOf(
   scan: Scan,
   pageSize: number,
 ): (after: number | undefined) => Promise<number[]> {
-  const { selection, isNewestFirst = false, paths: choose = (paths) => paths.of(selection) } = scan
+  const { selection, isNewestFirst = false, paths: choose = (all: Paths) => all.of(selection) } = scan
   const read = operatorsReader(context)
   const paths = new Paths(context.t, read)
   const [beyond, direction] = isNewestFirst ? ['<', 'DESC'] : ['>', 'ASC']
