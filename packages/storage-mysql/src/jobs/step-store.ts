@@ -78,10 +78,18 @@ export function createStepStore<TTransaction>(
     },
     async saveInTransaction(lease, work, { signal }) {
       let step: StepRecord | undefined
+      // However the step ends, its lease goes on, while its connection may serve other work. So the mark has to go.
       let unmark = ''
       const inTransaction = async (handle: TTransaction): Promise<void> => {
         unmark = (await markTransaction(context, transactions, handle, lease)).unmark
-        step = await work(handle)
+        try {
+          step = await work(handle)
+        } catch (error) {
+          await transactions
+            .join(doing, handle, { isSingle: true, perform: (run) => run(unmark) })
+            .catch(() => undefined)
+          throw error
+        }
       }
       const result = await transactions.completeWith(inTransaction, {
         doing,
@@ -89,7 +97,6 @@ export function createStepStore<TTransaction>(
         signal,
         async complete(run) {
           const isSaved = step !== undefined && (await saveIn(run, lease, step))
-          // The lease goes on, while the connection may serve other work.
           await run(unmark)
           return isSaved
         },

@@ -87,14 +87,18 @@ await describeMysql('the transaction of a frozen instance', (server) => {
     expect(scene.logger.lines).toHaveLength(1)
   })
 
-  it('is left alone if the application has opened it, on the connection of an earlier step', async () => {
-    await using scene = await arrange(server)
-    await scene.frozen.inbox.steps?.saveInTransaction?.(scene.lost, () => Promise.resolve(step), {})
-    const { thaw } = await scene.freezeIn((work) => scene.frozen.transaction(work))
-    await scene.expire()
-    expect(await scene.takeOver()).toBe(1)
-    expect(await thaw()).toBeUndefined()
-  })
+  it.each(['succeeded', 'failed'])(
+    'is left alone if the application has opened it, on the connection of a step that has %s',
+    async (end) => {
+      await using scene = await arrange(server)
+      const work = () => (end === 'failed' ? Promise.reject(new Error(end)) : Promise.resolve(step))
+      await Promise.allSettled([scene.frozen.inbox.steps?.saveInTransaction?.(scene.lost, work, {})])
+      const { thaw } = await scene.freezeIn((own) => scene.frozen.transaction(own))
+      await scene.expire()
+      expect(await scene.takeOver()).toBe(1)
+      expect(await thaw()).toBeUndefined()
+    },
+  )
 
   it('is reported by an instance whose login may not end it, and cannot commit', async () => {
     await using scene = await arrange(server, { hasTwoLogins: true })
