@@ -13,9 +13,9 @@ import { seqOf } from '../database/queue-row.ts'
 import { errnoOf, errors } from '../errors/server-errors.ts'
 import { Line } from '../schema/tables.ts'
 import { isSessionDead, type OwnerSession } from '../signal/owner-session.ts'
-import { literal, nameOf, now } from '../sql/literals.ts'
+import { isAmong, literal, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { text, type Run } from '../sql/rows.ts'
+import { integer, text, type Run } from '../sql/rows.ts'
 import type { Claim, ClaimedGate } from '../transaction/claim.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 
@@ -65,11 +65,6 @@ export function createAbandonedSearch(
   const holders = slots.map((slot) => `IS_USED_LOCK(${markOf(t, 'q.seq', 'q.generation', slot)})`)
 
   async function end(run: Run, connectionId: number): Promise<void> {
-    // Ending a commit that waits for a semi-synchronous replica would make rows visible that a failover can lose.
-    const { rows } = await run(
-      `SELECT 1 FROM information_schema.processlist WHERE id = ${literal(connectionId)} AND UPPER(info) LIKE 'COMMIT%'`,
-    )
-    if (rows.length > 0) return
     try {
       await run(`KILL ${literal(connectionId)}`)
       logger.warn('a transaction of another instance was ended, because it has outlived its lease', {
@@ -95,7 +90,14 @@ export function createAbandonedSearch(
         WHERE line = ${literal(Line.leased)} AND NOT q.session <=> ${literal(id)}
           AND (GREATEST(place, COALESCE(renewed_until, 0)) <= ${now} OR q.session IS NOT NULL AND ${isSessionDead(t, 'q.session')})
         HAVING ids <> '' LIMIT 1000`)
-      for (const found of rows.flatMap(({ ids }) => text(ids).split(','))) await end(run, Number(found))
+      const found = rows.flatMap(({ ids }) => text(ids).split(',').map(Number))
+      if (found.length === 0) return
+      // A session that was active within the last second has a client, which ends the transaction itself. Ending a commit
+      // that waits for a semi-synchronous replica would make rows visible that a failover can lose.
+      const spared = await run(`SELECT id AS id FROM information_schema.processlist
+        WHERE ${isAmong('id', found, literal)} AND (time < 2 OR UPPER(info) LIKE 'COMMIT%')`)
+      for (const connectionId of found)
+        if (!spared.rows.some((row) => integer(row.id) === connectionId)) await end(run, connectionId)
     })
   }
 

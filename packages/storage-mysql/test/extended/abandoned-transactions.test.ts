@@ -34,15 +34,16 @@ async function arrange(server: MysqlService, { hasTwoLogins = false } = {}) {
     ...{ frozen, healthy, logger, lost, kept },
     /** Starts a transaction that locks a row and then stands still. `thaw` returns its result or its error. */
     async freezeIn(open: (work: (transaction: MysqlTransaction) => Promise<void>) => unknown) {
-      const locked = Promise.withResolvers<undefined>()
+      const locked = Promise.withResolvers<number>()
       const ended = Promise.resolve(
         open(async (transaction) => {
           await transaction.query('INSERT INTO account VALUES (1)')
-          locked.resolve(undefined)
+          locked.resolve(transaction.threadId)
           await thawed.promise
         }),
       ).catch((error: unknown) => error)
-      await locked.promise
+      const isStill = `SELECT 1 FROM information_schema.processlist WHERE id = ${String(await locked.promise)} AND time >= 2`
+      await until(async () => (await queryMysql(url, isStill)).length > 0, { intervalMs: 200 })
       return { thaw: () => (thawed.resolve(undefined), ended) }
     },
     expire: () => queryMysql(url, "UPDATE litebus_inbox_queue SET place = 0 WHERE owner = 'frozen'"),
