@@ -34,15 +34,16 @@ async function arrange(server: MysqlService, { hasTwoLogins = false } = {}) {
     ...{ frozen, healthy, logger, lost, kept },
     /** Starts a transaction that locks a row and then stands still. `thaw` returns its result or its error. */
     async freezeIn(open: (work: (transaction: MysqlTransaction) => Promise<void>) => unknown) {
-      const locked = Promise.withResolvers<undefined>()
+      const locked = Promise.withResolvers<number>()
       const ended = Promise.resolve(
         open(async (transaction) => {
           await transaction.query('INSERT INTO account VALUES (1)')
-          locked.resolve(undefined)
+          locked.resolve(transaction.threadId)
           await thawed.promise
         }),
       ).catch((error: unknown) => error)
-      await locked.promise
+      const isStill = `SELECT 1 FROM information_schema.processlist WHERE id = ${String(await locked.promise)} AND time >= 2`
+      await until(async () => (await queryMysql(url, isStill)).length > 0, { intervalMs: 200 })
       return { thaw: () => (thawed.resolve(undefined), ended) }
     },
     expire: () => queryMysql(url, "UPDATE litebus_inbox_queue SET place = 0 WHERE owner = 'frozen'"),
@@ -87,14 +88,18 @@ await describeMysql('the transaction of a frozen instance', (server) => {
     expect(scene.logger.lines).toHaveLength(1)
   })
 
-  it('is left alone if the application has opened it, on the connection of an earlier step', async () => {
-    await using scene = await arrange(server)
-    await scene.frozen.inbox.steps?.saveInTransaction?.(scene.lost, () => Promise.resolve(step), {})
-    const { thaw } = await scene.freezeIn((work) => scene.frozen.transaction(work))
-    await scene.expire()
-    expect(await scene.takeOver()).toBe(1)
-    expect(await thaw()).toBeUndefined()
-  })
+  it.each(['succeeded', 'failed'])(
+    'is left alone if the application has opened it, on the connection of a step that has %s',
+    async (end) => {
+      await using scene = await arrange(server)
+      const work = () => (end === 'failed' ? Promise.reject(new Error(end)) : Promise.resolve(step))
+      await Promise.allSettled([scene.frozen.inbox.steps?.saveInTransaction?.(scene.lost, work, {})])
+      const { thaw } = await scene.freezeIn((own) => scene.frozen.transaction(own))
+      await scene.expire()
+      expect(await scene.takeOver()).toBe(1)
+      expect(await thaw()).toBeUndefined()
+    },
+  )
 
   it('is reported by an instance whose login may not end it, and cannot commit', async () => {
     await using scene = await arrange(server, { hasTwoLogins: true })
