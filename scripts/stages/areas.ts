@@ -6,6 +6,7 @@ import { findFiles } from './find-files.ts'
 /** What `.ci/run` adds to the tiers `unit` and `integration` and the static checks, for every commit. */
 export const gateFiles: readonly string[] = [
   'integration-tests/test/brokers/end-to-end/outbox-to-inbox.test.ts',
+  'integration-tests/test/extended/mysql/cli.test.ts',
   'integration-tests/test/faults/bus/three-services.test.ts',
   'integration-tests/test/faults/store/dying-workers.test.ts',
   'integration-tests/test/packaging/compatibility/last-release.test.ts',
@@ -40,7 +41,8 @@ const folders = {
   ],
   bus: [`integration-tests/test/${tiers}/{bus,contracts,examples,telemetry}`],
   conditions: [`integration-tests/test/${tiers}/{conditions,kafka-clients}`],
-  mysql: [`packages/{storage-mysql,nestjs}/test/${tiers}`, `integration-tests/test/${tiers}/mysql`],
+  mysql: [`packages/{storage-mysql,nestjs}/test/${tiers}`, 'integration-tests/test/extended/mysql'],
+  'mysql-faults': ['integration-tests/test/faults/mysql'],
 }
 
 /** These areas have no files of their own. They run the tests with `storageKinds`, `storageKind` or `databaseKind` again, on another storage. */

@@ -18,7 +18,7 @@ const ofOneCopy = [
   'inbox/src/batches.ts',
   'saga/src/compat/read-saga.ts',
   'storage-memory/src/partition.ts',
-  'storage-mysql/src/{lease/tidy,settle/complete,timers/timer-calls}.ts',
+  'storage-mysql/src/{lease/abandoned,lease/tidy,settle/complete,timers/timer-calls}.ts',
   'storage-mysql/src/libraries/{drizzle,mikro-orm,mysql2}.ts',
   'storage-mysql/src/transaction/{calls,hooks,mariadb-gate,mysql2-gate,scopes,transactions}.ts',
   'storage-postgres/src/append/write-batch.ts',
