@@ -54,6 +54,7 @@ jobs:
             bus,
             conditions,
             mysql,
+            mysql-faults,
             mysql-features,
             mariadb-features,
           ]

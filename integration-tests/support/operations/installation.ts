@@ -1,6 +1,6 @@
 import { createBus, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
-import type { PostgresStorage } from '@litebus/storage-postgres'
+import type { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { litebus } from '../../../packages/cli/test/run-litebus.ts'
 import {
@@ -58,7 +58,7 @@ export async function openInstallation() {
   await client.query(`set search_path = ${schema}`)
   return {
     ...billing,
-    storage: billing.storage as PostgresStorage,
+    storage: billing.storage as ReturnType<typeof postgresStorage>,
     sql: (text: string) => client.query(text),
     createRole: (grants: readonly string[]) => createPostgresRole(scope, client, { url, schema, grants }),
   }

@@ -109,6 +109,7 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
 
 /** The tables of one service. Closing its `storage` also closes the storage that has listed it. */
 export interface MysqlInstallation<TTransaction = MysqlTransaction> extends FoundService {
+  /** The storage on these tables. */
   readonly storage: MysqlStorage<TTransaction>
 }
 

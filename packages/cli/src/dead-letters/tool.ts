@@ -128,6 +128,6 @@ async function openStorageIfNeeded(settings: Settings, changes: boolean): Promis
   if ((database ?? exported) !== undefined || queue.length === 0) return openStorage(settings)
   if (!changes) return undefined
   throw new UsageError(
-    'expected a database for the audit of this change, found none: pass --database postgres://user@host/name, and run litebus migrate once; --dry-run needs none',
+    'expected a database for the audit of this change, found none: pass --database URL, and run litebus migrate once; --dry-run needs none',
   )
 }

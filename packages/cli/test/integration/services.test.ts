@@ -1,10 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { copyForGroup } from '@litebus/core/internal'
-import {
-  testDatabase,
-  type DatabaseOfKind,
-} from '../../../../integration-tests/support/storages/test-database.ts'
+import { testDatabase } from '../../../../integration-tests/support/storages/test-database.ts'
 import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase, type Database } from '../arrange.ts'
 import { litebus, type Ran } from '../run-litebus.ts'

@@ -49,7 +49,7 @@ await describeWithServices('the litebus program', ['postgres', 'terminal'], () =
   ])(
     'does each of its commands on %s',
     async (_, typed, redriven) => {
-      await using database = await openDatabase({ isMigrated: false })
+      await using database = await openDatabase('PostgreSQL', { isMigrated: false })
       const [, url = '', , schema = ''] = database.options
       const env = {
         LITEBUS_DATABASE_URL: url,

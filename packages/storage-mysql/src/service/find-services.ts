@@ -7,6 +7,7 @@ import { ownerOf } from './ownership.ts'
 
 /** One set of LiteBus tables. */
 export interface FoundService {
+  /** How the names of these tables begin. */
   readonly tablePrefix: string
   /** The service that owns the tables. Undefined if no named bus has started on them, or the user may not read the name. */
   readonly service: string | undefined
