@@ -26,7 +26,7 @@ export interface SituationSource {
 
 /** The state of a service, apart from its messages. */
 export interface Situation extends TimerState {
-  /** See {@link OperationsStore.system}. */
+  /** The database system, as in `OperationsStore.system`. */
   readonly system?: string | undefined
   /** The running buses. */
   readonly instances: readonly LiveInstance[]
