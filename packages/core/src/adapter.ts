@@ -123,8 +123,8 @@ export {
   replayRivalsOf,
   replayVerdictOf,
   type ReplayRow,
-} from './store-kit/stores/replay-selection.ts'
-export { addToSurvey, type SurveyedMessages } from './store-kit/stores/replay-survey.ts'
+} from './store-kit/replays/replay-selection.ts'
+export { addToSurvey, type SurveyedMessages } from './store-kit/replays/replay-survey.ts'
 export { isUuid, normalizeUuid, uuidV5 } from './util/ids/uuid.ts'
 export { statusOf, type Axis, type MessageState, type MessageStatus } from './api/messages/message-state.ts'
 export { type MessageMetadata, type NewMessage } from './api/messages/new-message.ts'
