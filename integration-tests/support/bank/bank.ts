@@ -44,9 +44,9 @@ export async function openBank(server: ServiceNode, vhost: TestVhost): Promise<B
   const bank = { release: 1 as Bank['release'] }
   const workers: Promise<WorkerProcess>[] = []
   const openProxy = async () => scope.use(await startTcpProxy({ port: server.port }))
-  scope.defer(
-    async () => void (await Promise.allSettled(workers.map(async (worker) => (await worker).kill()))),
-  )
+  scope.defer(async () => {
+    await Promise.allSettled(workers.map(async (worker) => (await worker).kill()))
+  })
 
   async function seatsOf(name: BankService): Promise<Seat[]> {
     const database = `${name}_${suffix}`

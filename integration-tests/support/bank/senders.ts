@@ -136,7 +136,9 @@ export async function startSenders(bank: Bank, random: () => number): Promise<Se
   const owned = scope.move()
   return {
     counts,
-    stop: async () => void (await Promise.all(stops.map((stop) => stop()))),
+    async stop() {
+      await Promise.all(stops.map((stop) => stop()))
+    },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   }
 }

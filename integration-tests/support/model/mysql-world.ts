@@ -73,10 +73,7 @@ export async function mysqlWorld(url: string): Promise<World> {
           .setNoDelay()
           .connect(Number(port || 3306), hostname)
       const options = { connection: { uri: url, stream }, tablePrefix: `${service}_`, logger: silentLogger }
-      return waitingOn(
-        clock,
-        mysqlStorage({ ...timeouts, suspectPatienceMs, ...options }) as BusStorage<unknown>,
-      )
+      return waitingOn(clock, mysqlStorage({ ...timeouts, suspectPatienceMs, ...options }))
     },
     writeRow: (_, transaction, row) => query(transaction, 'INSERT INTO model_row VALUES (?)', [row]),
     readRows: () => column('SELECT id FROM model_row'),
@@ -123,12 +120,12 @@ function steppedClock(): DatabaseClock & { readonly micros: () => number } {
 
 /** The storage has no option `clock`, so this ends the waits of idle processors by the clock of the model. */
 function waitingOn(clock: Clock, storage: BusStorage<unknown>): BusStorage<unknown> {
-  const onClock = (store: MessageStore<unknown>): MessageStore<unknown> => ({
+  const onClock = (store: MessageStore): MessageStore => ({
     ...store,
     async waitForWork(signal, maxWaitMs, group) {
       const over = new AbortController()
       const timer = clock.schedule(maxWaitMs, over.abort.bind(over))
-      await store.waitForWork?.(AbortSignal.any([signal, over.signal]), maxWaitMs, group)
+      await store.waitForWork(AbortSignal.any([signal, over.signal]), maxWaitMs, group)
       timer.cancel()
     },
   })

@@ -144,7 +144,7 @@ async function restore(kind: StorageKind, before: Variant, after: Variant, isQue
         (await billing.storage[axis].query({ contracts: [name], states: ['succeeded'] })).records.length > 0,
     )
   const first = ordersOf(before)
-  const backup = await world.sql?.backUp('a')
+  const backup = await world.postgres?.backUp('a')
   const lost = await start({ ...first.options, ...(backup && { storage: world.open('a') }) })
   await billing.publish(placed, '7', inOrder)
   await billingHas('inbox', isQueued ? charge : book)

@@ -57,6 +57,7 @@ async function arrange(server: MysqlService, { hasTwoLogins = false } = {}) {
   }
 }
 
+const ofStep = { group: 'default', signal: new AbortController().signal }
 const step = { name: 'invoice', kind: 'step', position: 0, startedAt: 0, endedAt: 0 } as const
 
 await describeMysql('the transaction of a frozen instance', (server) => {
@@ -67,8 +68,8 @@ await describeMysql('the transaction of a frozen instance', (server) => {
       const { inbox } = scene.frozen
       const { thaw } = await scene.freezeIn((work) =>
         kind === 'handler'
-          ? inbox.completeInTransaction?.(scene.lost, work)
-          : inbox.steps?.saveInTransaction?.(scene.lost, (handle) => work(handle).then(() => step), {}),
+          ? inbox.completeInTransaction(scene.lost, work)
+          : inbox.steps?.saveInTransaction(scene.lost, (handle) => work(handle).then(() => step), ofStep),
       )
       expect([await scene.takeOver(), await scene.isLocked()]).toEqual([0, true])
       await scene.expire()
@@ -81,7 +82,7 @@ await describeMysql('the transaction of a frozen instance', (server) => {
 
   it('ends when another instance only renews its own leases', async () => {
     await using scene = await arrange(server)
-    await scene.freezeIn((work) => scene.frozen.inbox.completeInTransaction?.(scene.lost, work))
+    await scene.freezeIn((work) => scene.frozen.inbox.completeInTransaction(scene.lost, work))
     await scene.expire()
     await scene.healthy.inbox.renew([scene.kept], terms.leaseMs)
     await until(async () => !(await scene.isLocked()))
@@ -93,7 +94,7 @@ await describeMysql('the transaction of a frozen instance', (server) => {
     async (end) => {
       await using scene = await arrange(server)
       const work = () => (end === 'failed' ? Promise.reject(new Error(end)) : Promise.resolve(step))
-      await Promise.allSettled([scene.frozen.inbox.steps?.saveInTransaction?.(scene.lost, work, {})])
+      await Promise.allSettled([scene.frozen.inbox.steps?.saveInTransaction(scene.lost, work, ofStep)])
       const { thaw } = await scene.freezeIn((own) => scene.frozen.transaction(own))
       await scene.expire()
       expect(await scene.takeOver()).toBe(1)
@@ -104,7 +105,7 @@ await describeMysql('the transaction of a frozen instance', (server) => {
   it('is reported by an instance whose login may not end it, and cannot commit', async () => {
     await using scene = await arrange(server, { hasTwoLogins: true })
     const { thaw } = await scene.freezeIn((work) =>
-      scene.frozen.inbox.completeInTransaction?.(scene.lost, work),
+      scene.frozen.inbox.completeInTransaction(scene.lost, work),
     )
     await scene.expire()
     expect(await scene.takeOver()).toBe(1)
