@@ -4,10 +4,10 @@ import { queryMysql } from './query-mysql.ts'
 /**
  * A server on which every space is a database of its own. A space's `schema` is the prefix of the tables that it has.
  * MySQL cannot copy a database, and creating the tables takes most of a second. So the tables of a space that has ended
- * are emptied, and moved into the next space. A test that changes those tables has to take an empty database.
+ * are moved into the next space, and emptied. A test that changes those tables has to take an empty database.
  */
 export function mysqlDatabases(url: string, end: () => Promise<void>): RunningService {
-  /** Databases that no test uses any more, with the prefix and the names of their empty tables. */
+  /** Databases that no test uses any more, with the prefix and the names of their tables. */
   const spares: { readonly database: string; readonly prefix: string; readonly tables: readonly string[] }[] =
     []
   const urlOf = (name: string): string => Object.assign(new URL(url), { pathname: `/${name}` }).href
@@ -25,7 +25,15 @@ export function mysqlDatabases(url: string, end: () => Promise<void>): RunningSe
     const moves = spare.tables.map(
       (table) => `${spare.database}.${spare.prefix}${table} TO ${name}.${prefix}${table}`,
     )
-    await queryMysql(url, `RENAME TABLE ${moves.join()}; DROP DATABASE ${spare.database}`)
+    const deletes = spare.tables
+      .filter((table) => !/(?:mutex|migration)$/.test(table))
+      .map((table) => `DELETE FROM ${name}.${prefix}${table}`)
+    // The new names keep a storage that a test has left running away from the tables.
+    await endSessions(url, spare.database)
+    await queryMysql(
+      url,
+      [`RENAME TABLE ${moves.join()}`, ...deletes, `DROP DATABASE ${spare.database}`].join(';'),
+    )
     return spare.tables
   }
 
@@ -36,26 +44,8 @@ export function mysqlDatabases(url: string, end: () => Promise<void>): RunningSe
       const tables = prefix === undefined ? [] : await install(name, prefix)
       async function close(): Promise<void> {
         await endSessions(url, name)
-        if (prefix === undefined) {
-          await queryMysql(url, `DROP DATABASE ${name}`)
-          return
-        }
-        // A new name keeps a storage that a test has left running away from the tables.
-        const database = `${name}_spare`
-        const moves = tables.map((table) => `${name}.${prefix}${table} TO ${database}.${prefix}${table}`)
-        const deletes = tables
-          .filter((table) => !/(?:mutex|migration)$/.test(table))
-          .map((table) => `DELETE FROM ${database}.${prefix}${table}`)
-        await queryMysql(
-          url,
-          [
-            `CREATE DATABASE ${database}`,
-            `RENAME TABLE ${moves.join()}`,
-            ...deletes,
-            `DROP DATABASE ${name}`,
-          ].join(';'),
-        )
-        spares.push({ database, prefix, tables })
+        if (prefix === undefined) await queryMysql(url, `DROP DATABASE ${name}`)
+        else spares.push({ database: name, prefix, tables })
       }
       return { url: urlOf(name), prefix: '', [Symbol.asyncDispose]: close }
     },
