@@ -164,13 +164,12 @@ export async function otherInstallations(
   }
 }
 
-/** If no place was selected, says that only the default one was checked, and names the options that select the others. */
-export async function uncheckedInstallations(settings: Settings): Promise<string | undefined> {
+/** If no place was selected, returns the options that select the places other than the default one. */
+export async function unselectedInstallations(settings: Settings): Promise<string | undefined> {
   if (settings[selectorOf(settings.database)] !== undefined) return undefined
   const found = await installationsOf(settings).catch(() => [])
   const others = found.filter(({ place }) => place !== defaultPlaceOf(settings))
-  if (others.length === 0) return undefined
-  return `Only the default ${kindOfPlace(settings)} was checked. This database also has: ${choicesOf(others, settings)}`
+  return others.length === 0 ? undefined : choicesOf(others, settings)
 }
 
 function choicesOf(installations: readonly Installation[], settings: Settings): string {

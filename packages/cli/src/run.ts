@@ -3,7 +3,7 @@ import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
 import { withBrokerOptions } from './broker-options.ts'
-import { otherInstallations } from './catalog.ts'
+import { otherInstallations, unselectedInstallations } from './catalog.ts'
 import { inScope } from './command-line.ts'
 import { addCheckWorkflowsCommand } from './commands/check-workflows.ts'
 import { addConsoleCommand } from './commands/console.ts'
@@ -12,6 +12,7 @@ import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
 import { addTransportCommands } from './commands/transport.ts'
 import { addContractsCommand } from './contracts/command.ts'
+import { isMysqlUrl } from './database-url.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
@@ -67,6 +68,10 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     secrets = secretsOf(settings)
     await using locator = new Locator(terminal)
     located = await locator.locate(settings)
+    // Few MySQL databases use the default prefix, and its empty tables would pass for a service without problems.
+    const others = isMysqlUrl(located.database) ? await unselectedInstallations(located) : undefined
+    if (others !== undefined)
+      terminal.err(plain(`Warning: no service is selected. This database has: ${others}`))
     if ((await work(located, json)) === false || locator.isIncomplete) code = exitCodes.incomplete
   })
   addContractsCommand(program, terminal, () => (code = exitCodes.incomplete))

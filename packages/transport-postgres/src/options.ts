@@ -92,6 +92,11 @@ export function resolveTransportOptions(given: PostgresTransportOptions): Resolv
     (options.pool === undefined) !== (options.connection === undefined),
     `expected either pool or connection, found ${options.pool === undefined ? 'neither' : 'both'}`,
   )
+  checks.that(
+    typeof options.connection !== 'string' ||
+      !/^\W*(?:jdbc:)?(?:mysql|mariadb):\/\//iu.test(options.connection),
+    'expected a PostgreSQL database in connection, found a MySQL URL; there is no transport through MySQL, so use a broker such as RabbitMQ',
+  )
   if (checks.faults.length > 0) throw new OptionsError('postgresTransport', checks.faults)
   return { ...options, logger: adoptableLogger(given.logger) }
 }

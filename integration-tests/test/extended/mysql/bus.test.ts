@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals'
 import { createBus, partitionedStorage } from '@litebus/bus'
 import { defineContract, defineHandler, failureOf, reject, silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
+import { postgresTransport } from '@litebus/transport-postgres'
 import { eventually } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
@@ -11,6 +12,10 @@ const task = defineContract<string>({ name: 'task', version: 1 })
 const idle = defineHandler({ contract: task, handle: () => undefined })
 
 await describeMysql('a bus', (server) => {
+  it('refuses a transport through the database', () => {
+    expect(() => postgresTransport({ connection: server.url })).toThrow('there is no transport through MySQL')
+  })
+
   it('refuses sending from SQL, and partitions', async () => {
     await using database = await server.migratedDatabase()
     await using storage = mysqlStorage({ connection: database.url })

@@ -113,6 +113,15 @@ await describeMysql('the CLI with a URL', (server) => {
     expect(err).toContain(`Database ${new URL(url).host}/${env.LITEBUS_SCHEMA}, table prefix old_`)
   })
 
+  it('names the services before each command that selects none, also after a migration of the default tables', async () => {
+    await using database = await server.migratedDatabase('litebus_shop_')
+    await failIn('shop', mysqlStorage({ connection: database.url }))
+    for (const command of ['migrate', 'blocked-keys', 'erase --key k --dry-run'])
+      expect((await litebus(['--database', database.url, ...command.split(' ')])).err).toMatch(
+        /^Warning: no service is selected.*--service shop/u,
+      )
+  })
+
   it('refuses the commands that need PostgreSQL', async () => {
     await using database = await server.migratedDatabase()
     for (const command of ['transport queues', 'partitions remove eu --reason test'])

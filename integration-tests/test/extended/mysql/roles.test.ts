@@ -88,6 +88,8 @@ await describeMysql('the users of the manual', (server) => {
         (await operations.doctor()).filter(({ check }) => check === 'permissions' || check === 'schema'),
       ).toEqual([])
 
+    expect(JSON.stringify(await migration.operations.doctor())).not.toContain('lacks')
+
     const plan = await inspect.deadLetters.plan({})
     const repairs = ({ operations }: typeof reader) => [
       () => operations.act({ action: 'correct', id, body: '"corrected"' }, by),

@@ -105,7 +105,8 @@ function refuseApplication(
 
 const mysqlRoleSql = `-- A separate user for operators who redrive. Replace the password, and the name of the database:
 CREATE USER litebus_admin IDENTIFIED BY 'PASSWORD';
-GRANT SELECT, INSERT, UPDATE, DELETE ON \`DATABASE\`.* TO litebus_admin;`
+GRANT SELECT, INSERT, UPDATE, DELETE ON \`DATABASE\`.* TO litebus_admin;
+GRANT PROCESS ON *.* TO litebus_admin; -- only for litebus doctor`
 
 function roleSql(schema: string): string {
   const quoted = `"${schema.replaceAll('"', '""')}"`

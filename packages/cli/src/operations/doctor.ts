@@ -1,6 +1,6 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import type { Finding } from '@litebus/operations'
-import { otherInstallations, uncheckedInstallations } from '../catalog.ts'
+import { kindOfPlace, otherInstallations, unselectedInstallations } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { withoutKnownTransport } from '../transport-location.ts'
@@ -52,8 +52,11 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
       `Dead letters from the last ${String(recentHours)} hours: ${String(recentDeadLetters)}. For their causes: ${commandLine('dead-letters groups', undefined, { from: `${String(recentHours)}h`, ...invocation.scope })}`,
     )
   const unchecked =
-    !json && isFromUrl && elsewhere === undefined ? await uncheckedInstallations(settings) : undefined
-  if (unchecked !== undefined) terminal.err(plain(unchecked))
+    !json && isFromUrl && elsewhere === undefined ? await unselectedInstallations(settings) : undefined
+  if (unchecked !== undefined)
+    terminal.err(
+      plain(`Only the default ${kindOfPlace(settings)} was checked. This database also has: ${unchecked}`),
+    )
   if (!json && enqueueCallers.length > 0)
     terminal.err(
       plain(`Besides the owner and superusers, these roles can call enqueue: ${enqueueCallers.join(', ')}.`),

@@ -37,7 +37,7 @@ export async function checkTables(
 ): Promise<TableFacts> {
   const missing: string[] = []
   const lacks: { readonly right: string; readonly table: string }[] = []
-  let [locked, canWrite]: [string | undefined, boolean] = [undefined, false]
+  let [locked, canUpdate]: [string | undefined, boolean] = [undefined, false]
   const isAllowed = (sql: string): Promise<boolean> =>
     read(sql).then(Boolean, (error: unknown) => {
       if (explainError(error)?.condition === 'denied') return false
@@ -50,7 +50,7 @@ export async function checkTables(
       if (!(await isAllowed(`SELECT * FROM ${name} LIMIT 0`))) lacks.push({ right: 'SELECT', table })
       else if (!isReadOnly && name !== names.inbox.migration)
         for (const [right, sql] of Object.entries(await writesTo(read, name)))
-          if (await isAllowed(`EXPLAIN ${sql}`)) canWrite = true
+          if (await isAllowed(`EXPLAIN ${sql}`)) canUpdate ||= right === 'UPDATE'
           else lacks.push({ right, table })
     } catch (error) {
       if (errnoOf(error) === errors.noSuchTable) missing.push(table)
@@ -59,7 +59,8 @@ export async function checkTables(
     }
     if (locked !== undefined) break
   }
-  const needsWrites = isApplication || canWrite
+  // A login that only migrates inserts and deletes too, but never updates.
+  const needsWrites = isApplication || canUpdate
   const needed = lacks.filter(({ right }) => needsWrites || right === 'SELECT')
   const shown = needed.slice(0, 3).map(({ right, table }) => `${right} on ${table}`)
   const more = needed.length > shown.length ? ` and ${String(needed.length - shown.length)} more rights` : ''
