@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals'
 import { uuidV7 } from '@litebus/core'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
+import { eventually } from '../../../../integration-tests/support/services/eventually.ts'
 import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole, startService, urlIn } from '../arrange.ts'
 
@@ -46,11 +47,17 @@ describe('a redrive', () => {
     service.fix()
     const action = await one.action(plan)
     await Promise.all(
-      [one, other].map(async ({ post, shows }) =>
-        shows(locationOf(await post(action, approval(3))), 'succeeded.'),
-      ),
+      [one, other].map(async ({ post, text }) => {
+        const progress = locationOf(await post(action, approval(3)))
+        // The later replica runs the redrive too, unless it already finds the audit record of the earlier one.
+        await eventually(async () => {
+          expect(await text(progress)).toMatch(/succeeded\.|Another instance.*Requeued 3 /u)
+        })
+      }),
     )
-    expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
+    await eventually(() => {
+      expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
+    })
   })
 
   it('needs a reason, the count, and a plan that still holds', async () => {
