@@ -3,7 +3,8 @@ import { atRandomTimes, now, type Load } from '../harness/arrivals.ts'
 import { sides } from './sides.ts'
 
 export type Request =
-  | { readonly kind: 'start' | 'stop' }
+  | { readonly kind: 'start' }
+  | { readonly kind: 'stop' }
   | ({ readonly kind: 'steady' } & Load)
   /** Sends from 16 concurrent transactions, or waits until this many handlers have started. */
   | { readonly kind: 'fill' | 'await'; readonly messages: number }
@@ -47,7 +48,7 @@ async function perform(request: Request): Promise<void> {
       while (left-- > 0) await placeOrder()
     }
     await Promise.all(Array.from({ length: 16 }, sender))
-  } else if (request.kind === 'await') {
+  } else {
     await new Promise<void>((resolve) => {
       onProgress = () => {
         if (started >= request.messages) resolve()

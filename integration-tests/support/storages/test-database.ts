@@ -65,13 +65,13 @@ async function onPostgres(schema: string, isMigrated: boolean): Promise<Database
     url,
     flags: ['--database', url, '--schema', schema],
     table: (name) => `${schema}.${name}`,
-    open: (options) => postgresStorage({ connection: url, ...options }) as DatabaseStorage,
+    open: (options) => postgresStorage({ connection: url, ...options }),
     openTables: () =>
-      scope.use(
-        postgresStorage({ connection: url, schema, listen: false, logger: silentLogger }),
-      ) as DatabaseStorage,
+      scope.use(postgresStorage({ connection: url, schema, listen: false, logger: silentLogger })),
     query: (statement, values) => run(pool, statement, values),
-    queryIn: async (...call) => void (await run(...call)),
+    queryIn: async (...call) => {
+      await run(...call)
+    },
     assignTo: (service) => run(pool, `insert into ${schema}.service (name) values ($1)`, [service]),
     createLogin: (rights) => createPostgresRole(scope, pool, { url, schema, grants: postgresGrants[rights] }),
     [Symbol.asyncDispose]: () => scope.disposeAsync(),
@@ -90,7 +90,9 @@ export async function createPostgresRole(
 ) {
   const login = newLogin(url)
   await admin.query(`create role ${login.name} login password 'unguessable'`)
-  scope.defer(async () => void (await admin.query(`drop owned by ${login.name}; drop role ${login.name}`)))
+  scope.defer(async () => {
+    await admin.query(`drop owned by ${login.name}; drop role ${login.name}`)
+  })
   for (const grant of grants) await admin.query(`grant ${grant} schema ${schema} to ${login.name}`)
   return login
 }
@@ -146,7 +148,9 @@ async function onMysql(
         url,
         `CREATE USER ${login.name} IDENTIFIED BY 'unguessable'; GRANT ${mysqlGrants[rights]} ON ${database}.* TO ${login.name}`,
       )
-      scope.defer(async () => void (await queryMysql(url, `DROP USER ${login.name}`)))
+      scope.defer(async () => {
+        await queryMysql(url, `DROP USER ${login.name}`)
+      })
       return { ...login, url: `${login.url}?allowPublicKeyRetrieval=true` }
     },
     [Symbol.asyncDispose]: () => scope.disposeAsync(),

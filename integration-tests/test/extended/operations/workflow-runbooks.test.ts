@@ -35,7 +35,9 @@ async function openServices() {
   const entry = 'insert into ledger values ($1, $2)'
   const write = (transaction: unknown, order: string, effect: string) =>
     database.queryIn(transaction, entry, [order, effect])
-  const note = async (order: string, effect: string) => void (await query(entry, [order, effect]))
+  const note = async (order: string, effect: string) => {
+    await query(entry, [order, effect])
+  }
   const broker = memoryBroker()
   const start = async (options: Omit<BusOptions<unknown>, 'storage'>) => {
     const bus = scope.use(

@@ -21,7 +21,7 @@ const inserting = (after: (numbers: number[], transaction: unknown) => unknown) 
   })
 
 /** Runs eight messages, half of them with an ordering key, until each has succeeded or is a dead letter. */
-async function run(handler: MessageHandler<number, unknown>) {
+async function run(handler: MessageHandler<number>) {
   await using own = await testDatabase(databaseKind)
   database = own
   const storage = database.open()

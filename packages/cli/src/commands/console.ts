@@ -124,7 +124,9 @@ async function openOthers(
   { withService = [], withConfig = [] }: ConsoleFlags,
   { err }: Terminal,
 ): Promise<AsyncDisposable & { readonly services: ReadonlyMap<string, ConsoleService> }> {
-  const { [selectorOf(first.database)]: _, ...connection } = first
+  const connection: Settings = Object.fromEntries(
+    Object.entries(first).filter(([name]) => name !== selectorOf(first.database)),
+  )
   const all: Settings[] = withService.map((service) => ({ ...connection, service }))
   // The environment describes the first service, and would override each file.
   for (const config of withConfig) all.push(await readSettings({ config }, { env: {}, err }))

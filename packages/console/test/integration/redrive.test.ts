@@ -50,14 +50,20 @@ describe('a redrive', () => {
       [one, other].map(async ({ post, text }) => {
         const progress = locationOf(await post(action, approval(3)))
         // The later replica runs the redrive too, unless it already finds the audit record of the earlier one.
-        await eventually(async () => {
-          expect(await text(progress)).toMatch(/succeeded\.|Another instance.*Requeued 3 /u)
-        })
+        await eventually(
+          async () => {
+            expect(await text(progress)).toMatch(/succeeded\.|Another instance.*Requeued 3 /u)
+          },
+          { expectation: 'the end of the redrive' },
+        )
       }),
     )
-    await eventually(() => {
-      expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
-    })
+    await eventually(
+      () => {
+        expect(service.handled.toSorted()).toEqual(service.ids.toSorted())
+      },
+      { expectation: 'each message once' },
+    )
   })
 
   it('needs a reason, the count, and a plan that still holds', async () => {
