@@ -97,4 +97,22 @@ describe('trackTransactions on objects that the application has wrapped', () => 
     await counting.end()
     expect(await app.shipped()).toEqual(['untracked', 'tracked'])
   })
+
+  it('lets each checkout patch a method and restore it, as the guide of node-postgres does', async () => {
+    const single = trackTransactions(new pg.Pool({ connectionString: url, max: 1 }))
+    const originals = new Set<unknown>()
+    for (const n of [1, 2, 3]) {
+      const client = await single.connect()
+      const original: unknown = Reflect.get(client, 'query')
+      const patch = (...values: unknown[]): unknown => Reflect.apply(original as never, client, values)
+      originals.add(original)
+      Object.assign(client, { query: patch })
+      expect(Reflect.get(client, 'query')).toBe(patch)
+      expect((await client.query('select $1::integer as n', [n])).rows).toEqual([{ n }])
+      Object.assign(client, { query: original })
+      client.release()
+    }
+    await single.end()
+    expect(originals.size).toBe(1)
+  })
 })
