@@ -331,6 +331,24 @@ describe('checkWorkflows', () => {
     expect([service.notes, signals]).toEqual([['after the check'], []])
   })
 
+  it('stores what a started bus sends later, from a callback that the check has left behind', async () => {
+    await using service = await open('memory', workflow(checkout()))
+    await service.start()
+    const flush = Promise.withResolvers<undefined>()
+    let flushed: Promise<unknown> | undefined
+    const auditing = workflow((context, n) => {
+      flushed ??= flush.promise.then(() => service.bus.send(note, 'of a later request'))
+      return checkout()(context, n)
+    })
+    expect(await problemsOf(service.bus, auditing)).toEqual([])
+    await using serving = createBus({ storage: memoryStorage(), sends: [note], logger })
+    await serving.start()
+    flush.resolve(undefined)
+    await flushed
+    await service.bus.runUntilIdle()
+    expect(service.notes).toEqual(['of a later request'])
+  })
+
   it('reads all pages, and keeps the report small if step names contain ids', async () => {
     const flow = (verb: string) => workflow((context, n) => checkout(`${verb} ${String(n)}`)(context, n))
     await using service = await open('memory', flow('charge'))

@@ -2,6 +2,7 @@ import { silentLogger, uuidV7 } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type HealthReport, type Host, type HostedPart } from '@litebus/host'
+import { noteServing } from '../features/steps/check/inert-sends.ts'
 import { pick } from '../plan/bus-options.ts'
 import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
 import type { Assembly, Environment } from '../runtime/runtime.ts'
@@ -160,6 +161,7 @@ export function createLifecycle<TTransaction>(
   }
   const start = (): Promise<void> => {
     state.isStarted = true
+    noteServing()
     return host.start()
   }
   const drainUntil = async (deadline: number): Promise<number> => {

@@ -7,7 +7,10 @@ import { uuidV7, type MessageSender, type SendReceipt } from '@litebus/core'
 import { processWide } from '@litebus/core/internal'
 import { signalKey } from '../../../send/methods.ts'
 
-const dryRuns = processWide('dryRuns', () => new AsyncLocalStorage<true>())
+const dryRuns = processWide('dryRuns', () => ({
+  context: new AsyncLocalStorage<{ isOver: boolean }>(),
+  isServing: false,
+}))
 
 const receipt = (): SendReceipt => ({ id: uuidV7(), outcome: 'sent' })
 const sendOne = (): Promise<SendReceipt> => Promise.resolve(receipt())
@@ -27,8 +30,25 @@ export const inertSender: MessageSender<unknown> & { readonly [signalKey]: () =>
 }
 
 /** Runs `work` so that the send methods of every bus are inert in it. */
-export function inDryRun<T>(work: () => T): T {
-  return dryRuns.run(true, work)
+export function inDryRun<T>(work: () => Promise<T>): Promise<T> {
+  const run = { isOver: false }
+  return dryRuns.context.run(run, work).finally(() => {
+    run.isOver = true
+  })
+}
+
+/** Records that a bus of this process has been started. */
+export function noteServing(): void {
+  dryRuns.isServing = true
+}
+
+/**
+ * A timer or a connection that a dry run has created keeps its context for good. In a process that serves, it may later
+ * send for real requests, so the sends must be real again. A process that only checks never sends.
+ */
+function isInert(): boolean {
+  const run = dryRuns.context.getStore()
+  return run !== undefined && !(run.isOver && dryRuns.isServing)
 }
 
 /** Returns send methods for a bus that call those of `real`, except within a dry run. */
@@ -36,9 +56,7 @@ export function inertInDryRuns<TTransaction>(real: MessageSender<TTransaction>):
   const methods = { ...real }
   for (const name of Reflect.ownKeys(inertSender))
     Reflect.set(methods, name, (...given: unknown[]): unknown => {
-      const method = Reflect.get(dryRuns.getStore() ? inertSender : real, name) as (
-        ...all: unknown[]
-      ) => unknown
+      const method = Reflect.get(isInert() ? inertSender : real, name) as (...all: unknown[]) => unknown
       return method(...given)
     })
   return methods
