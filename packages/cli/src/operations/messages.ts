@@ -71,7 +71,8 @@ async function adviceOnKey(
   { operations, scope }: Service,
   { axis, id, orderingKey: key, tenantId: tenant }: MessageSummary,
 ): Promise<string> {
-  const letter = await operations.message(axis, id)
+  // A role that may list keys need not be allowed to read the steps of a workflow.
+  const letter = await operations.message(axis, id).catch(() => undefined)
   return letter !== undefined && repairOf(letter.message, letter.rerunFrom) === 'redrive'
     ? `After fixing the cause: ${commandLine('dead-letters redrive', undefined, { key, tenant, reason: 'TEXT', ...scope })}`
     : `For the cause and the remedy: ${commandLine('show', id, scope)}`
