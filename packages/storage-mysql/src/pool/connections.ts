@@ -50,6 +50,7 @@ export interface Connections extends Readonly<Record<'own' | 'probes' | 'lifelin
   /**
    * Adapts a statement of the store to a session of the application. Under MariaDB's snapshot isolation, locking a row that
    * is newer than the snapshot would roll the whole transaction back. The store's statements expect the latest row instead.
+   * MariaDB's `sql_safe_updates` would refuse a delete that joins a list of keys.
    */
   readonly forApplication: (sql: string) => string
   /** Whether a session is on the server that the storage's latest login has reached. */
@@ -250,7 +251,8 @@ export function createConnections({
           )
         },
       }),
-    forApplication: (sql) => (hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation} FOR ${sql}` : sql),
+    forApplication: (sql) =>
+      hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation}, sql_safe_updates = 0 FOR ${sql}` : sql,
     isCurrent,
     async assertLifelineFree(run) {
       if (lateLifeline === undefined) return

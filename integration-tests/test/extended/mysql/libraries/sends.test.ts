@@ -62,14 +62,16 @@ await describeMysql('a send in a transaction of the application', (server) => {
     })
 
     it('does not depend on the settings of the session', async () => {
-      const { transaction, run, place, stored } = shop()
+      const { bus, transaction, run, place, stored } = shop()
       const name = `${newName()}'?`
       const settings =
         "sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES', sql_select_limit = 0, sql_safe_updates = 1"
       await transaction(async (tx) => {
         await shop().insert(tx, name)
         await run(tx, `set ${settings}`)
-        await shop().send(tx, name)
+        const once = { transaction: tx, idempotency: { key: name } }
+        const receipts = [await bus.send(ship, name, once), await bus.send(ship, name, once)]
+        expect(receipts.map(({ outcome }) => outcome)).toEqual(['sent', 'alreadySent'])
         await run(tx, 'set sql_mode = default, sql_select_limit = default, sql_safe_updates = default')
         await place(tx, name)
       })
