@@ -103,7 +103,7 @@ it('shows a blocked key, a pause, earlier failures, and headers only on request'
   expect(out).toMatch(/^attempt 1 .* retry\nattempt 2 .* deadLettered$/m)
   expect(out).not.toContain('ann')
   expect((await letters('show', id, '--headers')).out).toMatch(/^header +user: ann$/m)
-  await control?.record({ state: 'paused', group: 'mail', actor: 'ann', reason: 'outage' })
+  await control.record({ state: 'paused', group: 'mail', actor: 'ann', reason: 'outage' })
   const status = await litebus([...database.options, 'status'])
   expect(status.out).toMatch(/Handler group mail was paused by ann at .*: outage/)
   expect(status.err).toContain('litebus blocked-keys')
@@ -113,7 +113,7 @@ it("takes the application's user from its running instances", async () => {
   await database.park(1, 'X')
   const purge = ['purge', ...reasons, '--confirm', '1']
   expect((await letters(...purge)).err).toContain('no running instance reports it')
-  await database.storage.instances?.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
+  await database.storage.instances.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
   expect((await letters(...purge)).err).toContain('expected another user than the application')
   await sql("update instance set role_name = 'billing'")
   expect(await letters(...purge)).toMatchObject({ code: 0 })
@@ -142,7 +142,7 @@ it.each(changes)('repeats a %s up to the confirmed total', async (...command) =>
 
 it.each(changes)('reports what a %s has changed when a later round is refused', async (...command) => {
   await database.park(4, 'X')
-  await database.storage.instances?.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
+  await database.storage.instances.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
   await sql("update instance set role_name = 'billing'")
   await afterEachBatch('delete from instance')
   const { code, err } = await letters(
