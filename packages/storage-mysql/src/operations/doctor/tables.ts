@@ -37,7 +37,8 @@ export async function checkTables(
 ): Promise<TableFacts> {
   const missing: string[] = []
   const lacks: { readonly right: string; readonly table: string }[] = []
-  let [locked, canUpdate]: [string | undefined, boolean] = [undefined, false]
+  const writes = new Set<string>()
+  let locked: string | undefined
   const isAllowed = (sql: string): Promise<boolean> =>
     read(sql).then(Boolean, (error: unknown) => {
       if (explainError(error)?.condition === 'denied') return false
@@ -50,7 +51,7 @@ export async function checkTables(
       if (!(await isAllowed(`SELECT * FROM ${name} LIMIT 0`))) lacks.push({ right: 'SELECT', table })
       else if (!isReadOnly && name !== names.inbox.migration)
         for (const [right, sql] of Object.entries(await writesTo(read, name)))
-          if (await isAllowed(`EXPLAIN ${sql}`)) canUpdate ||= right === 'UPDATE'
+          if (await isAllowed(`EXPLAIN ${sql}`)) writes.add(right)
           else lacks.push({ right, table })
     } catch (error) {
       if (errnoOf(error) === errors.noSuchTable) missing.push(table)
@@ -60,7 +61,7 @@ export async function checkTables(
     if (locked !== undefined) break
   }
   // A login that only migrates inserts and deletes too, but never updates.
-  const needsWrites = isApplication || canUpdate
+  const needsWrites = isApplication || writes.has('UPDATE') || (writes.size > 0 && !(await mayCreate(read)))
   const needed = lacks.filter(({ right }) => needsWrites || right === 'SELECT')
   const shown = needed.slice(0, 3).map(({ right, table }) => `${right} on ${table}`)
   const more = needed.length > shown.length ? ` and ${String(needed.length - shown.length)} more rights` : ''
@@ -72,6 +73,12 @@ export async function checkTables(
   }
   const isReadable = locked === undefined && !lacks.some(({ right }) => right === 'SELECT')
   return { findings: needed.length === 0 ? [] : [finding], isReadable, missing, locked }
+}
+
+/** No statement tries this right without an effect. `SHOW GRANTS` includes the rights of the session's active roles. */
+async function mayCreate(read: Read): Promise<boolean> {
+  const grants = (await read('SHOW GRANTS')).flatMap((row) => Object.values(row).map(text))
+  return grants.some((grant) => /^GRANT [A-Z, ]*\bCREATE(?:,| ON )/u.test(grant))
 }
 
 /** For each right to write, a statement that needs it. */
