@@ -48,7 +48,7 @@ await describeMysql('the start of a bus', (server) => {
     await using shop = mysqlShop({ connection: database.url }, { migrate: false })
     await shop.bus.start()
     await expect(shop.bus.send(shipOrder, { id: '1' })).rejects.toThrow(
-      'found none: start the bus with migrate: true',
+      'found none: migrate first, with `litebus migrate`',
     )
   })
 
