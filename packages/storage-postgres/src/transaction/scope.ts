@@ -6,6 +6,7 @@
  * longer be used. `track-transactions.ts` wraps those callbacks, and gives each handle the scope of its callback.
  */
 import type { Logger } from '@litebus/core'
+import { processWide } from '@litebus/core/internal'
 
 /** What is known about the work that received a handle: one transaction, one savepoint, or one checkout from a pool. */
 export interface Scope {
@@ -71,8 +72,8 @@ export function setScope(handle: object, scope: Scope): void {
 
 type Method = (...values: unknown[]) => unknown
 
-const clientsOfViews = new WeakMap<object, object>()
-const forwarders = new WeakMap<Method, Method>()
+const clientsOfViews = processWide('clientsOfViews', () => new WeakMap<object, object>())
+const forwarders = processWide('clientForwarders', () => new WeakMap<Method, Method>())
 
 /** Returns the one function that runs `method` on the client behind whichever view it is called on. */
 function forwarderOf(method: Method): Method {
