@@ -7,7 +7,12 @@ import {
   suspectPatienceRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { connectionConfigOf, type ConnectionConfig, type MysqlConnection } from './pool/connection-config.ts'
+import {
+  connectionConfigOf,
+  warnOfSettings,
+  type ConnectionConfig,
+  type MysqlConnection,
+} from './pool/connection-config.ts'
 import { longestPrefix } from './sql/names.ts'
 
 /** Options of {@link mysqlStorage}. */
@@ -99,9 +104,6 @@ export function resolveMysqlOptions(given: MysqlStorageOptions): ResolvedOptions
     ])
   if (checks.faults.length > 0) throw new OptionsError('mysqlStorage', checks.faults)
   const logger = adoptableLogger(given.logger)
-  if (config.ignored.length > 0)
-    logger.warn('the connection string has settings that the storage ignores: correct or remove them', {
-      settings: config.ignored.join(', '),
-    })
+  warnOfSettings(config, logger)
   return { ...rest, config, schema, tablePrefix, logger }
 }

@@ -67,12 +67,17 @@ describe('a connection string', () => {
       { ...login, connectionLimit: 5, ssl: { ...ofHost, ca: pem } },
     ],
     [
+      'the URL of Prisma with a socket in parentheses',
+      'mysql://app:secret@/shop?socket=(/cloudsql/p:r:i)',
+      overSocket,
+    ],
+    [
       'the URL of Prisma with a socket',
       'mysql://app:secret@localhost/shop?socket=/cloudsql/p:r:i',
       { ...overSocket, host: 'localhost' },
     ],
   ])('can be %s', (_, text, options) => {
-    expect(parseConnectionString(text)).toEqual({ options, isTlsOptional: false, ignored: [] })
+    expect(parseConnectionString(text)).toEqual({ options, isTlsOptional: false, ignored: [], unmetTls: [] })
   })
 
   it.each([
@@ -92,6 +97,50 @@ describe('a connection string', () => {
   })
 
   it.each([
+    `${url}?ssl_verify_cert=true&ssl_verify_identity=true`,
+    `${url}?ssl_verify_cert=false`,
+    `${url}?ssl_check_hostname=false`,
+    `${url}?ssl_disabled=false`,
+    `${url}?sslverify=true`,
+    `${url}?ssl[rejectUnauthorized]=true`,
+    `${url}?ssl[rejectUnauthorized]=false`,
+    `${url}?reconnect=true?ssl-mode=REQUIRED`,
+    `${url}?allowPublicKeyRetrieval=true?ssl-mode=REQUIRED`,
+    `${url}?timezone=Z;ssl=true`,
+    `${url}?reconnect=true&amp;sslMode=REQUIRED`,
+    `${url}?secure=true`,
+    `jdbc:${url}?requireSSL=yes`,
+    `jdbc:${url}?verifyServerCertificate=yes`,
+    `jdbc:${url}?serverSslCert=ca.pem`,
+    `jdbc:${url}?enabledTLSProtocols=TLSv1.3`,
+    `jdbc:${url}?trustCertificateKeyStoreUrl=file:store`,
+    'Server=db.example;Pwd=secret;Encrypt=true',
+    'Server=db.example;CertificateFile=client.pfx',
+    'mysql -h db.example --tls-version=TLSv1.3',
+  ])('means PREFERRED if it only seems to ask for TLS: %s', (text) => {
+    expect(parseConnectionString(text)).toMatchObject({
+      options: { ssl: encrypted },
+      isTlsOptional: true,
+      unmetTls: expect.arrayContaining([expect.any(String)]),
+    })
+  })
+
+  it.each([
+    [`${url}?reconnect=true`, undefined],
+    [`${url}?ssl_disabled=true`, undefined],
+    [`${url}?requireSSL=no`, undefined],
+    [`${url}?ssl-mode=DISABLED&sslverify=true`, undefined],
+    [`${url}?useSSL=false&enabledTLSProtocols=TLSv1.3`, undefined],
+    ['Server=db.example;Encrypt=False', undefined],
+    ['Server=db.example;Pwd=ssl=1', undefined],
+    ['mysql -h db.example --skip-ssl', undefined],
+    [`${url}?ssl-mode=VERIFY_IDENTITY&tls-version=TLSv1.3`, ofHost],
+  ])('keeps the mode of %s', (text, ssl) => {
+    const { options, unmetTls } = parseConnectionString(text)
+    expect([options.ssl, unmetTls]).toEqual([ssl, []])
+  })
+
+  it.each([
     ['postgres://app:secret@db.example/shop', 'another form'],
     ['mysql://app:se/secret@db.example/shop', 'percent-encode'],
     ['mysql://app:12/secret@db.example/shop', 'percent-encode'],
@@ -100,6 +149,13 @@ describe('a connection string', () => {
     ['mysql://app:12?secret=1@db.example/shop', 'percent-encode'],
     ['mysql://app:secret%@db.example/shop', 'percent-encode'],
     ['mysql://app:secret@/shop', 'names no server'],
+    ['app:secret@tcp(db.example:3306)/shop?tls=true', "Go's driver"],
+    ['mysql://app:secret@tcp(db.example:3306)/shop', "Go's driver"],
+    ['mysql:host=db.example;dbname=shop', 'PDO'],
+    ['username = app\npassword = secret\nhost = db.example', 'semicolons'],
+    ['Data Source=db.example:3306;Pwd=secret', 'the setting Port'],
+    [`${url}/`, 'a slash after'],
+    [`${url}/?ssl=true`, 'a slash after'],
     ['Server=a,b;Pwd=secret', 'several hosts'],
     ['host=db.example user=app password=secret', 'semicolons'],
     ['Server=db.example;Port=secret', 'no positive integer'],

@@ -43,7 +43,7 @@ describe('the options of mysqlStorage', () => {
   })
 
   it.each([
-    [`${url}?pool_timeout=5&sslpassword=secret`, 'pool_timeout, sslpassword'],
+    [`${url}?pool_timeout=5&passphrase=secret`, 'pool_timeout, passphrase'],
     ['Server=db.example;Pwd=a;secret=1;secret2=;Database=shop;Pooling=true', 'after the password, Pooling'],
     ['jdbc:mysql://db.example/shop?password=a&secret', 'after the password'],
   ])('warn of the ignored settings of %s, without a secret', (connection, names) => {
@@ -52,6 +52,22 @@ describe('the options of mysqlStorage', () => {
     expect(logger.lines).toEqual([expect.stringContaining(names)])
     expect(logger.lines.join()).not.toContain('secret')
   })
+
+  it.each([
+    [`${url}?sslpassword=secret`, 'only if the server offers TLS, and', 'sslpassword'],
+    [`${url}?useSSL=true&verifyServerCertificate=yes`, 'encrypts, but', 'verifyServerCertificate'],
+  ])(
+    'warn that %s does not verify the certificate, and name the setting that does',
+    (connection, effect, name) => {
+      const logger = recordingLogger()
+      resolveMysqlOptions({ connection, logger })
+      const warning = new RegExp(
+        `${effect} does not verify the certificate.*ssl-mode=VERIFY_IDENTITY.*"${name}"`,
+      )
+      expect(logger.lines).toEqual([expect.stringMatching(warning)])
+      expect(logger.lines.join()).not.toContain('secret')
+    },
+  )
 
   it('do not warn of a string whose settings all apply', () => {
     const logger = recordingLogger()

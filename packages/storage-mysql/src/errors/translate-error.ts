@@ -5,6 +5,8 @@ const locked =
   'that another session holds a lock on its rows or tables: look for an open transaction, LOCK TABLES or a waiting ALTER TABLE in SHOW PROCESSLIST'
 const full =
   'that the server allows no further connection: raise max_connections or the limit of the user, or run fewer instances'
+const quota =
+  'that the user has used up an hourly quota, which even an idle instance does on a small plan: raise the quota with ALTER USER, or choose a plan without one'
 const readOnly = 'a server that is read-only, such as a replica: connect to the source'
 const denied =
   'that the user lacks a right: grant SELECT, INSERT, UPDATE and DELETE on the tables of LiteBus, and CREATE to migrate them'
@@ -42,8 +44,9 @@ export function translateError(doing: string, error: unknown): Error {
   const errno = errnoOf(error)
   // A failed connection to a name with several addresses has a code, but an empty message.
   const said = typeof message === 'string' && message !== '' ? message : String(code)
+  // Error 1226 names the limit of the user. Only one of its four limits concerns open connections.
   const found =
-    findings[errno ?? String(code)] ??
+    (errno === 1226 && !said.includes('max_user_connections') ? quota : findings[errno ?? String(code)]) ??
     (errno === undefined ? 'that the connection to MySQL failed' : 'that the server refused a statement')
   const detail = errno === undefined ? said : `MySQL error ${String(errno)}: ${said}`
   return new StoreUnavailableError(`expected to ${doing}, found ${found} (${detail})`, { cause: error })

@@ -1,3 +1,4 @@
+import type { Logger } from '@litebus/core'
 import type { PoolOptions } from 'mysql2'
 import { parseConnectionString } from './connection-string.ts'
 import { ConnectionStringFault } from './string-settings.ts'
@@ -21,6 +22,8 @@ export interface ConnectionConfig {
   readonly isTlsOptional: boolean
   /** The names of the settings in the connection string that have no effect. */
   readonly ignored: readonly string[]
+  /** Those among them that seem to ask for TLS, unless the certificate is verified or TLS is turned off. */
+  readonly unmetTls: readonly string[]
 }
 
 const expected =
@@ -48,11 +51,26 @@ export function connectionConfigOf(given: unknown): ConnectionConfig | string {
       ...Object.fromEntries(present),
     }
     const isTlsOptional = parsed?.isTlsOptional === true && explicit.ssl === undefined
-    return { options, password, isTlsOptional, ignored: parsed?.ignored ?? [] }
+    const unmetTls = explicit.ssl === undefined ? (parsed?.unmetTls ?? []) : []
+    return { options, password, isTlsOptional, ignored: parsed?.ignored ?? [], unmetTls }
   } catch (error) {
     if (error instanceof ConnectionStringFault) return `${expected}, found ${error.message}`
     throw error
   }
+}
+
+/** Logs the settings of the connection string that do not have the effect that their author expects. */
+export function warnOfSettings({ ignored, unmetTls, isTlsOptional }: ConnectionConfig, logger: Logger): void {
+  if (unmetTls.length > 0)
+    logger.warn(
+      `the connection string seems to ask for TLS with settings that the storage does not know, so it encrypts${isTlsOptional ? ' only if the server offers TLS, and' : ', but'} does not verify the certificate: replace them with ssl-mode=VERIFY_IDENTITY`,
+      { settings: unmetTls.join(', ') },
+    )
+  const others = ignored.filter((name) => !unmetTls.includes(name))
+  if (others.length > 0)
+    logger.warn('the connection string has settings that the storage ignores: correct or remove them', {
+      settings: others.join(', '),
+    })
 }
 
 /** Checks the options that the storage reads itself. `mysql2` checks the others. */

@@ -3,8 +3,8 @@
  * ignores the TLS settings of other clients, so that a string with `ssl-mode=REQUIRED` would connect without TLS.
  */
 import type { PoolOptions } from 'mysql2'
-import { ConnectionStringFault, isOn, settingOf, type Settings } from './string-settings.ts'
-import { tlsOf } from './tls-settings.ts'
+import { ConnectionStringFault, isOn, isUnderstood, settingOf, type Settings } from './string-settings.ts'
+import { seemsToAskForTls, tlsOf } from './tls-settings.ts'
 
 /** The settings of a connection string. */
 export interface ParsedConnection {
@@ -13,6 +13,8 @@ export interface ParsedConnection {
   readonly isTlsOptional: boolean
   /** The names of the settings that have no effect. */
   readonly ignored: readonly string[]
+  /** Those among them that seem to ask for TLS, unless the certificate is verified or TLS is turned off. */
+  readonly unmetTls: readonly string[]
 }
 
 type Setting = readonly [name: string, value: string]
@@ -25,23 +27,34 @@ type Setting = readonly [name: string, value: string]
 export function parseConnectionString(given: string): ParsedConnection {
   const settings: Settings = {}
   const ignored = new Set<string>()
+  const tlsRequests = new Set<string>()
   let last: keyof Settings | undefined
   for (const [name, value] of settingsIn(unquoted(given.trim()))) {
     const known = settingOf(name)
     if (known !== undefined) settings[(last = known)] = value
+    if (known !== undefined && isUnderstood(known, value)) continue
     // A separator within a password makes the rest of it look like further settings.
-    else ignored.add(last === 'password' ? 'what stands directly after the password' : name.slice(0, 40))
+    const shown = last === 'password' ? 'what stands directly after the password' : name.slice(0, 40)
+    ignored.add(shown)
+    if (seemsToAskForTls(name, value)) tlsRequests.add(shown)
   }
   // ADO.NET takes the path of a socket in place of the host.
-  const { host, socketPath } =
+  const { host, socketPath: socket } =
     settings.host?.startsWith('/') === true ? { socketPath: settings.host } : settings
+  // Prisma allows parentheses around a path.
+  const socketPath = socket?.replace(/^\((.*)\)$/su, '$1')
   const { port, user, password, database, connectionLimit, charset, timezone } = settings
-  if (!host && !socketPath) throw new ConnectionStringFault('a string that names no server')
+  if (!host && !socketPath)
+    throw new ConnectionStringFault(
+      'a string that names no server: add the host, and separate the settings of a list with semicolons',
+    )
   if (host?.includes(',') === true) throw new ConnectionStringFault('several hosts: name only the source')
   // The error of a failed lookup would quote such a host, and with it the password.
   if (/[\s=]/u.test(host ?? ''))
     throw new ConnectionStringFault('an invalid host: separate the settings with semicolons')
-  const { ssl, isTlsOptional = false } = tlsOf(settings)
+  if (/^[^:]+:\d+$/u.test(host ?? ''))
+    throw new ConnectionStringFault('a port within the host: move it to the setting Port')
+  const { ssl, isTlsOptional = false, isUnverified = false } = tlsOf(settings, tlsRequests.size > 0)
   const options = {
     ...{ host, user, password, database, socketPath, charset, timezone, ssl },
     port: countOf('port', port),
@@ -50,10 +63,25 @@ export function parseConnectionString(given: string): ParsedConnection {
     enableCleartextPlugin: isOn(settings.enableCleartextPlugin) || undefined,
   }
   const present = Object.entries(options).filter(([, value]) => value !== undefined && value !== '')
-  return { options: Object.fromEntries(present), isTlsOptional, ignored: [...ignored] }
+  return {
+    options: Object.fromEntries(present),
+    isTlsOptional,
+    ignored: [...ignored],
+    unmetTls: isUnverified ? [...tlsRequests] : [],
+  }
 }
 
 function settingsIn(text: string): readonly Setting[] {
+  if (/@(?:tcp|unix)\([^@]*\)\/[^@]*$/u.test(text))
+    throw new ConnectionStringFault(
+      "the form of Go's driver: write a URL, with host:port in place of tcp(host:port)",
+    )
+  if (/^mysql:\w+=/iu.test(text))
+    throw new ConnectionStringFault(
+      "the form of PHP's PDO: remove the prefix mysql:, and add User and Password",
+    )
+  if (/^[\w:+]+:\/\/[^/]*\/[^/?@]+\/(?:\?[^@]*)?$/u.test(text))
+    throw new ConnectionStringFault('a slash after the name of the database: remove it')
   if (/^(?:jdbc:)?(?:mysql|mysql2|mariadb)(?:\+\w+)?:\/\//iu.test(text))
     return settingsOfUrl(text.replace(/^jdbc:/iu, ''))
   if (/^(?:mysql|mariadb)\s/u.test(text)) return settingsOfCommand(text)

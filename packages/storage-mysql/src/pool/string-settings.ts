@@ -41,6 +41,19 @@ export function lettersOf(word: string): string {
   return word.toLowerCase().replaceAll(/[^a-z]/gu, '')
 }
 
+const switches: readonly (keyof Settings)[] = [
+  'requireSsl',
+  'verify',
+  'allowPublicKeyRetrieval',
+  'enableCleartextPlugin',
+]
+
+/** A switch with an unknown value is off. A further setting can hide in a value, behind a wrong separator. */
+export function isUnderstood(setting: keyof Settings, value: string): boolean {
+  if (switches.includes(setting)) return /^(?:true|false|1|0|no|off)$/iu.test(value)
+  return setting !== 'timezone' || !value.includes('=')
+}
+
 export function isOn(value: string | undefined): boolean {
   return /^(?:true|1)$/iu.test(value ?? '')
 }

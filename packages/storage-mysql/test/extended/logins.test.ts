@@ -122,6 +122,20 @@ await describeMysql('logins', (server) => {
     expect(logger.lines).toEqual([])
   })
 
+  it.each(['MAX_QUERIES_PER_HOUR 40', 'MAX_UPDATES_PER_HOUR 5'])(
+    'name the quota of a user with %s',
+    async (limit) => {
+      await using database = await server.migratedDatabase(shopPrefix)
+      await using account = await createAccount(database.url, `WITH ${limit}`)
+      await account.grant('SELECT, INSERT, UPDATE, DELETE')
+      await using shop = mysqlShop({ connection: account.url })
+      const sendAll = async () => {
+        for (let id = 0; id < 40; id += 1) await shop.bus.send(shipOrder, { id: String(id) })
+      }
+      await expect(sendAll()).rejects.toThrow('has used up an hourly quota')
+    },
+  )
+
   it('name the rights that a migration lacks', async () => {
     await using account = await createAccount(database.url)
     await account.grant('SELECT, INSERT, UPDATE, DELETE')
