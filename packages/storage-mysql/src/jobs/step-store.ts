@@ -6,7 +6,6 @@ import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/a
 import { readerOf, type Context } from '../database/context.ts'
 import { isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
-import { ifBusy } from '../errors/server-errors.ts'
 import { markTransaction } from '../lease/abandoned.ts'
 import { State } from '../schema/tables.ts'
 import { assertFits } from '../append/write-batch.ts'
@@ -110,11 +109,11 @@ export function createStepStore<TTransaction>(
     },
     isLost: (transaction) => transactions.isLost(transaction),
     async setCurrent(lease, step) {
-      await Unit.run(context, { doing: 'record the current step', isSingle: true }, async (unit) => {
+      await Unit.run(context, { doing: 'record the current step' }, async (unit) => {
         const row = await unit.lockLeased(lease)
         if (row !== undefined)
           row.job.current = step && { name: step.name, activity: step.activity, until: step.until?.getTime() }
-      }).catch(ifBusy(undefined))
+      })
     },
     wake: (leases) =>
       Unit.run(context, { doing: 'wake jobs' }, async (unit) => {

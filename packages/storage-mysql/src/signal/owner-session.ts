@@ -7,9 +7,14 @@
  * becomes alive again, since a renewal requires the row not to have run out, or the lock to be still held.
  *
  * A process that gets no confirmation aborts its handlers before its row can run out, and begins a new session.
+ *
+ * A backup can lock the tables for longer than that, so that the row cannot be renewed. The named lock then counts as the
+ * confirmation, since nobody can declare the session dead while it is held. But that lock ends with its connection, and the
+ * row no longer bridges a reconnection. So such a confirmation holds only until an attempt to renew fails.
  */
 import { inFreshContext, type LeaseGuard } from '@litebus/core/adapter'
-import type { Database } from '../database/database.ts'
+import type { Database, OwnTransaction } from '../database/database.ts'
+import { isBusy } from '../errors/server-errors.ts'
 import { deleteFrom, literal, micros, now, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer } from '../sql/rows.ts'
@@ -68,22 +73,33 @@ export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: num
     })
   }
 
-  /** Returns false if the session is dead. */
-  const renew = (id: string): Promise<boolean> =>
-    lifeline.transaction(doing, async ({ run, defer }) => {
+  const isHeld = (id: string): string => `IS_USED_LOCK(${lockOf(id)}) = CONNECTION_ID()`
+
+  async function renew(id: string): Promise<'renewed' | 'held' | 'dead'> {
+    const write = async ({ run, defer }: OwnTransaction): Promise<'renewed' | 'dead'> => {
       const { rows } = await run(`SELECT 1 FROM ${t.session}
-        WHERE id = ${id} AND (alive_until > ${now} OR IS_USED_LOCK(${lockOf(id)}) = CONNECTION_ID()) FOR UPDATE`)
-      if (rows.length === 0) return false
+        WHERE id = ${id} AND (alive_until > ${now} OR ${isHeld(id)}) FOR UPDATE`)
+      if (rows.length === 0) return 'dead'
       defer(`UPDATE ${t.session} SET alive_until = ${until} WHERE id = ${id}`)
       defer(hold(id))
-      return true
-    })
+      return 'renewed'
+    }
+    try {
+      return await lifeline.transaction(doing, write, { isSingle: true })
+    } catch (error) {
+      if (isBusy(error) && (await lifeline.read(doing, `SELECT 1 FROM DUAL WHERE ${isHeld(id)}`)).length > 0)
+        return 'held'
+      throw error
+    }
+  }
 
   async function begin(): Promise<LiveSession> {
     const id = randomKey()
     const revoked = new AbortController()
-    /** The start of the last renewal that was confirmed. */
-    let confirmed = { tick: 0, at: performance.now() }
+    /** The start of the last renewal that was written. */
+    let written = { tick: 0, at: performance.now() }
+    /** The start of the last renewal that was written, or that has found the lock held. */
+    let confirmed = written
     await insert(literal(id))
     let tick = 0
     let isRenewing = false
@@ -104,11 +120,12 @@ export function createOwnerSession(lifeline: Database, t: Tables, timeoutMs: num
       const started = { tick, at: performance.now() }
       isRenewing = true
       renew(literal(id))
-        .then((isAlive) => {
-          if (isAlive) confirmed = started
-          else revoke()
+        .then((outcome) => {
+          if (outcome === 'dead') revoke()
+          else confirmed = started
+          if (outcome === 'renewed') written = started
         })
-        .catch(() => undefined)
+        .catch(() => (confirmed = written))
         .finally(() => (isRenewing = false))
     }
     const timer = inFreshContext(() => setInterval(onTick, tickMs).unref())
