@@ -83,7 +83,7 @@ export function openServer(options: ResolvedOptions): Server {
 
   function install(prefix: string): Installation {
     const names = namesOf(options.schema, prefix)
-    const { closed } = connections
+    const { closed, kill } = connections
     const schema = createSchema({
       database,
       maintenance,
@@ -91,10 +91,11 @@ export function openServer(options: ResolvedOptions): Server {
       logger,
       limitMs: maintenanceTimeoutMs,
       closed,
+      singleWriter: options.singleWriter,
     })
     const signals = createWorkSignals(database, names)
     const contextOf = (axis: Axis): Context => ({
-      ...{ axis, t: names[axis], database, maintenance, probes, logger, ready: schema.ready },
+      ...{ axis, t: names[axis], database, maintenance, probes, kill, logger, ready: schema.ready },
       rules: axis === 'inbox' ? inboxRules : undefined,
       wake(group) {
         signals.raise(axis, group)

@@ -172,7 +172,7 @@ function storageOf<TTransaction>(
   shareAbsence(server, [inbox, outbox, dedup, schema])
   const storage: MysqlStorage<TTransaction> = {
     ...{ inbox, outbox, dedup, schema },
-    instances: createInstanceRegistry(installation.inbox),
+    instances: createInstanceRegistry(installation.inbox, options.singleWriter),
     subscriptions: createSubscriptionStore(installation.inbox),
     timers: timers.store,
     sendsFromSql: false,

@@ -56,6 +56,12 @@ export interface MysqlStorageOptions {
    * @defaultValue 600 000
    */
   readonly maintenanceTimeoutMs?: number
+  /**
+   * Declares that all connections of the service reach the same node of a cluster with several writers, such as Galera. On
+   * such a cluster, the start and `doctor` otherwise warn that keys can lose their order.
+   * @defaultValue false
+   */
+  readonly singleWriter?: boolean
   /** Logs unsafe settings and dropped messages. @defaultValue the logger of the bus, or else the console */
   readonly logger?: Logger
 }
@@ -81,6 +87,7 @@ const shape: OptionShape<MysqlStorageOptions> = {
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
   statementTimeoutMs: optional.duration(10_000, { min: 1 }),
   maintenanceTimeoutMs: optional.duration(600_000, { min: 1 }),
+  singleWriter: optional.kind('boolean?', false),
   logger: optional.logger,
 }
 

@@ -213,6 +213,13 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       )
     })
 
+    test('finds a server that is read-only as the readers of Aurora are', async () => {
+      await using reader = await startMysqlNode({ flavour, settings: { innodb_read_only: 'ON' } })
+      expect(await doctor(reader.url)).toContainEqual(
+        expect.objectContaining({ severity: 'error', remedy: expect.stringContaining('innodb_read_only') }),
+      )
+    })
+
     test('finds a missing table, and a database without tables', async () => {
       await queryMysql(url, 'RENAME TABLE litebus_replay TO lost; CREATE DATABASE unused')
       expect(await doctor(url)).toContainEqual(

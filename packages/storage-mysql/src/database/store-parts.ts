@@ -1,6 +1,7 @@
 /* What the parts of one store share. `TUnit` is always `Unit`, which in turn needs these types. */
 import type { Logger } from '@litebus/core'
 import type { Axis, ParkedMessage } from '@litebus/core/adapter'
+import type { Kill } from '../pool/kill.ts'
 import type { Schema } from '../schema/schema-manager.ts'
 import type { Tables } from '../sql/names.ts'
 import type { Database } from './database.ts'
@@ -31,6 +32,7 @@ export interface ContextFor<TUnit> {
   readonly maintenance: Database
   /** For reads beside an open transaction of the store. */
   readonly probes: Database
+  readonly kill: Kill
   /** The outbox has none. */
   readonly rules: RulesFor<TUnit> | undefined
   readonly logger: Logger

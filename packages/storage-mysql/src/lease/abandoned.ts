@@ -10,7 +10,7 @@ import { systemClock } from '@litebus/core'
 import { createLogThrottle, type Lease } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { seqOf } from '../database/queue-row.ts'
-import { errnoOf, errors } from '../errors/server-errors.ts'
+import { errnoOf } from '../errors/server-errors.ts'
 import { Line } from '../schema/tables.ts'
 import { isSessionDead, type OwnerSession } from '../signal/owner-session.ts'
 import { isAmong, literal, nameOf, now } from '../sql/literals.ts'
@@ -58,7 +58,7 @@ export function markTransaction<TTransaction>(
 
 /** Returns the function that ends the marked transactions of all lost leases of other processes. It never rejects. */
 export function createAbandonedSearch(
-  { t, database, logger }: Context,
+  { t, database, kill, logger }: Context,
   sessions: OwnerSession,
 ): () => Promise<void> {
   const throttle = createLogThrottle(systemClock, 600_000)
@@ -66,12 +66,11 @@ export function createAbandonedSearch(
 
   async function end(run: Run, connectionId: number): Promise<void> {
     try {
-      await run(`KILL ${literal(connectionId)}`)
-      logger.warn('a transaction of another instance was ended, because it has outlived its lease', {
-        connectionId,
-      })
+      if (await kill(run, connectionId))
+        logger.warn('a transaction of another instance was ended, because it has outlived its lease', {
+          connectionId,
+        })
     } catch (error) {
-      if (errnoOf(error) === errors.unknownThread) return
       if (errnoOf(error) !== killDenied) throw error
       if (throttle() > 0)
         logger.warn(

@@ -17,6 +17,7 @@ import { translateError } from '../errors/translate-error.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { Run } from '../sql/rows.ts'
 import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
+import { createKill, type Kill } from './kill.ts'
 import { Logins } from './logins.ts'
 import { Pool, type PoolOptions } from './pool.ts'
 import { endSession, sessionOf, type Session } from './sessions.ts'
@@ -70,6 +71,8 @@ export interface Connections extends Readonly<Record<'own' | 'probes' | 'lifelin
    * server cannot be asked now, the next new connection does it. With `mayCommit`, a running statement is left alone.
    */
   end(session: Session, mayCommit?: boolean): Promise<void>
+  /** Ends a session by its number. */
+  readonly kill: Kill
   close(): Promise<void>
 }
 
@@ -119,9 +122,11 @@ export function createConnections({
   config,
   connectTimeoutMs,
   statementTimeoutMs,
+  logger,
 }: ResolvedOptions): Connections {
   const closing = new AbortController()
   const logins = new Logins(config, connectTimeoutMs, closing.signal)
+  const kill = createKill(logger)
   const givenUp = new WeakSet<OwnConnection>()
   /** The sessions that could not be ended yet, and whether each may be committing. */
   const orphans = new Map<Session, boolean>()
@@ -146,7 +151,7 @@ export function createConnections({
       for (const [session, mayCommit] of orphans) {
         // The entry is removed first, so that a server which refuses KILL cannot make every login fail.
         orphans.delete(session)
-        await endSession(run, session, mayCommit)
+        await endSession(run, kill, session, mayCommit)
       }
       const session = await sessionOf(run)
       currentServer = session.server
@@ -202,7 +207,7 @@ export function createConnections({
       return !mayCommit
     }
     if (connection === undefined) return postpone()
-    const ending = endSession((sql) => runOn(connection, sql), session, mayCommit)
+    const ending = endSession((sql) => runOn(connection, sql), kill, session, mayCommit)
     try {
       const hasEnded = await withTimeout(ending, { clock: systemClock, limitMs: statementTimeoutMs })
       lifeline.release(connection)
@@ -254,10 +259,11 @@ export function createConnections({
     forApplication: (sql) =>
       hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation}, sql_safe_updates = 0 FOR ${sql}` : sql,
     isCurrent,
+    kill,
     async assertLifelineFree(run) {
       if (lateLifeline === undefined) return
       const { session, mayCommit } = lateLifeline
-      const hasEnded = await endSession(run, session, mayCommit).catch((error: unknown) => {
+      const hasEnded = await endSession(run, kill, session, mayCommit).catch((error: unknown) => {
         if (errnoOf(error) === undefined) throw error
         return true
       })

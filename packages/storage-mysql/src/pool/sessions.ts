@@ -3,9 +3,9 @@
  * After a restart or a failover, the same number can belong to an unrelated session. So a session is identified
  * together with the run of its server.
  */
-import { errors, ifServerSays } from '../errors/server-errors.ts'
 import { literal } from '../sql/literals.ts'
 import { integer, text, type Run } from '../sql/rows.ts'
+import type { Kill } from './kill.ts'
 
 /** One session of one run of a server. */
 export interface Session {
@@ -14,7 +14,7 @@ export interface Session {
 }
 
 /** The upper bits of `UUID_SHORT()` are the time at which the server started. */
-const server = `MD5(CONCAT_WS(':', @@hostname, @@port, @@server_id, UUID_SHORT() >> 24))`
+const server = `HEX(CONCAT_WS(':', @@hostname, @@port, @@server_id, UUID_SHORT() >> 24))`
 
 /** Identifies the session in which `run` runs. */
 export async function sessionOf(run: Run): Promise<Session> {
@@ -40,13 +40,18 @@ export async function leaveIfReadOnly(run: Run): Promise<boolean> {
  * If `mayCommit` is set, a session that is still running its statement is left alone, and the result is false. A commit
  * can be waiting for a semi-synchronous replica. Ending that wait would make rows visible that a failover can lose.
  */
-export async function endSession(run: Run, session: Session, mayCommit: boolean): Promise<boolean> {
+export async function endSession(
+  run: Run,
+  kill: Kill,
+  session: Session,
+  mayCommit: boolean,
+): Promise<boolean> {
   const [row] = (
     await run(`SELECT command = 'Sleep' AS is_idle FROM information_schema.processlist
       WHERE id = ${literal(session.id)} AND CAST(${server} AS BINARY) = ${literal(session.server)}`)
   ).rows
   if (row === undefined) return true
   if (mayCommit && integer(row.is_idle) === 0) return false
-  await run(`KILL ${literal(session.id)}`).catch(ifServerSays([errors.unknownThread], undefined))
+  await kill(run, session.id)
   return true
 }

@@ -13,7 +13,7 @@ import { errors, ifBusy, ifServerSays } from '../errors/server-errors.ts'
 import { nameOf } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { integer, type Row, type Run } from '../sql/rows.ts'
-import { examineServer, type ServerFacts } from './server.ts'
+import { examineServer, severalWritersRisk, type ServerFacts } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
 
 /** Installs the schema of one service, and returns the SQL of its migrations. */
@@ -49,6 +49,8 @@ export interface SchemaParts {
   /** How long a migration waits for another one, or for a table. */
   readonly limitMs: number
   readonly closed: AbortSignal
+  /** The option of that name. @defaultValue false */
+  readonly singleWriter?: boolean
   /** @defaultValue those of this package */
   readonly migrations?: Migrations
 }
@@ -62,6 +64,8 @@ export interface Schema {
    * @throws StoreUnavailableError
    */
   readonly ready: () => Promise<ServerFacts>
+  /** Asks the server now, and logs nothing. */
+  readonly inspect: (on: Database) => Promise<ServerFacts>
   /** Makes the next `ready` ask the server again. */
   readonly distrust: () => void
   /** @throws OptionsError if the server or the tables would be unsafe. */
@@ -85,7 +89,7 @@ export function createSchema(parts: SchemaParts): Schema {
     `${table} (version INT PRIMARY KEY, steps INT NOT NULL, is_complete TINYINT NOT NULL)`,
   )
   let checked: Promise<ServerFacts> | undefined
-  let hasWarned = false
+  const warned = new Set<string>()
 
   async function readProgress(read: (sql: string) => Promise<readonly Row[]>): Promise<Progress> {
     const [row] = await read(`SELECT * FROM ${table} ORDER BY version DESC LIMIT 1`).catch(
@@ -120,15 +124,26 @@ export function createSchema(parts: SchemaParts): Schema {
     return `expected schema version ${String(expected)} in the tables ${names.prefix}* of the database ${names.database}, found ${installed === 0 ? 'none' : `version ${String(installed)}`}: ${remedy}`
   }
 
+  const warnOnce: Logger['warn'] = (message, ...fields) => {
+    if (!warned.has(message)) logger.warn(message, ...fields)
+    warned.add(message)
+  }
+  async function inspect(on: Database): Promise<ServerFacts> {
+    const facts = await examineServer(on, names)
+    return parts.singleWriter === true ? { ...facts, cluster: undefined } : facts
+  }
   async function examine(): Promise<ServerFacts> {
-    const facts = await examineServer(database, names)
-    if (facts.untransactional.length > 0 && facts.faults.length === 0 && !hasWarned) {
-      hasWarned = true
-      logger.warn(
+    const facts = await inspect(database)
+    if (facts.faults.length > 0) return facts
+    if (facts.cluster !== undefined)
+      warnOnce(
+        `the server is a node of ${facts.cluster}, so all connections of the service must reach one node, or else ${severalWritersRisk}: route them to one node, and declare that with the option singleWriter: true of mysqlStorage`,
+      )
+    if (facts.untransactional.length > 0)
+      warnOnce(
         'a rollback does not undo writes to some tables of this database, such as MyISAM tables, so their rows can exist without their messages: convert them to InnoDB',
         { tables: facts.untransactional.slice(0, 20).join(', '), count: facts.untransactional.length },
       )
-    }
     return facts
   }
   async function refuseUnsafe(): Promise<ServerFacts> {
@@ -192,6 +207,7 @@ export function createSchema(parts: SchemaParts): Schema {
         checked = undefined
         throw error
       })),
+    inspect,
     distrust: () => (checked = undefined),
     refuseUnsafe,
   }

@@ -5,6 +5,7 @@ import { describeMysql } from '../../../../integration-tests/support/services/my
 import { until } from '../../../../integration-tests/support/services/eventually.ts'
 import { queryMysql } from '../../../../integration-tests/support/services/mysql/query-mysql.ts'
 import type { MysqlService } from '../../../../integration-tests/support/services/services.ts'
+import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
 import { mysqlStorage, type MysqlStorage, type MysqlTransaction } from '../../src/index.ts'
 import { createAccount } from '../accounts.ts'
 import { recordingLogger } from '../recording-logger.ts'
@@ -12,7 +13,10 @@ import { recordingLogger } from '../recording-logger.ts'
 const terms = { limit: 1, leaseMs: 600_000, maxAttempts: 10 }
 
 /** Two instances with one lease each. The test stops renewing that of `frozen`, as a frozen process would. */
-async function arrange(server: MysqlService, { hasTwoLogins = false } = {}) {
+async function arrange(
+  server: MysqlService,
+  { hasTwoLogins = false, tap = (_: Buffer): void => undefined } = {},
+) {
   await using scope = new AsyncDisposableStack()
   const { url } = scope.use(await server.migratedDatabase())
   await queryMysql(url, 'CREATE TABLE account (id INT PRIMARY KEY)')
@@ -20,7 +24,9 @@ async function arrange(server: MysqlService, { hasTwoLogins = false } = {}) {
   await account?.grant('SELECT, INSERT, UPDATE, DELETE')
   const logger = recordingLogger()
   const frozen = scope.use(mysqlStorage({ connection: url }))
-  const healthy = scope.use(mysqlStorage({ connection: account?.url ?? url, logger }))
+  const { hostname: host, port } = new URL(url)
+  const proxy = scope.use(await startTcpProxy({ host, port: Number(port), tap: () => tap }))
+  const healthy = scope.use(mysqlStorage({ connection: proxy.through(account?.url ?? url), logger }))
   async function leaseOne({ inbox }: MysqlStorage, owner: string): Promise<Lease> {
     await inbox.append([
       { id: randomUUID(), contractName: 'job', contractVersion: 1, body: new Uint8Array() },
@@ -101,6 +107,25 @@ await describeMysql('the transaction of a frozen instance', (server) => {
       expect(await thaw()).toBeUndefined()
     },
   )
+
+  it('is not reported as ended behind a proxy that answers KILL itself, and gets no second KILL', async () => {
+    const seen = { kills: 0, searches: 0 }
+    function tap(bytes: Buffer): void {
+      if (bytes.includes('UPPER(info)')) seen.searches += 1
+      if (!bytes.includes('KILL ')) return
+      seen.kills += 1
+      bytes.write('DO  ', bytes.indexOf('KILL '))
+    }
+    await using scene = await arrange(server, { tap })
+    await scene.freezeIn((work) => scene.frozen.inbox.completeInTransaction(scene.lost, work))
+    await scene.expire()
+    const search = () => scene.healthy.inbox.renew([scene.kept], terms.leaseMs)
+    await search()
+    await until(() => scene.logger.lines.length > 0)
+    await until(() => search().then(() => seen.searches >= 4))
+    expect(scene.logger.lines).toEqual([expect.stringContaining('sends no further KILL')])
+    expect([seen.kills, await scene.isLocked()]).toEqual([1, true])
+  })
 
   it('is reported by an instance whose login may not end it, and cannot commit', async () => {
     await using scene = await arrange(server, { hasTwoLogins: true })

@@ -7,6 +7,7 @@ import {
   shipOrder,
   shopPrefix,
 } from '../../../../integration-tests/support/storages/mysql-shop.ts'
+import { createAccount } from '../accounts.ts'
 import { recordingLogger } from '../recording-logger.ts'
 
 await describeMysql('the start of a bus', (server) => {
@@ -28,6 +29,26 @@ await describeMysql('the start of a bus', (server) => {
     await using sender = mysqlShop({ connection: proxy.through(database.url) }, { migrate: false })
     await expect(sender.bus.send(shipOrder, { id: '1' })).rejects.toThrow(cause)
     expect(await queryMysql(database.url, 'SHOW TABLES')).toEqual([])
+  })
+
+  it.each([
+    ['UUID_SHORT(', 'UUID_SHORY'],
+    ['GET_LOCK(', 'GET_LOCY'],
+    ['JSON_EXTRACT(', 'JSON_EXTRACY'],
+  ])('fails on a server without the function %s), and names it', async (call, unknown) => {
+    await using database = await server.createDatabase()
+    await using account = await createAccount(database.url)
+    await account.grant('SELECT, INSERT, UPDATE, DELETE, CREATE')
+    const { hostname: host, port } = new URL(database.url)
+    const rename = (bytes: Buffer): void => {
+      if (bytes.includes(call)) bytes.write(unknown, bytes.indexOf(call))
+    }
+    await using proxy = await startTcpProxy({ host, port: Number(port), tap: () => rename })
+    // The server gives a user without the right EXECUTE another error.
+    for (const url of [database.url, account.url]) {
+      await using shop = mysqlShop({ connection: proxy.through(url) })
+      await expect(shop.bus.start()).rejects.toThrow(new RegExp(`can run the statements.*${unknown}`, 'i'))
+    }
   })
 
   it.each([

@@ -1,9 +1,11 @@
 /* The checks of `doctor` that concern the server. A remedy has each statement on a line of its own, which ends with a semicolon. */
 import type { Finding } from '@litebus/core/adapter'
 import type { Installation } from '../../installation.ts'
-import { examineServer } from '../../schema/server.ts'
-import { quoted } from '../../sql/names.ts'
-import { integer, rowsOf, type Read } from '../../sql/rows.ts'
+import { severalWritersRisk, type ServerFacts } from '../../schema/server.ts'
+import type { InstanceProfile } from '../../service/instances.ts'
+import { now } from '../../sql/literals.ts'
+import { quoted, type Names } from '../../sql/names.ts'
+import { integer, parsed, rowsOf, type Read } from '../../sql/rows.ts'
 import { readLogin } from './login.ts'
 import { checkSessions } from './sessions.ts'
 import { checkTables } from './tables.ts'
@@ -15,18 +17,26 @@ export async function diagnose(
   installation: Installation,
   applicationUsers: readonly string[],
 ): Promise<Finding[]> {
-  const { inbox, names } = installation
+  const { inbox, names, schema } = installation
   const read: Read = (sql) => inbox.maintenance.read(doing, sql)
+  const facts = await schema.inspect(inbox.maintenance)
   const login = await readLogin(read)
   const [server] = await read(
-    `SELECT CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS is_read_only, @@max_connections AS allowed`,
+    `SELECT CAST(@@read_only AS CHAR) NOT IN ('0', 'OFF') AS is_read_only,
+      CAST(@@innodb_read_only AS CHAR) NOT IN ('0', 'OFF') AS is_reader, @@max_connections AS allowed`,
   )
-  const isReadOnly = integer(server?.is_read_only) === 1
+  const isReader = integer(server?.is_reader) === 1
+  const isReadOnly = isReader || integer(server?.is_read_only) === 1
   const terms = { login, isApplication: applicationUsers.includes(login.user), isReadOnly }
   const ofTables = await inbox.maintenance.session(doing, (run) => checkTables(rowsOf(run), names, terms))
   const findings = [
-    ...(await checkSettings(installation)),
-    ...(isReadOnly ? [readOnly] : []),
+    ...checkSettings(facts, names),
+    ...(await checkCluster(
+      read,
+      facts,
+      ofTables.isReadable && ofTables.missing.length === 0 ? names : undefined,
+    )),
+    ...(isReadOnly ? [isReader ? innodbReadOnly : readOnly] : []),
     ...(await checkConnections(read, integer(server?.allowed))),
     ...(await checkSessions(read, { login, database: names.database, lockedTable: ofTables.locked })),
     ...ofTables.findings,
@@ -37,8 +47,7 @@ export async function diagnose(
 }
 
 /** What the start of a bus refuses, and what it warns of. */
-async function checkSettings({ inbox, names }: Installation): Promise<Finding[]> {
-  const { faults, untransactional } = await examineServer(inbox.maintenance, names)
+function checkSettings({ faults, untransactional }: ServerFacts, names: Names): Finding[] {
   const findings = faults.map((fault): Finding => {
     // A fault ends with its remedy, if it has one.
     const [found, remedy = 'use another server'] = fault.split(/: (?!.*: )/u)
@@ -63,6 +72,33 @@ async function checkSettings({ inbox, names }: Installation): Promise<Finding[]>
   return findings
 }
 
+/** The option `singleWriter` counts if all running instances have it. `names` is absent if their table cannot be read. */
+async function checkCluster(
+  read: Read,
+  { cluster }: ServerFacts,
+  names: Names | undefined,
+): Promise<Finding[]> {
+  if (cluster === undefined) return []
+  const instances =
+    names === undefined
+      ? []
+      : await read(`SELECT profile FROM ${names.inbox.instance} WHERE expires_at > ${now} LIMIT 1000`)
+  if (
+    instances.length > 0 &&
+    instances.every(({ profile }) => (parsed(profile) as InstanceProfile).singleWriter)
+  )
+    return []
+  return [
+    {
+      check: 'pooler',
+      severity: 'warning',
+      problem: `The server is a node of ${cluster}. All connections of the service must reach one node, or else ${severalWritersRisk}.`,
+      remedy:
+        'Route the connections of all instances, of their pools and of operators to one node. Then pass singleWriter: true to mysqlStorage, which ends this warning while all running instances have it.',
+    },
+  ]
+}
+
 /** Turning `read_only` off turns `super_read_only` off too. */
 const readOnly: Finding = {
   check: 'permissions',
@@ -70,6 +106,13 @@ const readOnly: Finding = {
   problem: 'The server is read-only, so no message can be sent or handled on it.',
   remedy:
     'If it is a replica, connect to its source. If it is the source, run as an administrator:\nSET GLOBAL read_only = OFF;',
+}
+
+/** The readers of Aurora have this setting, and not `read_only`. It cannot be changed while the server runs. */
+const innodbReadOnly: Finding = {
+  ...readOnly,
+  remedy:
+    'It has innodb_read_only set, as the readers of Aurora do. Connect to the writer, or restart the server without that setting.',
 }
 
 async function checkConnections(read: Read, allowed: number): Promise<Finding[]> {
