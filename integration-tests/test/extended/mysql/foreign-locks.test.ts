@@ -95,6 +95,6 @@ await describeMysql('a lock of another session', (server) => {
     await other.query('ROLLBACK')
     expect(await bus.jobOf(job, id).wait({ timeoutMs: 60_000 })).toMatchObject({ state: 'failed' })
     const operations = createServiceOperations({ storage: bus.storage })
-    expect((await operations.messages({ state: 'parked', step: 'charge' })).items).toMatchObject([{ id }])
+    expect((await operations.messages({ state: 'parked', step: 'charge' })).items).toMatchObject([{ message: { id } }])
   })
 })
