@@ -55,6 +55,8 @@ describe('a connection string', () => {
     ['postgres://app:a@127.0.0.1#hunter2@127.0.0.1', 'an @ after the host'],
     ['PGPASSWORD=hunter2 psql -h 127.0.0.1 -U app shop', 'a psql command'],
     [`DATABASE_URL=${url}`, 'the name of a variable'],
+    ['mysql://app:hunter2@127.0.0.1:3306/shop', 'use mysqlStorage'],
+    ['jdbc:mariadb://127.0.0.1/shop?password=hunter2', 'use mysqlStorage'],
     ['Server=127.0.0.1;Database=shop;Password=hunter2', 'semicolons'],
     ['host=127.0.0.1;password=hunter2', 'semicolons'],
     [`"${url}`, 'a quotation mark at only one end'],

@@ -17,6 +17,11 @@ const severalHosts =
 /** Accepts URLs, also after `jdbc:` or `psql`, and the keyword form of libpq. Surrounding spaces and quotes are ignored. */
 export function readConnectionString(given: string): ConnectionString {
   const text = unquoted(unquoted(given).replace(/^psql\s+(?=["']|postgres(?:ql)?:)/u, ''))
+  if (/^(?:jdbc:)?(?:mysql2?|mariadb)(?:\+\w+)?:\/\//iu.test(text))
+    return {
+      text,
+      fault: `${expected}, found a MySQL URL; use mysqlStorage from @litebus/storage-mysql in place of postgresStorage`,
+    }
   if (/^jdbc:postgresql:\/\//iu.test(text)) return fromJdbc(text)
   // Besides URLs, `pg` takes the directory of a Unix socket, and any text whose parameters name the host.
   if (/^(?:$|\/|[a-z][a-z\d+.-]*:(?:[/?]|$)|[^=]*\?(?:.*&)?host=)/iu.test(text)) return fromUrl(text)
