@@ -619,9 +619,15 @@ importers:
         specifier: ^2.9.1
         version: 2.9.1
     devDependencies:
+      '@litebus/storage-mysql':
+        specifier: workspace:^
+        version: link:../storage-mysql
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
+      mysql2:
+        specifier: 3.27.0
+        version: 3.27.0(@types/node@24.19.4)
 
   packages/conformance:
     dependencies:

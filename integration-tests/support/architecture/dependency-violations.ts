@@ -89,7 +89,7 @@ function thirdPartyViolations(one: PackageModel, rules: ArchitectureRules): read
         : `${one.name}: ${name} must not be a dependency, allowed are: ${carried.join(', ') || 'none'}`,
     ),
     ...one.peerDependencies
-      .filter(own)
+      .filter((name) => own(name) && !peers.includes(name))
       .map((name) => `${one.name}: ${name} must be a dependency with workspace:^, found it as a peer`),
   ]
 }

@@ -25,7 +25,7 @@ export interface ArchitectureRules {
   readonly typeOnly: Readonly<Record<string, readonly string[]>>
   /** Dependencies that a program ships with, so that it runs with nothing else installed. */
   readonly carriedBy: Readonly<Record<string, readonly string[]>>
-  /** The third-party SDK that each adapter has as its peer. */
+  /** The third-party SDK that each adapter has as its peer, and what the CLI loads only if it is installed. */
   readonly sdkPeers: Readonly<Record<string, readonly string[]>>
   /** Of these the packages matched by `circuitBreakerUsers` may depend on one, the same everywhere. */
   readonly circuitBreakers: readonly string[]
@@ -98,6 +98,7 @@ export const architectureRules: ArchitectureRules = {
     '@litebus/console': ['chartist', 'preact', 'preact-render-to-string'],
   },
   sdkPeers: {
+    '@litebus/cli': ['@litebus/storage-mysql', 'mysql2'],
     '@litebus/storage-citus': ['pg'],
     '@litebus/storage-mysql': ['mysql2'],
     '@litebus/storage-postgres': ['pg'],

@@ -11,6 +11,7 @@ export interface PackedPackage {
   readonly name: string
   readonly tarball: string
   readonly dependencies: Ranges
+  /** Without the optional ones among our own packages, which a consumer does not get. */
   readonly peerDependencies: Ranges
 }
 
@@ -51,7 +52,11 @@ async function readPacked(tarball: string): Promise<PackedPackage> {
     readonly name: string
     readonly dependencies?: Ranges
     readonly peerDependencies?: Ranges
+    readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>
   }
-  const { name, dependencies = {}, peerDependencies = {} } = manifest
-  return { name, tarball, dependencies, peerDependencies }
+  const { name, dependencies = {}, peerDependencies = {}, peerDependenciesMeta = {} } = manifest
+  const needed = Object.entries(peerDependencies).filter(
+    ([peer]) => !peer.startsWith('@litebus/') || peerDependenciesMeta[peer]?.optional !== true,
+  )
+  return { name, tarball, dependencies, peerDependencies: Object.fromEntries(needed) }
 }

@@ -1,5 +1,5 @@
-import { postgresTransportDefaults } from '@litebus/transport-postgres'
 import type { Command } from 'commander'
+import { defaultSchemas } from './database-url.ts'
 import { atLeast } from './option-parsers.ts'
 
 /** The options that select a broker, for error messages. */
@@ -16,7 +16,7 @@ export function withTransportOptions(command: Command): Command {
     )
     .option(
       '--transport-schema <name>',
-      `its schema, "${postgresTransportDefaults.schema}" by default (LITEBUS_TRANSPORT_SCHEMA)`,
+      `its schema, "${defaultSchemas.transport}" by default (LITEBUS_TRANSPORT_SCHEMA)`,
     )
 }
 

@@ -1,9 +1,8 @@
 /* Asks the database of a URL who is logged in, and which services it has. */
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
-import { TidyClient } from '@litebus/storage-postgres/internal'
 import type { Client } from 'pg'
 import { dashed } from './command-line.ts'
-import { isMysqlUrl, isPostgresUrl, selectorOf } from './database-url.ts'
+import { defaultSchemas, isMysqlUrl, isPostgresUrl, selectorOf } from './database-url.ts'
+import { loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'
 import { openMysql } from './storages.ts'
 import { UsageError } from './usage-error.ts'
@@ -27,7 +26,7 @@ export function placeOf(settings: Settings): string {
 }
 
 function defaultPlaceOf({ database }: Settings): string {
-  return isMysqlUrl(database) ? 'litebus_' : postgresStorageDefaults.schema
+  return isMysqlUrl(database) ? 'litebus_' : defaultSchemas.storage
 }
 
 /** What a place is called in this database. */
@@ -43,6 +42,7 @@ export function flagOf({ database }: Settings): string {
 /** Undefined if the connection fails: the storage then reports the cause. */
 async function withClient<T>(url: string, work: (client: Client) => Promise<T>): Promise<T | undefined> {
   if (!isPostgresUrl(url)) return undefined
+  const { TidyClient } = await loadPostgres()
   let client: Client | undefined
   try {
     try {
@@ -146,7 +146,7 @@ export async function locateService(settings: Settings): Promise<Settings> {
     ? `${name}_`
     : tablePrefix === undefined
       ? name
-      : postgresStorageDefaults.schema
+      : defaultSchemas.storage
   return { ...settings, [selector]: owned[0] ?? fallback }
 }
 

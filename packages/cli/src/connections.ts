@@ -1,5 +1,5 @@
 import { silentLogger, type Logger, type Transport } from '@litebus/core'
-import { postgresTransport, type PostgresTransport } from '@litebus/transport-postgres'
+import type { PostgresTransport } from '@litebus/transport-postgres'
 import { brokerFlags } from './broker-options.ts'
 import { sessionOf } from './catalog.ts'
 import { checkDatabaseUrl } from './database-url.ts'
@@ -12,14 +12,15 @@ import { withTransportLogin } from './transport-location.ts'
 import { UsageError } from './usage-error.ts'
 
 /** Opens the PostgreSQL transport, by default in the database of the storage. */
-function openPostgresTransport(
+async function openPostgresTransport(
   { database, transportDatabase: connection = database, transportSchema: schema, maxMessageBytes }: Settings,
   logger: Logger = silentLogger,
-): PostgresTransport {
+): Promise<PostgresTransport> {
   const options = '--transport-database or --database'
   if (connection === undefined)
     throw new UsageError(`expected ${options} to be postgres://user@host/name, found neither`)
-  checkDatabaseUrl(options, connection)
+  await checkDatabaseUrl(options, connection)
+  const { postgresTransport } = await import('@litebus/transport-postgres')
   return postgresTransport({
     connection,
     listen: false,
@@ -34,7 +35,7 @@ function openPostgresTransport(
 /** Opens the PostgreSQL transport of the module, or else that of the configured database. */
 export async function openPostgresQueues(settings: Settings, logger?: Logger): Promise<PostgresTransport> {
   const transport =
-    (await loadTransport(settings)) ?? openPostgresTransport(withTransportLogin(settings), logger)
+    (await loadTransport(settings)) ?? (await openPostgresTransport(withTransportLogin(settings), logger))
   if (isPostgresTransport(transport)) return transport
   await transport.close()
   throw new UsageError(
@@ -172,7 +173,7 @@ export async function openBrokers(
   }
   if (transportDatabase !== undefined) {
     const login = process.env['PGUSER'] === undefined ? withTransportLogin(settings) : settings
-    const transport = openPostgresTransport(login, logger)
+    const transport = await openPostgresTransport(login, logger)
     brokers.push({
       name: 'postgres',
       transport,

@@ -1,4 +1,6 @@
 import type { Transport } from '@litebus/core'
+import type * as Storage from '@litebus/storage-postgres'
+import type * as Internals from '@litebus/storage-postgres/internal'
 import { UsageError } from './usage-error.ts'
 
 type TransportFactory = (options: object) => Transport
@@ -20,6 +22,12 @@ export function loadServiceBus(): Promise<{ azureServiceBusTransport: TransportF
 /** Loads the storage for MySQL and MariaDB. */
 export function loadMysql(): Promise<{ mysqlStorage: (options: object) => unknown }> {
   return onDemand('@litebus/storage-mysql', 'mysql2')
+}
+
+/** Loads the storage for PostgreSQL. An install from git has `pg` only if the user has added it. */
+export async function loadPostgres(): Promise<typeof Storage & typeof Internals> {
+  const storage = await import('@litebus/storage-postgres').catch(notInstalled('pg'))
+  return { ...storage, ...(await import('@litebus/storage-postgres/internal')) }
 }
 
 /** Loads the credentials of Microsoft Entra ID. */

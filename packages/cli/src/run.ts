@@ -1,6 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { Command, CommanderError } from 'commander'
 import { withBrokerOptions } from './broker-options.ts'
 import { otherInstallations, unselectedInstallations } from './catalog.ts'
@@ -12,7 +11,7 @@ import { addReplayCommand } from './commands/replay.ts'
 import { status } from './commands/status.ts'
 import { addTransportCommands } from './commands/transport.ts'
 import { addContractsCommand } from './contracts/command.ts'
-import { isMysqlUrl } from './database-url.ts'
+import { defaultSchemas, isMysqlUrl } from './database-url.ts'
 import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
@@ -25,6 +24,7 @@ import { atLeast, oneId, seconds, several, severalIds, warnOfRepeats } from './o
 import { addPartitionCommands } from './partitions/commands.ts'
 import { readSettings, secretsOf, withoutBrokers, type Settings } from './settings.ts'
 import { inOptions, masked, withoutSecrets } from './said.ts'
+import { warnOfMysqlString } from './storages.ts'
 import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 import { addVerifyCommand } from './verify/command.ts'
@@ -66,6 +66,7 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
     const { json = false, ...options } = given
     const settings = await readSettings(options, terminal)
     secrets = secretsOf(settings)
+    await warnOfMysqlString(settings, terminal)
     await using locator = new Locator(terminal)
     located = await locator.locate(settings)
     // Few MySQL databases use the default prefix, and its empty tables would pass for a service without problems.
@@ -116,7 +117,7 @@ function createProgram(terminal: Terminal, act: (given: Globals, work: Act) => P
     .option('--service <name>', 'use the tables of this service (LITEBUS_SERVICE)')
     .option(
       '--schema <name>',
-      `PostgreSQL schema, "${postgresStorageDefaults.schema}" by default; on MySQL, a database (LITEBUS_SCHEMA)`,
+      `PostgreSQL schema, "${defaultSchemas.storage}" by default; on MySQL, a database (LITEBUS_SCHEMA)`,
     )
     .option('--table-prefix <prefix>', 'prefix of the table names (LITEBUS_TABLE_PREFIX)')
     .option(

@@ -21,7 +21,7 @@ export function inOptions(text: string): string {
 export function masked(text: string): string {
   return text
     .replaceAll(/\/\/(?!user:password@)[^/:\s']*:\S*@/gu, '//***@')
-    .replaceAll(/(SharedAccessKey|password)=[^;&\s']+/giu, '$1=***')
+    .replaceAll(/(SharedAccessKey|password|pwd)=[^;&\s']+/giu, '$1=***')
 }
 
 /** Masks secrets as whole words only: masking a short password inside other words would reveal it. */

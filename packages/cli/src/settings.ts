@@ -2,8 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { optional, resolveGroup, type OptionShape } from '@litebus/core/adapter'
 import { unquoted } from '@litebus/core/internal'
 import type { OperationsOptions } from '@litebus/operations'
-import { readConnectionString } from '@litebus/storage-postgres/internal'
-import { selectorOf } from './database-url.ts'
+import { plainDatabaseUrl, selectorOf } from './database-url.ts'
 import type { ExportedStorage } from './exported-storage.ts'
 import { UsageError } from './usage-error.ts'
 import type { Terminal } from './terminal.ts'
@@ -131,17 +130,17 @@ export async function readSettings(
       err(`Warning: ${variables[name]} overrides "${name}" of the config file: unset it to use the file`)
   }
   const sources: readonly Settings[] = [fromFile, fromEnvironment, options]
-  const selector = selectorOf(unquoted(sources.findLast(({ database }) => database)?.database ?? ''))
+  const selector = selectorOf(sources.findLast(({ database }) => database)?.database)
   return withPlainAddresses(sources.reduce((weaker, stronger) => override(weaker, stronger, selector)))
 }
 
 /** Removes the quotes around addresses, and converts the other forms of a connection string into URLs. */
-function withPlainAddresses(settings: Settings): Settings {
+async function withPlainAddresses(settings: Settings): Promise<Settings> {
   const plain = { ...settings }
   for (const name of ['amqp', 'kafka', 'sqs', 'servicebus'] as const)
     if (plain[name] !== undefined) plain[name] = unquoted(plain[name])
   for (const name of ['database', 'transportDatabase'] as const)
-    if (plain[name] !== undefined) plain[name] = readConnectionString(plain[name]).text
+    if (plain[name] !== undefined) plain[name] = await plainDatabaseUrl(plain[name])
   return plain
 }
 

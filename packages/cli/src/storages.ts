@@ -2,11 +2,12 @@
 import { silentLogger, type Logger } from '@litebus/core'
 import { definedOptions } from '@litebus/core/adapter'
 import type { OperationsStorage } from '@litebus/operations'
-import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
+import type { PostgresStorage } from '@litebus/storage-postgres'
 import type { Pool } from 'pg'
 import { checkDatabaseUrl, isMysqlUrl } from './database-url.ts'
-import { loadMysql } from './on-demand.ts'
+import { loadMysql, loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'
+import { plain, type Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
 /** One store, or all partitions as one. */
@@ -17,7 +18,7 @@ export interface OpenStorage extends OperationsStorage, AsyncDisposable {
 /** What the schemas of both databases have in common. */
 export type Migratable = Pick<PostgresStorage['schema'], 'version' | 'migrate' | 'sql'>
 
-/** The members that the CLI uses of a MySQL storage, whose package it does not depend on. */
+/** The members that the CLI uses of a MySQL storage, whose package is optional. */
 export interface MysqlStorage extends OpenStorage {
   readonly schema: Migratable
   readonly address: string
@@ -52,21 +53,50 @@ export async function openMysql(
   logger: Logger = silentLogger,
 ): Promise<MysqlStorage> {
   const { mysqlStorage } = await loadMysql()
-  return mysqlStorage({ connection, logger, ...definedOptions({ schema, tablePrefix }) }) as MysqlStorage
+  // A storage warns of its connection string as it is created, which `warnOfMysqlString` has already printed.
+  let current = silentLogger
+  const ofStorage: Logger = {
+    ...logger,
+    warn: (...said) => {
+      current.warn(...said)
+    },
+  }
+  const storage = mysqlStorage({ connection, logger: ofStorage, ...definedOptions({ schema, tablePrefix }) })
+  current = logger
+  return storage as MysqlStorage
+}
+
+/** Prints the warnings that a bus would log for a connection string of MySQL. The command reports an unusable one. */
+export async function warnOfMysqlString(
+  { database, storage, schema }: Settings,
+  terminal: Terminal,
+): Promise<void> {
+  if (storage !== undefined || !isMysqlUrl(database)) return
+  const logger: Logger = {
+    ...silentLogger,
+    warn(text, fields) {
+      terminal.err(plain(`Warning: ${text} ${JSON.stringify(fields)}`))
+    },
+  }
+  const options = { connection: database, logger, ...definedOptions({ schema }) }
+  await loadMysql()
+    .then(({ mysqlStorage }) => (mysqlStorage(options) as MysqlStorage).close())
+    .catch(() => undefined)
 }
 
 /** Like {@link openDatabase}, for a caller that needs PostgreSQL's members. With `pool`, it opens no connections of its own. */
-export function openPostgres(
+export async function openPostgres(
   { database, schema, tablePrefix }: Settings,
   logger: Logger = silentLogger,
   pool?: Pool,
-): PostgresStorage {
+): Promise<PostgresStorage> {
   if (database === undefined) {
     throw new UsageError(
       'expected a database, found none: pass --database postgres://user@host/name or mysql://user@host/name, or set LITEBUS_DATABASE_URL; --database postgres:// uses PGHOST, PGUSER and the other PG variables',
     )
   }
-  checkDatabaseUrl('--database', database, 'postgres://user@host/name or mysql://user@host/name')
+  await checkDatabaseUrl('--database', database, 'postgres://user@host/name or mysql://user@host/name')
+  const { postgresStorage } = await loadPostgres()
   return postgresStorage({
     ...(pool === undefined ? { connection: database } : { pool }),
     listen: false,

@@ -122,6 +122,29 @@ await describeMysql('the CLI with a URL', (server) => {
       )
   })
 
+  it('takes each form of connection string that a bus takes, and prints the same warning once', async () => {
+    await using database = await server.migratedDatabase('litebus_shop_')
+    const { hostname: host, port, username: user, password, pathname } = new URL(database.url)
+    const name = pathname.slice(1)
+    for (const connection of [
+      ` "${database.url}?ssl_verify_cert=true" `,
+      `jdbc:${database.url}?requireSSL=yes`,
+      `Server=${host}; Port=${port}; Database=${name}; Uid=${user}; Encrypt=true; Pwd=${password}`,
+      `mysql -h ${host} -P ${port} -u ${user} --tls-version=TLSv1.3 --password=${password} ${name}`,
+    ]) {
+      const warnings: string[] = []
+      await mysqlStorage({
+        connection,
+        logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+      }).close()
+      expect(warnings).toEqual([expect.stringContaining('ssl-mode=VERIFY_IDENTITY')])
+      for (const command of ['status', 'migrate']) {
+        const { code, err } = await litebus(['--database', connection, '--service', 'shop', command])
+        expect([connection, code, err.split(String(warnings[0])).length]).toEqual([connection, 0, 2])
+      }
+    }
+  })
+
   it('refuses the commands that need PostgreSQL', async () => {
     await using database = await server.migratedDatabase()
     for (const command of ['transport queues', 'partitions remove eu --reason test'])

@@ -20,9 +20,11 @@ test('the root declares the dependencies of all packages, because an install fro
   // It is large, and only `litebus contracts` needs it.
   Object.assign(all.peerDependencies, { jsoncompat: all.dependencies['jsoncompat'] })
   // The SDKs that the CLI depends on are peers of the other packages, which users install themselves.
-  const foreign = Object.entries(all.dependencies).filter(
-    ([name]) => !name.startsWith('@litebus/') && !(name in all.peerDependencies),
-  )
+  const foreign = (ranges: Ranges) => Object.entries(ranges).filter(([name]) => !name.startsWith('@litebus/'))
+  const carried = foreign(all.dependencies).filter(([name]) => !(name in all.peerDependencies))
   const { dependencies, peerDependencies } = await read('package.json')
-  expect({ dependencies, peerDependencies }).toEqual({ ...all, dependencies: Object.fromEntries(foreign) })
+  expect({ dependencies, peerDependencies }).toEqual({
+    dependencies: Object.fromEntries(carried),
+    peerDependencies: Object.fromEntries(foreign(all.peerDependencies)),
+  })
 })

@@ -24,7 +24,7 @@ export async function migrate(
   if (exported !== undefined) return migrateExported(exported, terminal, { json, sql })
   if (sql && settings.database === undefined) {
     // A storage connects on first use, so this placeholder is never contacted.
-    await using offline = openPostgres({ ...settings, database: 'postgres://' })
+    await using offline = await openPostgres({ ...settings, database: 'postgres://' })
     terminal.out(
       `-- No database was given: this script is for a new installation.\n${offline.schema.installationSql()}`,
     )

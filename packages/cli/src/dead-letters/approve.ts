@@ -1,7 +1,6 @@
 import type { Approval, RedrivePlan } from '@litebus/redrive'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
 import { confirmCount } from '../confirmation.ts'
-import { isMysqlUrl } from '../database-url.ts'
+import { defaultSchemas, isMysqlUrl } from '../database-url.ts'
 import type { Settings } from '../settings.ts'
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
@@ -82,7 +81,7 @@ async function applicationUsers(
  * Rejects the application's own user, or an unknown one, and prints the SQL that creates a separate role.
  */
 function refuseApplication(
-  { application = [], schema = postgresStorageDefaults.schema, exported, database }: Settings,
+  { application = [], schema = defaultSchemas.storage, exported, database }: Settings,
   { places, withoutUser }: Asking['tool'],
   { scope, terminal }: { readonly scope: readonly string[]; readonly terminal: Terminal },
 ): void {

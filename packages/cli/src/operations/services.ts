@@ -1,11 +1,11 @@
 import { silentLogger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
-import { Pool } from 'pg'
 import { flagOf, installationsOf, placeOf } from '../catalog.ts'
 import { printableUrl } from '../command-line.ts'
 import { isMysqlUrl, selectorOf } from '../database-url.ts'
 import { loadEncryption } from '../load-encryption.ts'
 import { Locator } from '../locator.ts'
+import { notInstalled } from '../on-demand.ts'
 import { readSettings, type Settings } from '../settings.ts'
 import { openMysql, openPostgres } from '../storages.ts'
 import type { Invocation, Service } from './invocation.ts'
@@ -86,13 +86,15 @@ async function openInstallations(settings: Settings, closers: Closers): Promise<
       ? [{ ...selected, storage }]
       : found.map(({ tablePrefix: place, ...installation }) => ({ ...installation, place }))
   }
-  const pool = new Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
+  const { default: pg } = await import('pg').catch(notInstalled('pg'))
+  const pool = new pg.Pool({ connectionString: database, max: 4, connectionTimeoutMillis: 10_000 })
   pool.on('error', () => undefined)
   closers.push(() => pool.end())
   const found = await installationsOf(settings)
-  return (found.length === 0 ? [selected] : found).map((installation) => {
-    const storage = openPostgres({ ...settings, schema: installation.place }, silentLogger, pool)
+  const opening = (found.length === 0 ? [selected] : found).map(async (installation) => {
+    const storage = await openPostgres({ ...settings, schema: installation.place }, silentLogger, pool)
     closers.push(() => storage.close())
     return { ...installation, storage }
   })
+  return Promise.all(opening)
 }
