@@ -7,7 +7,7 @@ import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
 import type { Visibility } from '../../api/messages/new-message.ts'
 import type { TraceContext } from '../../api/messages/trace-context.ts'
 import { priorities } from '../../api/messages/priority.ts'
-import { isStorableText } from '../../api/messages/storable.ts'
+import { isStorableText, storeLimits } from '../../api/messages/storable.ts'
 import { checkHeaderBounds } from '../../transport-kit/wire/header-bounds.ts'
 import { isReservedHeader } from '../../transport-kit/wire/header-names.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'
@@ -185,7 +185,9 @@ function textFault(name: string, value: string | undefined): string | undefined 
   if (value === undefined) return undefined
   if (typeof value !== 'string') return `expected ${name} to be text, found ${typeof value}`
   if (value.length > maxKeyLength || (value === '' && name !== 'tenantId')) {
-    return `expected ${name} of 1 to ${String(maxKeyLength)} characters, found ${String(value.length)}`
+    // A store refuses a long tenant earlier, so the error names the store's limit.
+    const limit = name === 'tenantId' ? storeLimits.tenantLength : maxKeyLength
+    return `expected ${name} of 1 to ${String(limit)} characters, found ${String(value.length)}`
   }
   return isStorableText(value) ? undefined : `expected ${name} without NUL and lone surrogates`
 }
