@@ -20,6 +20,7 @@ const entryPointCounts: Readonly<Record<LaterRelease, number>> = {
   seventh: 38,
   eighth: 39,
   ninth: 39,
+  tenth: 48,
 }
 
 /** Oldest first. */

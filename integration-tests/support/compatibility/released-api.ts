@@ -75,6 +75,14 @@ function workflowOptions(side: string, other: string): string {
   return `Omit<${options}, 'handle'> & { handle: (message: string, context: ${context}) => ReturnType<${handle}> }`
 }
 
+/** For a function whose third parameter is a `Cipher`, and whose result holds a `DataKey`. */
+function decodingCheck(name: string, count: number): string {
+  const given = Array.from({ length: count }, (_, index) =>
+    index === 2 ? 'Now.cipherOf()' : `released<Parameters<typeof Released.${name}>[${String(index)}]>()`,
+  )
+  return `Now.${name}(${given.join()}) satisfies Now.DecodedRow | Promise<Now.DecodedRow | undefined>`
+}
+
 /** Checks for the values that TypeScript does not find assignable even to an identical copy. */
 const specialChecks: Readonly<Record<string, string>> = {
   // A class with private fields is compared by identity.
@@ -103,7 +111,10 @@ const specialChecks: Readonly<Record<string, string>> = {
     "Now.executionOf(...released<Parameters<typeof Released.executionOf>>()) satisfies Omit<Released.Execution, 'key'>",
   startExecution:
     "Now.startExecution(released<Parameters<typeof Released.startExecution>[0]>(), released<Omit<Released.Execution, 'key'>>()) satisfies Omit<Released.Execution, 'key'>",
+  decodeAccepted: decodingCheck('decodeAccepted', 4),
+  decodeStored: decodingCheck('decodeStored', 3),
   // So is a unique symbol.
+  checkWorkflowsKey: 'Now.checkWorkflowsKey satisfies symbol',
   busEncryption: 'Now.busEncryption satisfies symbol',
   leaseKey: 'Now.leaseKey satisfies symbol',
   stepHostKey: 'Now.stepHostKey satisfies symbol',

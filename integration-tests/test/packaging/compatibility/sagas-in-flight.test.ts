@@ -70,6 +70,7 @@ it.each([
   ['seventh', 'unkeyed paid'],
   ['eighth', 'unkeyed paid'],
   ['ninth', 'unkeyed paid'],
+  ['tenth', 'unkeyed paid'],
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {
