@@ -54,6 +54,7 @@ jobs:
             bus,
             conditions,
             mysql,
+            mysql-versions,
             mysql-faults,
             mysql-features,
             mariadb-features,

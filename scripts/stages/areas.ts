@@ -42,6 +42,7 @@ const folders = {
   bus: [`integration-tests/test/${tiers}/{bus,contracts,examples,telemetry}`],
   conditions: [`integration-tests/test/${tiers}/{conditions,kafka-clients}`],
   mysql: [`packages/{storage-mysql,nestjs}/test/${tiers}`, 'integration-tests/test/extended/mysql'],
+  'mysql-versions': ['integration-tests/test/extended/mysql-versions'],
   'mysql-faults': ['integration-tests/test/faults/mysql'],
 }
 

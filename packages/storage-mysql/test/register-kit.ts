@@ -54,7 +54,7 @@ const ofBus: BusStorageCapabilities = {
 }
 
 /** Registers the suites of the conformance kit for one server. */
-export function registerKit(server: MysqlService): void {
+export function registerKit(server: Pick<MysqlService, 'migratedDatabase'>): void {
   let database: TestDatabase
   beforeAll(async () => {
     database = await server.migratedDatabase()

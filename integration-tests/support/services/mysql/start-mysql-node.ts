@@ -13,6 +13,8 @@ export type MysqlFlavour = 'MySQL' | 'MariaDB'
 export interface MysqlNodeOptions {
   /** @defaultValue 'MySQL' */
   readonly flavour?: MysqlFlavour
+  /** The prefix of an installation. @defaultValue the server that {@link findMysqlServer} finds */
+  readonly prefix?: string
   /** Server settings by name, such as `{ max_connections: '20' }`. @defaultValue those of a throw-away server */
   readonly settings?: Readonly<Record<string, string>>
 }
@@ -48,9 +50,11 @@ const settingsOf = {
 /** Starts a server of the caller's own, with a data folder that goes with it. `ctl` runs its arguments as SQL. */
 export async function startMysqlNode({
   flavour = 'MySQL',
+  prefix,
   settings = {},
 }: MysqlNodeOptions = {}): Promise<ServiceNode> {
-  const program = await findMysqlServer(flavour)
+  const path = flavour === 'MySQL' ? 'bin/mysqld' : 'sbin/mariadbd'
+  const program = prefix === undefined ? await findMysqlServer(flavour) : join(prefix, path)
   if (program === undefined)
     throw new Error(`expected the server program of ${flavour}, found none: run .ci/tools`)
   const home = await createOwnedHome('litebus-mysql-')
@@ -61,6 +65,7 @@ export async function startMysqlNode({
       '--no-defaults',
       `--datadir=${join(home.path, 'data')}`,
       `--tmpdir=${home.path}`,
+      ...(prefix === undefined ? [] : [`--basedir=${prefix}`]),
       ...asRoot,
     ]
     await initialize(flavour, program, common)
@@ -92,7 +97,8 @@ export async function startMysqlNode({
 /** Creates the data folder, with an account `root` that has no password and can log in over TCP. */
 async function initialize(flavour: MysqlFlavour, program: string, common: readonly string[]): Promise<void> {
   if (flavour === 'MariaDB') {
-    const installer = findProgram('mariadb-install-db') ?? join(dirname(program), 'mariadb-install-db')
+    const beside = join(dirname(program), '../bin/mariadb-install-db')
+    const installer = existsSync(beside) ? beside : 'mariadb-install-db'
     await runCommand(installer, [...common, '--auth-root-authentication-method=normal', '--skip-test-db'])
   } else
     await runCommand(program, [
