@@ -39,9 +39,9 @@ export async function checkContracts({ folder }: InstalledProject): Promise<stri
 /** Runs the installed command on the oldest Node that is supported. */
 export async function listDeadLetters(
   { folder }: InstalledProject,
-  postgres: PostgresService,
+  server: Pick<PostgresService, 'createDatabase'>,
 ): Promise<string> {
-  await using database = await postgres.createDatabase()
+  await using database = await server.createDatabase()
   const litebus = [join(folder, 'node_modules/.bin/litebus'), '--database', database.url]
   await runCommand(node22, [...litebus, 'migrate'])
   return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])

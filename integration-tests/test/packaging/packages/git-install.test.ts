@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -52,5 +52,10 @@ await describeWithServices('the quick start', ['postgres', 'mysql', 'rabbitmq'],
     expect(await runQuickStart(code, fromGit, services)).toEqual(['7'])
     expect(await readmeExample.run(fromGit, services.postgres, 'litebus')).toContain(readmeExample.output)
     expect(await readmeExampleOnMysql.run(fromGit, services.mysql, 'litebus')).toContain(readmeExample.output)
+
+    // For MySQL, the manual installs mysql2 in place of pg.
+    await rm(join(fromGit.folder, 'node_modules/pg'), { recursive: true })
+    expect(await listDeadLetters(fromGit, services.mysql)).toBe('No dead letters.\n')
+    await expect(listDeadLetters(fromGit, services.postgres)).rejects.toThrow('npm install pg')
   }, 1_200_000)
 })

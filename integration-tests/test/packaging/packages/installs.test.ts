@@ -25,6 +25,7 @@ import { readPage } from '../../../support/readmes/pages.ts'
 import { readQuickStart, runQuickStart } from '../../../support/readmes/quick-start.ts'
 import { readmeExample, readmeExampleOnMysql } from '../../../support/readmes/readme-example.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
+import { runCommand } from '../../../support/services/run-command.ts'
 import { describeTransports } from '../../../support/transports/describe-transports.ts'
 import { testedTransports } from '../../../support/transports/tested-transports.ts'
 
@@ -58,7 +59,7 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
     ['README.md', 'postgres', readmeExample, /mysql|mariadb/],
     ['docs/storages/mysql.md', 'mysql', readmeExampleOnMysql, /postgres|^pg/],
   ] as const)(
-    'runs on what %s installs, which has nothing of the other database',
+    'runs on what %s installs, which has nothing of the other database, and so does the CLI once it is added',
     async (page, server, example, foreign) => {
       const [, pattern = '', driver = ''] =
         /^npm install \.\/vendor\/(\S+) (\w+)$/m.exec(readPage(page)) ?? []
@@ -68,6 +69,17 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
       ])
       expect(await example.run(service, services[server])).toContain(example.output)
       expect((await installedPackages(service.folder)).filter((name) => foreign.test(name))).toEqual([])
+      const [, ofCli = ''] =
+        /^npm install \.\/vendor\/(litebus-\{cli\S+)$/m.exec(readPage('docs/start/installation.md')) ?? []
+      const install = [
+        'install',
+        '--no-audit',
+        '--no-fund',
+        '--prefer-offline',
+        ...globSync(join(work, 'tarballs', ofCli)),
+      ]
+      await runCommand('npm', install, { cwd: service.folder, timeoutMs: 300_000 })
+      expect(await listDeadLetters(service, services[server])).toBe('No dead letters.\n')
     },
   )
 })
