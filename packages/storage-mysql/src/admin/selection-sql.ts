@@ -83,6 +83,14 @@ export function isOrCopies(ids: readonly string[]): string {
   return `(${isAmong('q.id', ids.filter(isUuid), binary)} OR ${isAmong('source', ids, (id) => binary(nameOf(id)))})`
 }
 
+/**
+ * For comparisons with an expression. If two conditions equate one expression with the same bare hexadecimal literal,
+ * MySQL 8.0 takes them for a contradiction, and returns no rows.
+ */
+function typedLiteral(text: string): string {
+  return `_binary ${literal(text)}`
+}
+
 /** The condition of a selection, apart from its `causes`, `errors` and `encryptionKey`. */
 export function conditionOf(selection: RowSelection): string {
   const { ids, sourceIds, states, contracts, tenants, groups, orderingKeys, failureCode, step, outcome } =
@@ -94,10 +102,10 @@ export function conditionOf(selection: RowSelection): string {
     sourceIds &&
       `(${isNamed('source', sourceIds)} OR source IS NULL AND ${isAmong('q.id', sourceIds.filter(isUuid), binary)})`,
     states && isAmong('line', [...new Set(states.flatMap((state) => linesOf[state]))], literal),
-    states && isAmong(stateName, states, literal),
+    states && isAmong(stateName, states, typedLiteral),
     contracts && isAmong('contract', contracts, literal),
     tenants && isAmong('tenant', tenants, literal),
-    groups && isAmong(groupName, groups, literal),
+    groups && isAmong(groupName, groups, typedLiteral),
     orderingKeys && isNamed('ordering_key', orderingKeys),
     failureCode !== undefined &&
       `${isAmong('line', linesOf.parked, literal)} AND ${isDead} AND failure_code = ${literal(failureCode)}`,
