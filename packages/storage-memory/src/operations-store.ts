@@ -90,8 +90,10 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
       return Promise.resolve(kept.reduce((age, { endedAt = now }) => Math.max(age, now - endedAt), 0))
     },
     instances: () => Promise.resolve(instances.live()),
-    timers(key, range, withVersions) {
-      const pending = timers.pending(withVersions).filter((timer) => key === undefined || timer.key === key)
+    timers(key, range, withVersions, withMessages) {
+      const pending = timers
+        .pending(withVersions, withMessages)
+        .filter((timer) => key === undefined || timer.key === key)
       return inRange(
         pending.map((item) => ({
           item,

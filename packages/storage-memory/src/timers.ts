@@ -34,7 +34,7 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   readonly inbox: TimerInbox
   /** The pending timers as jobs. */
   readonly jobs: Pick<JobStore, 'read' | 'cancel'>
-  pending(withVersions?: boolean): readonly PendingTimer[]
+  pending(withVersions?: boolean, withMessages?: boolean): readonly PendingTimer[]
   messages(): readonly NewMessage[]
   /** Deletes the pending timers whose message matches, and returns their names. */
   remove(matches: (message: NewMessage) => boolean, isPreview: boolean): Promise<readonly string[]>
@@ -274,7 +274,7 @@ export function createMemoryTimers(
       return Promise.resolve(false)
     },
     isCancelled: (id) => firings.committed.get(id)?.isCancelled === true,
-    pending: (withVersions = false) =>
+    pending: (withVersions = false, withMessages = false) =>
       [...new Map(stored()).values()].flatMap(({ at, key, message, series }) => {
         if (key === undefined || message === undefined) return []
         const { contractName, contractVersion, tenantId = '' } = message
@@ -282,6 +282,7 @@ export function createMemoryTimers(
         return {
           contractName,
           ...(withVersions && { contractVersion }),
+          ...(withMessages && { message: { id: message.id, body: message.body } }),
           key,
           ...(tenantId === '' ? {} : { tenantId }),
           dueAt: new Date(at),

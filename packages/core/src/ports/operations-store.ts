@@ -47,6 +47,8 @@ export interface PendingTimer {
   readonly recurrence?: string
   /** The encryption key of its payload. */
   readonly encryptionKey?: string
+  /** The id and the stored body of its message. A store sets this only for `withMessages`. */
+  readonly message?: { readonly id: string; readonly body: Uint8Array }
 }
 
 /** One redrive or purge. */
@@ -134,11 +136,12 @@ export interface OperationsStore {
   oldestPayloadAgeMs(axis: Axis): Promise<number>
   /** The running buses, at most 1000. */
   instances(): Promise<readonly LiveInstance[]>
-  /** Pending timers, earliest first; with a business key, only its timers. */
+  /** Pending timers, earliest first; with a business key, only its timers. Only `withMessages` loads their payloads, for `checkWorkflows`. */
   timers(
     key: string | undefined,
     range: ListRange,
     withVersions?: boolean,
+    withMessages?: boolean,
   ): Promise<readonly Listed<PendingTimer>[]>
   /** Redrives and purges, newest first, if the storage has the redrive audit. */
   redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>

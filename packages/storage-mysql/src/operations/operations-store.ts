@@ -80,7 +80,7 @@ export function createOperationsStore(installation: Installation): OperationsSto
           user: userOf(row.user),
         }),
       ),
-    timers: (key, range, withVersions) => listTimers(inbox, key, range, withVersions),
+    timers: (...given) => listTimers(inbox, ...given),
     redrives: (range) => listRedrives(inbox, range),
     user: async () => (await readLogin((sql) => inbox.database.read('read the user', sql))).user,
     diagnose: (users) => diagnose(installation, users),

@@ -73,6 +73,7 @@ export async function listTimers(
   key: string | undefined,
   { limit, after }: ListRange,
   withVersions = false,
+  withMessages = false,
 ): Promise<Listed<PendingTimer>[]> {
   const listed = new Map<string, Listed<PendingTimer>>()
   for await (const { name, timer, message, position } of scanTimers(context, { key, after })) {
@@ -82,6 +83,7 @@ export async function listTimers(
     const item = {
       ...{ contractName, key: timer.key, dueAt: new Date(timer.at) },
       ...(withVersions && { contractVersion }),
+      ...(withMessages && { message: { id: message.id, body: message.body } }),
       ...(tenantId !== '' && { tenantId }),
       ...(timer.series && { recurrence: timer.series.recurrence }),
       ...(encryptionKey !== undefined && { encryptionKey }),

@@ -120,11 +120,12 @@ export function createOperationsStore(
         user: String(user),
       }))
     },
-    async timers(key, { limit, after }, withVersions = false) {
+    async timers(key, { limit, after }, withVersions = false, withMessages = false) {
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
         `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
-          case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')}, ${versionOfTimer('t')} from ${names.timer} t
+          case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')}, ${versionOfTimer('t')}
+          ${withMessages ? `, t.message, encode(t.body, 'base64')` : ''} from ${names.timer} t
         where ${standsForTimer(names)} and ($1::text is null or t.key = $1::text or (t.trigger_key = $1::text and ${isTrigger})) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
@@ -141,6 +142,12 @@ export function createOperationsStore(
           dueAt: new Date(Number(position[0]) / 1000),
           recurrence: row[4] ?? undefined,
           encryptionKey: row[6] ?? undefined,
+          message: withMessages
+            ? {
+                id: (JSON.parse(String(row[8])) as { id: string }).id,
+                body: Buffer.from(String(row[9]), 'base64'),
+              }
+            : undefined,
         })
         return { item, position }
       })
