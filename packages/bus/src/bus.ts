@@ -1,6 +1,7 @@
 import { planBus } from './assembly.ts'
 import type { BusOptions } from './plan/bus-options.ts'
 import type { LiteBus, MessageBus } from './bus-types.ts'
+import { guardBus } from './features/steps/check/guard-bus.ts'
 import { createLifecycle, type Lifecycle } from './lifecycle/lifecycle.ts'
 import { withRunOnce } from './lifecycle/run-once.ts'
 
@@ -37,5 +38,5 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Messag
   const blueprint = planBus(given)
   const assembly = blueprint.assemble({ findPeers: (partition) => lifecycle.findPeers(partition) })
   const lifecycle: Lifecycle = createLifecycle(assembly)
-  return { ...withRunOnce(blueprint, lifecycle), ...assembly.api }
+  return guardBus({ ...withRunOnce(blueprint, lifecycle), ...assembly.api })
 }

@@ -22,6 +22,7 @@ export {
 } from './transport-kit/deliveries/service-layout.ts'
 export { unquoted } from './util/options/unquoted.ts'
 export { processWide } from './util/process/process-wide.ts'
+export { checkCommand, commandLine, type CheckCommand } from './util/process/command-line.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'
 export {
@@ -174,7 +175,7 @@ export { alignedClock, coalesce, pollingClock } from './util/time/shared-polling
 export { limitHalfClose, type ClosingSocket } from './util/time/half-close.ts'
 export { onNextTick, onNextTurn } from './util/time/event-loop.ts'
 export { decodeAccepted, decodeStored, type DecodedRow } from './engine-kit/decode-stored.ts'
-export { checkWorkflowsKey, workflowTerms } from './api/jobs/workflow-marks.ts'
+export { ambientTransactions, checkWorkflowsKey, workflowTerms } from './api/jobs/workflow-marks.ts'
 export { sourceContractOf } from './engine-kit/source-contract.ts'
 export {
   channelKinds,

@@ -9,6 +9,7 @@ import {
 } from '@litebus/bus'
 import { InvalidOperationError, OptionsError } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
+import { checkCommand } from '@litebus/core/internal'
 import type { ModulesContainer } from '@nestjs/core'
 import { busOptionsOf } from './bus-options.ts'
 import { blameMethods, checkMethods } from './check-methods.ts'
@@ -84,7 +85,9 @@ export class BusRuntime {
     const { transactionHost = false } = options
     try {
       await this.#bus.prepare()
-      if (transactionHost !== false) await checkHost(transactionHost, this.#bus.storage)
+      // `checkHost` tries a write, which `litebus check-workflows` must not make.
+      if (transactionHost !== false && checkCommand.current === undefined)
+        await checkHost(transactionHost, this.#bus.storage)
     } catch (error) {
       await this.stop()
       throw error

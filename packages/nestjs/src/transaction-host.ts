@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { BusStorage, SendMiddleware } from '@litebus/bus'
 import { isLiteBusError, OptionsError, systemClock, type Logger } from '@litebus/core'
-import { withTimeout } from '@litebus/core/internal'
+import { ambientTransactions, withTimeout } from '@litebus/core/internal'
 import type { TransactionHostLike } from './types.ts'
 
 const checkTimeoutMs = 5000
@@ -17,7 +17,7 @@ const noTimer = { contractName: 'litebus.check', key: 'none', tenantId: undefine
 export function joinHost(host: TransactionHostLike, logger: Logger): SendMiddleware<unknown> {
   const hasRolledBack = watchRollbacks(host)
   let hasWarned = false
-  return async ({ options }, next) => {
+  const middleware: SendMiddleware<unknown> = async ({ options }, next) => {
     if (options.transaction !== undefined) return next()
     if (host.isTransactionActive()) return next({ transaction: host.tx })
     const receipt = await next()
@@ -29,6 +29,8 @@ export function joinHost(host: TransactionHostLike, logger: Logger): SendMiddlew
     }
     return receipt
   }
+  ambientTransactions.set(middleware, () => host.isTransactionActive())
+  return middleware
 }
 
 /**

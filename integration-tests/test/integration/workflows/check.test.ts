@@ -238,9 +238,10 @@ describe('checkWorkflows', () => {
   })
 
   it('does not blame the release for a failure that a dead letter already has', async () => {
-    const failing = (error: Error) =>
+    const failing = (error: Error, isEarly = false) =>
       workflow(async ({ step }) => {
-        await step('charge', () => 1)
+        await step('reserve', () => 1)
+        if (!isEarly) await step('charge', () => 1)
         throw error
       })
     await using service = await open('memory', failing(new RangeError(secret)))
@@ -248,8 +249,11 @@ describe('checkWorkflows', () => {
     await service.bus.advance(hour)
     expect((await sent.status()).state).toBe('failed')
     expect(await problemsOf(service.bus, failing(new RangeError(secret)))).toEqual([])
-    expect(await problemsOf(service.bus, failing(new TypeError(secret)))).toEqual([
-      'conflict: The function throws TypeError after "charge", outside a step.',
+    expect(await problemsOf(service.bus, failing(new RangeError(secret), true))).toEqual([
+      expect.stringContaining('unchecked: They fail as they have failed before'),
+    ])
+    expect(await problemsOf(service.bus, failing(new TypeError(secret), true))).toEqual([
+      'conflict: The function throws TypeError after "reserve", outside a step.',
     ])
   })
 

@@ -2,7 +2,7 @@ import { silentLogger, uuidV7 } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
 import { createHost, type HealthReport, type Host, type HostedPart } from '@litebus/host'
-import { noteServing } from '../features/steps/check/inert-sends.ts'
+import { noteServing } from '../features/steps/check/dry-writes.ts'
 import { pick } from '../plan/bus-options.ts'
 import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
 import type { Assembly, Environment } from '../runtime/runtime.ts'
@@ -209,6 +209,7 @@ export function createLifecycle<TTransaction>(
     },
     run(...given) {
       state.isRun = true
+      noteServing()
       return host.run(...given)
     },
     prepare: () => preparation.start(),

@@ -1,10 +1,7 @@
 import { consoleLogger } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { commandLine } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from './bus-options.ts'
-
-/** The CLI sets this. The logger of an application may write to standard output, where the CLI prints its result. */
-const commandLine = processWide('commandLine', () => ({ isRunning: false }))
 
 /**
  * Offers the logger of a bus to its storages and its transport. The default logger is not offered, so that a part which

@@ -35,9 +35,8 @@ import { createTimerWriter, type TimerWriter } from '../features/timers/timer-wr
 import { createTimers } from '../features/timers/timers.ts'
 import { createUniqueWrite } from '../features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from '../features/versions/versions.ts'
-import { checkStores } from '../features/steps/check/check-stores.ts'
-import { inertInDryRuns } from '../features/steps/check/inert-sends.ts'
-import type { CheckWorkflowsOptions } from '../features/steps/check/types.ts'
+import { checkMethodOf } from '../features/steps/check/check-stores.ts'
+import { heldInDryRuns, jobsOutsideDryRuns, sendsOutsideDryRuns } from '../features/steps/check/dry-writes.ts'
 import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handler.ts'
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { warnOfRepeatedSingleAttempts } from '../plan/single-attempts.ts'
@@ -211,17 +210,17 @@ export function createRuntime<TTransaction>(
   })
   const workers = createWorkers(plan, { subscriptions, ingresses, findPeers, features, wrapHandler, keyOf })
 
+  const jobOf = jobsOutsideDryRuns(jobs.jobOf)
   const api = {
-    ...inertInDryRuns(methodsOf()),
+    ...sendsOutsideDryRuns(methodsOf(), options.sendMiddleware),
     storage: plan.storage.given,
     topology: () => plan.topology?.resources ?? [],
-    transaction: plan.transactions.run,
-    jobOf: jobs.jobOf,
+    transaction: heldInDryRuns(plan.transactions.run),
+    jobOf,
     readSaga,
-    [jobKey]: jobs.jobOf,
+    [jobKey]: jobOf,
     [planKey]: () => plan,
-    [checkWorkflowsKey]: (given: CheckWorkflowsOptions) =>
-      checkStores(siblings?.all().map((runtime) => runtime.plan) ?? [plan], given),
+    [checkWorkflowsKey]: checkMethodOf(() => siblings?.all().map((runtime) => runtime.plan) ?? [plan]),
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }

@@ -52,6 +52,8 @@ export async function runChildren<TTransaction>(
     throw invalidStep(
       `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
     )
+  if (rules.onOtherCount && Array.isArray(given.messages) && given.messages.length !== ids.length)
+    rules.onOtherCount(step.name)
   if (rules.stopAt && record.endedAt === undefined) await rules.stopAt(call)
   let areCancelled = false
   if (stored === undefined && record.endedAt === undefined)

@@ -19,12 +19,18 @@ export class Outcomes {
    * ends.
    */
   #lateValues: string[] | undefined
+  #isWithholding = false
   /** Name of the call whose outcome was delivered last. */
   lastDelivered: string | undefined
 
   /** Whether any outcome is waiting to be delivered. */
   get hasUndelivered(): boolean {
-    return this.#undelivered.length > 0
+    return !this.#isWithholding && this.#undelivered.length > 0
+  }
+
+  /** Makes the run deliver no further outcome. Only the dry run of `checkWorkflows` does this. */
+  withhold(): void {
+    this.#isWithholding = true
   }
 
   /** The names of the calls that have returned a value after the function had ended. */

@@ -204,6 +204,8 @@ export interface StepRules<TTransaction> {
    * `checkWorkflows` has this rule.
    */
   stopAt?(call: Call): Promise<never>
+  /** Tells a dry run that a `runAll` now has another number of items than the children that it has stored. */
+  onOtherCount?(step: string): void
   /** Runs a step that has no stored outcome. */
   runStep(step: NewStep, given: StepCall<TTransaction>, call: Call): Promise<StepOutcome<unknown>>
   /**

@@ -15,3 +15,12 @@ export const workflowTerms: WeakMap<object, WorkflowTerms> = processWide('workfl
  * uses the engine that would run the workflows, even if the CLI has another copy of `@litebus/bus`.
  */
 export const checkWorkflowsKey: unique symbol = Symbol.for('litebus.checkWorkflows')
+
+/**
+ * Has an entry for each send middleware that joins a transaction of the application. The entry tells whether the calling
+ * code is in such a transaction. `checkWorkflows` runs no send middleware, so it asks here.
+ */
+export const ambientTransactions: WeakMap<object, () => boolean> = processWide(
+  'ambientTransactions',
+  () => new WeakMap(),
+)

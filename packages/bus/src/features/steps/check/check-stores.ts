@@ -2,12 +2,15 @@
  * Reads the jobs for `checkWorkflows`, one page at a time. `judge.ts` decides on each job with the help of
  * `dry-run.ts`, and `tally.ts` sums up the verdicts.
  */
-import { InvalidOperationError, OptionsError } from '@litebus/core'
+import { InvalidOperationError, OptionsError, type MessageRecord } from '@litebus/core'
 import type { MessageState, PartitionPlace, ServiceInstance } from '@litebus/core/adapter'
 import { valuesOf, type BusPlan } from '../../../plan/plan.ts'
+import { checkShape, type CheckMethod } from './check-workflows.ts'
 import { createJudge } from './judge.ts'
+import { jobOfTimer, pendingTimers } from './pending-timers.ts'
 import { Tally } from './tally.ts'
 import type { CheckWorkflowsOptions, WorkflowReport } from './types.ts'
+import { problems, type Verdict } from './verdicts.ts'
 
 /** The jobs of a page are checked side by side, so that they share the time that a dry run waits for a late call. */
 const pageSize = 250
@@ -18,10 +21,15 @@ const pageSize = 250
  */
 const passes: readonly (readonly MessageState[])[] = [['awaiting', 'leased', 'retryScheduled'], ['parked']]
 
-/** Checks the jobs in all stores of a bus. */
-export async function checkStores<TTransaction>(
+/** Creates the method that `checkWorkflows` calls on a bus. `plansOf` lists the stores of that bus. */
+export function checkMethodOf<TTransaction>(plansOf: () => readonly BusPlan<TTransaction>[]): CheckMethod {
+  const check = (options: CheckWorkflowsOptions) => checkStores(plansOf(), options)
+  return Object.assign(check, { options: Object.keys(checkShape) })
+}
+
+async function checkStores<TTransaction>(
   plans: readonly BusPlan<TTransaction>[],
-  { onProgress }: CheckWorkflowsOptions,
+  { onProgress, strict = false, middleware = false }: CheckWorkflowsOptions,
 ): Promise<WorkflowReport> {
   const stores = plans.map((plan) => ({ plan, peek: peekOf(plan) }))
   const instances: ServiceInstance[] = []
@@ -31,8 +39,24 @@ export async function checkStores<TTransaction>(
     instances.push(...((await storage.given.operations?.instances()) ?? []))
   }
   const tally = new Tally()
+  const addPage = async <TRecord extends MessageRecord>(
+    records: readonly TRecord[],
+    judge: (record: TRecord) => Promise<Verdict | undefined>,
+  ): Promise<void> => {
+    if (records.length === 0) return
+    const verdicts = await allEnded(records.map((record) => judge(record)))
+    for (const [index, record] of records.entries()) tally.add(record, verdicts[index])
+    onProgress?.(tally.jobs)
+  }
   for (const { plan, peek } of stores) {
-    const judge = createJudge(plan, instances)
+    const judge = createJudge(plan, instances, middleware)
+    const { operations } = plan.storage.given
+    // The timers come first, so that a timer which fires during the check is not missed.
+    if (operations !== undefined && plan.storage.supports.timers)
+      for await (const timers of pendingTimers(operations, workflowGroups(plan, instances), pageSize))
+        await addPage(timers, async (timer) =>
+          timer.isReadable ? judge(timer, jobOfTimer) : problems.unreadTimer,
+        )
     for (const states of passes) {
       let after: string | undefined
       do {
@@ -43,15 +67,38 @@ export async function checkStores<TTransaction>(
         })
         if (records.length === 0 && next === undefined) break
         const jobs = await peek(records.map(({ message }) => message.id))
-        const verdicts = await allEnded(records.map((record) => judge(record, jobs.get(record.message.id))))
-        for (const [index, record] of records.entries()) tally.add(record, verdicts[index])
-        onProgress?.(tally.jobs)
+        await addPage(records, (record) => judge(record, jobs.get(record.message.id)))
         after = next
       } while (after !== undefined)
     }
   }
   if (tally.jobs === 0) await expectTrace(plans, instances)
-  return tally.report()
+  return tally.report(strict)
+}
+
+/**
+ * A timer gets its groups only when it fires, so those of the new release apply. If that release has no handler for
+ * the contract at all, the timer counts for the groups in which the running instances have a workflow for it.
+ */
+function workflowGroups<TTransaction>(
+  { groups }: BusPlan<TTransaction>,
+  instances: readonly ServiceInstance[],
+): (contractName: string) => readonly string[] {
+  const deployed = Map.groupBy(
+    instances.flatMap(({ workflows = [] }) => workflows),
+    ({ contract }) => contract,
+  )
+  const released = Map.groupBy(
+    groups.flatMap(({ name, handlers }) =>
+      handlers.map(({ contract, acceptsSteps }) => ({ group: name, contract: contract.name, acceptsSteps })),
+    ),
+    ({ contract }) => contract,
+  )
+  return (name) => {
+    const workflows =
+      released.get(name)?.filter(({ acceptsSteps }) => acceptsSteps === true) ?? deployed.get(name) ?? []
+    return [...new Set(workflows.map(({ group }) => group))]
+  }
 }
 
 function peekOf<TTransaction>({ storage }: BusPlan<TTransaction>) {

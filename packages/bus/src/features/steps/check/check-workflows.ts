@@ -1,18 +1,35 @@
-import { ArgumentError, type BusContext } from '@litebus/core'
+import { ArgumentError, isLiteBusError, StoreUnavailableError, type BusContext } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import { checkWorkflowsKey } from '@litebus/core/internal'
 import type { CheckWorkflowsOptions, WorkflowReport } from './types.ts'
 
-interface Checkable {
-  readonly [checkWorkflowsKey]?: (options: CheckWorkflowsOptions) => Promise<WorkflowReport>
+/** The options of the check, with their types. */
+export const checkShape = { onProgress: 'function?', strict: 'boolean?', middleware: 'boolean?' } as const
+
+/** The method with which a bus checks itself. */
+export interface CheckMethod {
+  (options: CheckWorkflowsOptions): Promise<WorkflowReport>
+  /** The options that it knows. A bus of release 1.5 lacks this list, and ignores all but `onProgress`. */
+  readonly options?: readonly string[]
 }
+
+interface Checkable {
+  readonly [checkWorkflowsKey]?: CheckMethod
+  /** The service of NestJS, which passes its bus to `checkWorkflows` in turn. */
+  readonly unwrap?: unknown
+}
+
+/** The advice with which storages end their errors about a missing schema or partition. */
+const adviceToStart = /[:;] [^:;]*(?:start the bus|a bus that has migrate).*/su
 
 /**
  * Tells whether the workflows of a new release fit the jobs that are in flight. It calls each workflow with the stored
- * steps of each of its unfinished jobs and dead letters, and stops at the first call that has no stored outcome.
+ * steps of each of its unfinished jobs and dead letters, until the function has called the last stored step or makes a
+ * new call. It also validates the payloads of the workflows' pending timers.
  *
  * Pass a bus that has all handlers of the service, and do not start it. In NestJS, pass the `MessageBusService`. No step
- * runs and the check writes nothing, but **the code outside steps does run**.
+ * runs and the bus writes nothing, but **the code outside steps does run**. Unlike `litebus check-workflows`, this
+ * function leaves the output of that code alone.
  *
  * @throws OptionsError if the storage belongs to another service or partition.
  * @throws InvalidOperationError if the storage has no trace of this bus, or does not support the check.
@@ -31,12 +48,31 @@ export async function checkWorkflows<TTransaction>(
   bus: Pick<BusContext<TTransaction>, 'send'>,
   options: CheckWorkflowsOptions = {},
 ): Promise<WorkflowReport> {
-  const { [checkWorkflowsKey]: check } = Object(bus) as Checkable
+  const { [checkWorkflowsKey]: check, unwrap } = Object(bus) as Checkable
   if (check === undefined)
     throw new ArgumentError(
       'expected a bus from createBus, or the MessageBusService of NestJS, found another value; if it is one of these, update @litebus/bus or @litebus/nestjs',
     )
-  const faults = optionFaults('', options, { shape: { onProgress: 'function?' } })
+  const faults = optionFaults('', options, { shape: checkShape })
   if (faults.length > 0) throw new ArgumentError(`checkWorkflows: ${faults.join('; ')}`)
-  return check(options)
+  const { strict, middleware, ...passed } = options
+  const flags = { ...(strict === true && { strict }), ...(middleware === true && { middleware }) }
+  const ignored = Object.keys(flags).find((name) => check.options?.includes(name) !== true)
+  if (ignored !== undefined && unwrap === undefined)
+    throw new ArgumentError(
+      `expected a bus that supports the option ${ignored} of the check, found an older one; update its @litebus/bus`,
+    )
+  return check({ ...passed, ...flags }).catch(withoutAdviceToStart)
+}
+
+/** Starting the bus would deploy the release that is being checked, or create empty tables that pass any check. */
+function withoutAdviceToStart(error: unknown): never {
+  if (!isLiteBusError(error, 'STORE_UNAVAILABLE') || !adviceToStart.test(error.message)) throw error
+  throw new StoreUnavailableError(
+    error.message.replace(
+      adviceToStart,
+      '; correct service, schema or connection. If the release has a newer schema, run litebus migrate first. Before the first deployment, skip the check',
+    ),
+    { cause: error.cause },
+  )
 }

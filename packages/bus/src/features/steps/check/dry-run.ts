@@ -1,11 +1,20 @@
 /*
- * Runs a workflow for one job without any effect of the engine. It is the real engine, with two differences:
+ * Runs a workflow for one job without any effect of the engine. It is the real engine, with three differences:
  *
  * - The rule `stopAt` makes each call that has no stored outcome wait. So the function gets the stored outcomes in their
  *   order, and then the run ends like that of a sleeping job.
+ * - Once the function has called all stored steps, it gets no further outcome, because its further code could have
+ *   effects. For example, the `catch` of a dead letter could send a mail. `isBetweenCalls` has the one exception.
  * - The store is a snapshot of the job, which refuses every write and has no reference to the real store.
  */
-import { noTelemetry, silentLogger, systemClock } from '@litebus/core'
+import {
+  noTelemetry,
+  silentLogger,
+  systemClock,
+  withMiddleware,
+  type HandlerMiddleware,
+  type HandlerResult,
+} from '@litebus/core'
 import { sleep, withTimeout, type Hold } from '@litebus/core/adapter'
 import { executionOf, isRetryOrReject } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
@@ -16,7 +25,7 @@ import type { StepRules, WorkflowParts } from '../run-parts.ts'
 import { changeGraceMs } from '../run.ts'
 import { createSteps } from '../steps.ts'
 import { workflowRules } from '../workflow-rules.ts'
-import { inDryRun, inertSender } from './inert-sends.ts'
+import { drySender, inDryRun } from './dry-writes.ts'
 import { contextOf, refuse, snapshotOf, type CheckedJob } from './stand-ins.ts'
 
 /** The time after which a function that still awaits something outside a step is given up. */
@@ -37,18 +46,30 @@ export interface DryRun {
   readonly change: Change | undefined
   /** The call whose outcome the function has got last. */
   readonly after: string | undefined
+  /** The first stored `runAll` that now has another number of items. */
+  readonly resized: string | undefined
+  /** Whether the function has got a made-up result for a write. */
+  readonly hasGuessed: boolean
 }
 
-/**
- * Returns undefined if the function hangs outside a step. The `handle` of the handler must be one of `workflowTerms`,
- * since any other function would do its real work.
- */
+/** Why a dry run has not got through the stored steps. With `skipped`, a middleware has not called the function. */
+export type Stall = 'hangs' | 'needsWrite' | 'skipped'
+
+/** The `handle` of the handler must be one of `workflowTerms`, since any other function would do its real work. */
 export async function dryRun<TTransaction>(
   plan: BusPlan<TTransaction>,
   checked: CheckedJob<TTransaction>,
-): Promise<DryRun | undefined> {
+  middleware: readonly HandlerMiddleware<TTransaction>[],
+): Promise<DryRun | Stall> {
   const { job, row, handler } = checked
-  let observed: Observed<TTransaction> | undefined
+  const uncalled = new Set(job.steps.flatMap(({ kind, name }) => (kind === 'correction' ? [] : name)))
+  const hasSteps = uncalled.size > 0
+  const seen: {
+    observed?: Observed<TTransaction>
+    end?: DryRun['end']
+    hasGuessed?: true
+    needsWrite?: true
+  } = {}
   const { runWorkflow } = createSteps<TTransaction>(
     {
       ...plan,
@@ -61,51 +82,102 @@ export async function dryRun<TTransaction>(
       holdsTimeout: refuse,
       recordSender: refuse,
     },
-    () => inertSender,
-    (parts) => (observed = observe(parts, checked)).rules,
+    () => drySender(plan.options.sendMiddleware),
+    (parts) => (seen.observed = observe(parts, checked, uncalled)).rules,
   )
   const over = new AbortController()
   const context = contextOf(plan, checked, over.signal)
-  // Without `onCancel`, the engine does not poll for a new cancellation. It still applies a stored one.
   const runDry: typeof runWorkflow = (given, workflow) =>
-    runWorkflow(given, { ...workflow, terms: { ...workflow.terms, onCancel: undefined } })
+    runWorkflow(given, {
+      ...workflow,
+      // Without stored steps, only the engine can object, for example to a lower revision.
+      ...(!hasSteps && { handle: () => undefined }),
+      // Without `onCancel`, the engine does not poll for a new cancellation. It still applies a stored one.
+      terms: { ...workflow.terms, onCancel: undefined },
+    })
   executionOf(context).runWorkflow = runDry
-  const ending = inDryRun(async (): Promise<DryRun['end']> => {
+  // The end is recorded inside the middleware, which may replace a result or an error.
+  const handle: typeof handler.handle = async (message, given) => {
     try {
-      return endOf(await handler.handle(row.message, context), observed?.parts.run.cause === 'interrupted')
+      const result = (await handler.handle(message, given)) as HandlerResult
+      seen.end = endOf(result, seen.observed?.parts.run.cause === 'interrupted')
+      return result
     } catch (error) {
-      const isStored = observed?.parts.run.outcomes.callOf(error) !== undefined
-      return isStored ? { kind: 'continues' } : { kind: 'throws', error }
+      const isStored = seen.observed?.parts.run.outcomes.callOf(error) !== undefined
+      seen.end = isStored ? { kind: 'continues' } : { kind: 'throws', error }
+      throw error
     }
+  }
+  const wrapped = withMiddleware({ ...handler, handle }, hasSteps ? middleware : [])
+  const needed = Promise.withResolvers<undefined>()
+  const listener = {
+    onGuess() {
+      seen.hasGuessed = true
+    },
+    onNeed() {
+      seen.needsWrite = true
+      needed.resolve(undefined)
+    },
+  }
+  const ended = new AbortController()
+  const hasReturned = await inDryRun(listener, async () => {
+    const running = (async () => wrapped.handle(row.message as never, context))().catch(() => undefined)
+    // Another branch of the function may still call the remaining steps.
+    const blocked = needed.promise.then(() => sleep(systemClock, changeGraceMs, ended.signal))
+    const first = Promise.race([running.then(() => true), blocked.then(() => false)])
+    return withTimeout(first, { clock: systemClock, limitMs: timeoutMs }).catch(() => false)
   })
-  const end = await withTimeout(ending, { clock: systemClock, limitMs: timeoutMs }).catch(() => {
-    over.abort()
-  })
-  return end === undefined
-    ? undefined
-    : { end, change: observed?.findChange(), after: observed?.parts.run.outcomes.lastDelivered }
+  ended.abort()
+  const { observed, end, hasGuessed = false, needsWrite = false } = seen
+  const result =
+    needsWrite && (end === undefined || uncalled.size > 0)
+      ? 'needsWrite'
+      : end && {
+          end,
+          hasGuessed,
+          change: observed?.findChange(),
+          after: observed?.parts.run.outcomes.lastDelivered,
+          resized: observed?.resized[0],
+        }
+  if (end === undefined) over.abort()
+  return result ?? (hasReturned ? 'skipped' : 'hangs')
 }
 
 interface Observed<TTransaction> {
   readonly parts: WorkflowParts<TTransaction>
   readonly rules: StepRules<TTransaction>
   readonly findChange: () => Change | undefined
+  readonly resized: readonly string[]
 }
 
-/** Creates the rules of a dry run, which record the calls of the function and let none of them start. */
+/**
+ * Creates the rules of a dry run, which record the calls of the function and let none of them start. `uncalled` has the
+ * names of the stored steps, and loses each name when the function calls that step.
+ */
 function observe<TTransaction>(
   parts: WorkflowParts<TTransaction>,
-  { job }: CheckedJob<TTransaction>,
+  checked: CheckedJob<TTransaction>,
+  uncalled: Set<string>,
 ): Observed<TTransaction> {
   const { run, clock } = parts
   const real = workflowRules(parts)
   // The run has a `Replay` of its own, but that forgets a change once the run has warned of it.
-  const replay = new Replay(run.outcomes, false, expectedSteps(job))
+  const replay = new Replay(run.outcomes, false, expectedSteps(checked.job))
+  const resized: string[] = []
   let instead: string | undefined
   const stopAt = async ({ waitFor }: Call): Promise<never> => {
     // A missing call may only be late, because another branch of the function awaits something outside a step.
     if (replay.findChange() !== undefined) await sleep(clock, changeGraceMs, run.signal)
     for (;;) await waitFor({ dueAt: clock.now() + stopMs, onAbort: 'ignore' })
+  }
+  /**
+   * The calls that the function has made still run, so that the engine compares them with the stored ones. The run then
+   * needs an awaited call that waits, because it would otherwise assume that the function is busy outside a step.
+   */
+  const endReplay = (): void => {
+    run.outcomes.withhold()
+    const terms = { name: '', isReplay: false, isNew: false, mustFinish: false, signal: undefined }
+    run.start({ ...terms, kind: 'sleep' }, stopAt).catch(() => undefined)
   }
   const rules: StepRules<TTransaction> = {
     ...real,
@@ -115,22 +187,42 @@ function observe<TTransaction>(
     resolve(given) {
       const resolved = real.resolve(given)
       replay.noteCall(resolved.name)
+      if (uncalled.delete(resolved.name) && uncalled.size === 0 && !isBetweenCalls(checked)) endReplay()
       return resolved
     },
     beforeStep({ name, isNew }) {
       if (isNew) instead ??= name
       return undefined
     },
+    onOtherCount(step) {
+      resized.push(step)
+    },
     conclude: (running) => running,
   }
   return {
     parts,
     rules,
+    resized,
     findChange() {
       const change = replay.findChange()
       return change && { step: change.step, instead }
     },
   }
+}
+
+/**
+ * Whether a job is no dead letter, and all of its stored steps have succeeded, as after a crash between two steps. The
+ * new release will at once run the code behind the last of these steps, and may fail there on the stored shape of a value.
+ * No stored step would reveal that, so the function of such a job gets its last value too.
+ */
+function isBetweenCalls<TTransaction>({ record, job }: CheckedJob<TTransaction>): boolean {
+  return (
+    record.state !== 'parked' &&
+    job.steps.every(
+      ({ endedAt, failureCode, hasFailures }) =>
+        endedAt !== undefined && failureCode === undefined && hasFailures !== true,
+    )
+  )
 }
 
 function endOf(result: unknown, isByEngine: boolean): DryRun['end'] {

@@ -25,14 +25,17 @@ import type { BusPlan } from '../../../plan/plan.ts'
 import { decryptSteps } from '../open-job.ts'
 import { dryRun, type DryRun } from './dry-run.ts'
 import {
+  afterGuess,
   cannotBeDecoded,
   fails,
   hasNoWorkflow,
+  hasOtherCount,
   isRenamed,
   omitsStep,
   problems,
   throws,
   waits,
+  withoutMiddleware,
   type Verdict,
 } from './verdicts.ts'
 
@@ -45,6 +48,7 @@ type Group<TTransaction> = HandlerGroup<TTransaction> & { readonly registry: Han
 export function createJudge<TTransaction>(
   plan: BusPlan<TTransaction>,
   instances: readonly ServiceInstance[],
+  runsMiddleware: boolean,
 ): (record: MessageRecord, job: OpenedJob | undefined) => Promise<Verdict | undefined> {
   const cipher = cipherOf(plan.options.encryption)
   const groups = plan.groups
@@ -93,8 +97,13 @@ export function createJudge<TTransaction>(
     if (formerName !== undefined && !formerNames.includes(handler.name))
       return isRenamed(formerName, handler.name)
     if (!workflowTerms.has(handler.handle)) return problems.wrapped
-    const run = await dryRun(plan, { ...opened, record, handler })
-    return run === undefined ? problems.hangs : verdictOf(run, record, job, group)
+    const { middleware } = plan.options
+    const run = await dryRun(plan, { ...opened, record, handler }, runsMiddleware ? middleware : [])
+    if (typeof run === 'string') return problems[run]
+    const verdict = verdictOf(run, record, job, group)
+    if (typeof verdict === 'string' || verdict.severity !== 'conflict') return verdict
+    const found = middleware.length > 0 && !runsMiddleware ? withoutMiddleware(verdict) : verdict
+    return run.hasGuessed ? afterGuess(found) : found
   }
 
   /** Whether a message that has not begun is meant for a workflow, in this release or in the deployed one. */
@@ -159,11 +168,12 @@ async function decrypt<TTransaction>(
 }
 
 function verdictOf<TTransaction>(
-  { end, change, after }: DryRun,
+  { end, change, after, resized }: DryRun,
   record: MessageRecord,
   job: OpenedJob,
   { options: { classifier } }: Group<TTransaction>,
 ): Verdict {
+  if (resized !== undefined && !job.isRepaired) return hasOtherCount(resized)
   if (end.kind === 'held')
     return end.hold.kind === 'changedWorkflow' && change !== undefined
       ? omitsStep(change, true)

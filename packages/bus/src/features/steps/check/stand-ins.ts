@@ -9,7 +9,7 @@ import {
 import { startExecution, type DecodedRow, type StepHost } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import type { CompleteSteps } from '../../../plan/storage.ts'
-import { inertSender } from './inert-sends.ts'
+import { drySender } from './dry-writes.ts'
 
 /** A job that is about to be checked, with its payload decoded and its values decrypted. */
 export interface CheckedJob<TTransaction> {
@@ -65,7 +65,7 @@ export function snapshotOf<TTransaction>(job: OpenedJob): CompleteSteps<TTransac
 
 /** Creates a context with the same members as the one that a worker would pass in the job's next attempt. */
 export function contextOf<TTransaction>(
-  { options: { clock }, partition }: BusPlan<TTransaction>,
+  { options: { clock, sendMiddleware }, partition }: BusPlan<TTransaction>,
   { record: { message, state, attempts }, row, handler }: CheckedJob<TTransaction>,
   signal: AbortSignal,
 ): HandlerContext<TTransaction> {
@@ -84,7 +84,7 @@ export function contextOf<TTransaction>(
       ...{ sourceId, tenantId, orderingKey, correlationId, causationId, trace },
       ...{ replayId, rerunId, rerunPosition, partition },
     }),
-    ...inertSender,
+    ...drySender<TTransaction>(sendMiddleware),
     messageId: originalId,
     handler: handler.name,
     sent: new Map<string, number>(),

@@ -2,6 +2,10 @@
 export interface CheckWorkflowsOptions {
   /** Called after each page of messages, with the number of jobs that the check has examined so far. */
   readonly onProgress?: ((jobs: number) => void) | undefined
+  /** Fails the check if a job is unchecked because its function hangs or needs a write. @defaultValue false */
+  readonly strict?: boolean | undefined
+  /** Runs the `middleware` of the bus around each replay, for example to set a tenant. @defaultValue false */
+  readonly middleware?: boolean | undefined
 }
 
 /** The jobs of one workflow that have the same problem. */
@@ -26,14 +30,19 @@ export interface WorkflowFinding {
 
 /** The result of {@link checkWorkflows}. */
 export interface WorkflowReport {
-  /** True if no job has a conflict, and `uncheckedWorkflows` is empty. */
+  /**
+   * False if a job has a conflict or deviates after a made-up result of a write, or if `uncheckedWorkflows` has an entry.
+   * With `strict`, also false if a job is `inconclusive`.
+   */
   readonly hasPassed: boolean
-  /** The number of unfinished jobs and dead letters of workflows. */
+  /** The number of unfinished jobs, dead letters and pending timers of workflows. */
   readonly jobs: number
   /** How many of them have a conflict. */
   readonly conflicts: number
   /** How many of them could not be checked. */
   readonly unchecked: number
+  /** How many jobs are unchecked because their function hangs, needs a write, or is skipped by middleware. Absent if there are none. */
+  readonly inconclusive?: number
   /** The contracts of the workflows that have begun jobs, none of which could be checked. */
   readonly uncheckedWorkflows: readonly string[]
   /** Conflicts come first, and then the findings with more jobs. A workflow has at most 21 findings of each severity. */

@@ -1,16 +1,28 @@
 /* The verdicts of `checkWorkflows`, and their texts. A text describes all jobs of a finding, and contains no payload. */
 import type { Hold } from '@litebus/core/adapter'
 import type { Change } from '../replay.ts'
+import type { Stall } from './dry-run.ts'
 import type { WorkflowFinding } from './types.ts'
 
 /** What is wrong with a job, or why it could not be checked. */
-export type Problem = Pick<WorkflowFinding, 'severity' | 'problem' | 'remedy'>
+export interface Problem extends Pick<WorkflowFinding, 'severity' | 'problem' | 'remedy'> {
+  /**
+   * When an unchecked job fails the check. By default, it does so only if no begun job of its workflow could be
+   * checked. `ifStrict` adds the option `strict` to that.
+   */
+  readonly fails?: 'always' | 'ifStrict' | 'never' | undefined
+}
 
 /** `fits` is for a job whose function has been run. Of a job that has `notBegun`, only the payload is checked. */
 export type Verdict = Problem | 'fits' | 'notBegun'
 
 const conflict = (problem: string, remedy: string): Problem => ({ severity: 'conflict', problem, remedy })
-const unchecked = (problem: string, remedy: string): Problem => ({ severity: 'unchecked', problem, remedy })
+const unchecked = (problem: string, remedy: string, fails?: Problem['fails']): Problem => ({
+  severity: 'unchecked',
+  problem,
+  remedy,
+  fails,
+})
 
 const guard = 'Raise revision, and keep the former path for jobs with an earlier context.revision.'
 const accept = 'Let the function and its schemas accept the stored shapes until these jobs have ended.'
@@ -33,6 +45,31 @@ export function omitsStep({ step, instead }: Change, isHeld: boolean): Problem {
       : `${stored}, but would now run "${instead}" in its place or before it.`,
     guard,
   )
+}
+
+/** The engine would return the stored outcomes, whatever the items are. */
+export function hasOtherCount(step: string): Problem {
+  return conflict(
+    `They have stored the children of "${step}", but the function now passes another number of items, so the outcomes would not match the items.`,
+    guard,
+  )
+}
+
+/** A conflict that the function may have only because the check has made up the result of a write. */
+export function afterGuess({ problem, remedy }: Problem): Problem {
+  return unchecked(
+    `${problem} This may be due to the result of a send, timer or signal outside a step, which the check has made up.`,
+    `Move that call into a step. If the function ignores the result: ${remedy}`,
+    'always',
+  )
+}
+
+/** A conflict that the function may have only because it lacks what the middleware sets, such as a tenant. */
+export function withoutMiddleware(found: Problem): Problem {
+  return {
+    ...found,
+    remedy: `${found.remedy} If the function needs the middleware of the bus, check with --middleware, or with middleware: true.`,
+  }
 }
 
 /** The engine would postpone the job until another deployment. */
@@ -88,7 +125,10 @@ export function cannotBeDecoded(type: string): Problem {
 
 /** The problems whose texts are the same for all jobs. */
 export const problems: Readonly<
-  Record<'refusedPayload' | 'wrapped' | 'resumable' | 'repaired' | 'failsAlready' | 'hangs' | 'gone', Problem>
+  Record<
+    'refusedPayload' | 'wrapped' | 'resumable' | 'repaired' | 'failsAlready' | 'gone' | 'unreadTimer' | Stall,
+    Problem
+  >
 > = {
   refusedPayload: conflict('The schema refuses their payload.', accept),
   wrapped: unchecked(
@@ -107,6 +147,22 @@ export const problems: Readonly<
   hangs: unchecked(
     'The function has waited too long for something outside a step.',
     'Move that work into a step, or make it available to the check.',
+    'ifStrict',
+  ),
+  needsWrite: unchecked(
+    'The function needs a write outside a step, such as bus.transaction or a cancellation, which the check does not make.',
+    'Move that work into a step.',
+    'ifStrict',
+  ),
+  skipped: unchecked(
+    'A middleware has ended their replay without calling the function.',
+    'Make what the middleware needs available to the check, or check without middleware.',
+    'ifStrict',
+  ),
+  unreadTimer: unchecked(
+    'They are pending timers, whose payloads this storage does not return.',
+    'Update the package of the storage.',
+    'never',
   ),
   gone: unchecked('They were deleted or moved while they were being read.', 'Check again.'),
 }

@@ -1,0 +1,36 @@
+/* Presents the pending timers of a store as the messages that they will become. */
+import type { MessageRecord } from '@litebus/core'
+import type { ListPosition, OpenedJob, OperationsStore } from '@litebus/core/adapter'
+
+/** The job of a timer, which has stored nothing. */
+export const jobOfTimer: OpenedJob = { steps: [], isWorkflow: false, revision: 1, isRepaired: false }
+
+/** A timer in one of the groups that will get its message. */
+export interface TimerRecord extends MessageRecord {
+  /** False if the storage is too old to return the messages of timers. The id is then unknown too. */
+  readonly isReadable: boolean
+}
+
+/** Reads the timers in pages. `groupsOf` names the groups whose workflows take a contract. */
+export async function* pendingTimers(
+  operations: OperationsStore,
+  groupsOf: (contractName: string) => readonly string[],
+  limit: number,
+): AsyncGenerator<readonly TimerRecord[]> {
+  let after: ListPosition | undefined
+  do {
+    const page = await operations.timers(undefined, { limit, after }, true, true)
+    yield page.flatMap(({ item: { contractName, contractVersion = 1, tenantId, dueAt, message } }) =>
+      groupsOf(contractName).map((group): TimerRecord => ({
+        message: {
+          ...(message ?? { id: 'a timer', body: new Uint8Array() }),
+          ...(tenantId !== undefined && { tenantId }),
+          ...{ contractName, contractVersion, group, createdAt: dueAt },
+        },
+        ...{ payload: 'stored', state: 'awaiting', attempts: 0, failures: [] },
+        isReadable: message !== undefined,
+      })),
+    )
+    after = page.at(-1)?.position
+  } while (after !== undefined)
+}
