@@ -1,6 +1,13 @@
-import { checkWorkflows, type MessageBus, type WorkflowFinding, type WorkflowReport } from '@litebus/bus'
+import process from 'node:process'
+import {
+  checkWorkflows,
+  type CheckWorkflowsOptions,
+  type WorkflowFinding,
+  type WorkflowReport,
+} from '@litebus/bus'
 import type { Command } from 'commander'
-import { loadExport } from '../load-export.ts'
+import { divertOutput } from '../divert-output.ts'
+import { withIdleBus } from '../load-bus.ts'
 import { json as toJson, plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -16,7 +23,9 @@ export function addCheckWorkflowsCommand(
   program
     .command('check-workflows <module>')
     .description('check that the workflows of the bus that a module exports fit the jobs in flight')
-    .action(async (module: string) => {
+    .option('--strict', 'fail if a job is unchecked because its function hangs or needs a write')
+    .option('--middleware', 'run the middleware of the bus around each replay')
+    .action(async (module: string, flags: Pick<CheckWorkflowsOptions, 'strict' | 'middleware'>) => {
       const { json = false, ...others } = program.opts<{ readonly json?: boolean }>()
       // If such a flag were ignored, the command would pass for another database than the user has named.
       const flag = program.options.find((option) => option.attributeName() in others)?.long
@@ -24,25 +33,56 @@ export function addCheckWorkflowsCommand(
         throw new UsageError(
           `expected no ${flag}, found it: the bus of the module has its own storage, service and keys`,
         )
-      const bus = (await loadExport('bus', module)) as MessageBus
-      let nextLineAt = 1
-      const report = await checkWorkflows(bus, {
-        onProgress(jobs) {
-          if (!terminal.isInteractive || jobs < nextLineAt) return
-          terminal.err(`Jobs so far: ${String(jobs)}`)
-          nextLineAt = (Math.floor(jobs / progressStep) + 1) * progressStep
-        },
-      })
+      const report = await checkModule(module, flags, terminal)
       terminal.out(json ? toJson(report) : textOf(report))
       if (!report.hasPassed) onFailedCheck()
     })
 }
 
-function textOf({ jobs, conflicts, unchecked, uncheckedWorkflows, findings }: WorkflowReport): string {
+async function checkModule(
+  module: string,
+  flags: CheckWorkflowsOptions,
+  terminal: Terminal,
+): Promise<WorkflowReport> {
+  const output = divertOutput()
+  const onExit = (code: number): void => {
+    if (code === 0) process.exitCode = 1
+    output.bypass(() => {
+      terminal.err(
+        'expected the check to finish, found that the code of the application has ended the process',
+      )
+    })
+  }
+  process.on('exit', onExit)
+  let nextLineAt = 1
+  const onProgress = (jobs: number): void => {
+    if (!terminal.isInteractive || jobs < nextLineAt) return
+    output.bypass(() => {
+      terminal.err(`Jobs so far: ${String(jobs)}`)
+    })
+    nextLineAt = (Math.floor(jobs / progressStep) + 1) * progressStep
+  }
+  try {
+    return await withIdleBus(module, (bus) => {
+      output.discard()
+      return checkWorkflows(bus, { ...flags, onProgress })
+    })
+  } finally {
+    process.off('exit', onExit)
+    output.restore()
+  }
+}
+
+function textOf(report: WorkflowReport): string {
+  const { hasPassed, jobs, conflicts, unchecked, inconclusive, uncheckedWorkflows, findings } = report
   const summary = [
     `Jobs: ${String(jobs)}, with conflicts: ${String(conflicts)}, unchecked: ${String(unchecked)}.`,
     ...uncheckedWorkflows.map((name) => `No job of ${plain(name)} that has begun could be checked.`),
   ]
+  if (inconclusive !== undefined)
+    summary.push(
+      `The replay could not finish for ${String(inconclusive)} of the unchecked jobs, so they may have conflicts.${hasPassed ? ' With --strict, they fail the check.' : ''}`,
+    )
   return [...findings.map(paragraphOf), summary.join('\n')].join('\n\n')
 }
 

@@ -1,0 +1,63 @@
+/* Loads the module of `check-workflows` so that none of its buses does any work. */
+import process from 'node:process'
+import type { MessageBus } from '@litebus/bus'
+import { InvalidOperationError } from '@litebus/core'
+import { checkCommand, processWide } from '@litebus/core/internal'
+import { loadExport } from './load-export.ts'
+import { UsageError } from './usage-error.ts'
+
+/** How long a module may take to load: in total, and after it has called `bus.run`. */
+const limitMs = { total: 300_000, afterRun: 10_000 }
+
+/** Calls `work` with the bus that a module exports. Each bus that is created until `work` has ended stays idle. */
+export async function withIdleBus<T>(path: string, work: (bus: MessageBus) => Promise<T>): Promise<T> {
+  const stuck = Promise.withResolvers<never>()
+  let hasRun = false
+  const giveUp = (): void => {
+    stuck.reject(
+      new UsageError(
+        hasRun
+          ? 'expected the module to finish loading, found that it awaits bus.run(), which ends only with the process: export the bus from a module that does not await that call'
+          : 'expected the module to finish loading, found an await that does not end: no handler runs during the check, so export the bus from a module that does not wait for one',
+      ),
+    )
+  }
+  // These timers keep no process alive. If nothing else does, the import cannot end any more, and Node emits `beforeExit`.
+  const timers = [setTimeout(giveUp, limitMs.total).unref()]
+  const onRun = (): void => {
+    hasRun = true
+    timers.push(setTimeout(giveUp, limitMs.afterRun).unref())
+  }
+  const former = checkCommand.current
+  checkCommand.current = { onRun }
+  const allowStarts = refuseEarlierStarts()
+  process.on('beforeExit', giveUp)
+  try {
+    return await work((await Promise.race([loadExport('bus', path), stuck.promise])) as MessageBus)
+  } finally {
+    process.off('beforeExit', giveUp)
+    for (const timer of timers) clearTimeout(timer)
+    allowStarts()
+    checkCommand.current = former
+  }
+}
+
+/**
+ * A module may have its own `@litebus/bus` of release 1.5, which does not know `checkCommand`. Its `start` sets the shared
+ * flag `isServing` before it does anything else, so an error at that point keeps it from running the new release. If the
+ * flag is set already, the command runs inside a service, whose own bus must keep working. Returns the undo.
+ */
+function refuseEarlierStarts(): () => void {
+  // The import of `@litebus/bus` has created this value.
+  const dryRuns = processWide('dryRuns', () => ({ isServing: true }))
+  if (dryRuns.isServing) return () => undefined
+  Object.defineProperty(dryRuns, 'isServing', {
+    get: () => false,
+    set() {
+      throw new InvalidOperationError(
+        'expected a bus that stays idle during check-workflows, found an older one that would run jobs; update its @litebus/bus',
+      )
+    },
+  })
+  return () => Object.defineProperty(dryRuns, 'isServing', { value: false, writable: true })
+}
