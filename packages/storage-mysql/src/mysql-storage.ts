@@ -200,5 +200,10 @@ function storageOf<TTransaction>(
     close: () => server.close(),
     [Symbol.asyncDispose]: () => server.close(),
   }
-  return Object.assign(storage, { [opened]: server })
+  const closeIdleConnections = (): Promise<void> => {
+    // The pool `lifeline` keeps its connection, on which another bus may depend if the server is full.
+    for (const name of ['own', 'probes', 'lent'] as const) server.connections[name].closeIdle()
+    return Promise.resolve()
+  }
+  return Object.assign(storage, { [opened]: server, closeIdleConnections })
 }

@@ -119,6 +119,7 @@ export interface PostgresStorage extends AsyncDisposable {
 export interface BusMembers {
   savepoint<T>(transaction: PostgresTransaction, work: () => Promise<T>): Promise<T> | undefined
   adoptLogger(logger: Logger): void
+  closeIdleConnections(): Promise<void>
 }
 
 /**
@@ -433,7 +434,15 @@ function openStorage(
       },
       verify: () => verifyOwner(database, current === own ? ownNames : names, profile.service),
     }
-    return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
+    const closeIdleConnections = (): Promise<void> =>
+      (own as typeof storage).closeIdleConnections().finally(() => storage.closeIdleConnections())
+    return {
+      ...forwarded,
+      ...{ closeIdleConnections },
+      claim,
+      close: closeBoth,
+      [Symbol.asyncDispose]: closeBoth,
+    }
   }
   const storage: Required<PostgresStorage> & BusMembers = {
     ...stores,
@@ -442,6 +451,9 @@ function openStorage(
     savepoint: (transaction, work) => database.lentAs(transaction)?.savepoint(work),
     adoptLogger(ofBus) {
       adoptLogger(logger, ofBus)
+    },
+    async closeIdleConnections() {
+      for (let left = ownPool?.idleCount ?? 0; left > 0; left--) (await ownPool?.connect())?.release(true)
     },
     forService,
     timers: createTimerStore({

@@ -106,6 +106,11 @@ export class Pool<T extends Pooled> {
     if (this.#busy.delete(connection)) this.#serve()
   }
 
+  /** Closes the connections that are not in use. */
+  closeIdle(): void {
+    this.#retireIdle(0)
+  }
+
   /** Refuses further callers. Connections that are still in use after `graceMs` are closed under their users. */
   async close(graceMs: number): Promise<void> {
     this.#closing ??= Promise.withResolvers()
@@ -169,8 +174,8 @@ export class Pool<T extends Pooled> {
   }
 
   /** It compares times instead of relying on the timer, which fires too late in a process that was frozen. */
-  #retireIdle(): void {
-    const oldest = this.#closing === undefined ? performance.now() - this.#options.idleMs : Infinity
+  #retireIdle(idleMs = this.#options.idleMs): void {
+    const oldest = this.#closing === undefined ? performance.now() - idleMs : Infinity
     const surplus = this.count - this.#size
     for (const [index, entry] of this.#idle.splice(0).entries()) {
       const { driver } = entry.connection

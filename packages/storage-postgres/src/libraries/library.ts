@@ -245,6 +245,7 @@ export function storageFor<TTransaction extends object>(
     }),
     advanceTime: async (ms) => storage.advanceTime?.(ms),
     adoptLogger: (logger) => (storage as Partial<BusMembers>).adoptLogger?.(logger),
+    ...{ closeIdleConnections: async () => (storage as Partial<BusMembers>).closeIdleConnections?.() },
     forService(profile) {
       const own = storage.forService?.(profile)
       return own === undefined ? wrapped : { ...storageFor(own, library), claim: own.claim }
