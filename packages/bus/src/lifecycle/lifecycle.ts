@@ -151,11 +151,24 @@ export function createLifecycle<TTransaction>(
   }
   const preparation = silentHost(resources)
   const loan = silentHost(resources.map((part) => ({ ...part, start: () => undefined })))
+  /**
+   * A bus that was never started has not taken over its storage, which other buses or the application may go on using.
+   * So its stop closes only the connections that its sends have left idle.
+   */
+  const closeIdleConnections = (): Promise<unknown> =>
+    withTimeoutOr(
+      Promise.allSettled(
+        runtimes.map(async (runtime) => runtime.plan.storage.given.closeIdleConnections?.()),
+      ),
+      { clock, limitMs: shutdownBudgetMs },
+      undefined,
+    )
   const stop = async (): Promise<BusStopReport> => {
     stopping.abort()
     const report = await host.stop()
     // A host that was never started stops no parts.
-    if (report.parts.length === 0 && (await preparation.stop()).parts.length === 0) await loan.stop()
+    const isUnprepared = report.parts.length === 0 && (await preparation.stop()).parts.length === 0
+    if (isUnprepared && (await loan.stop()).parts.length === 0 && !isBorrower) await closeIdleConnections()
     const counts = stores.flatMap(({ left }) => left() ?? [])
     return counts.length < stores.length ? report : Object.assign(report, { left: sumOfBacklogs(counts) })
   }

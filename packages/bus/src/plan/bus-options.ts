@@ -85,6 +85,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
    */
   adoptLogger?(logger: Logger): void
+  /** Closes the idle connections that the storage has opened itself. The storage stays usable, and connects again if needed. */
+  closeIdleConnections?(): Promise<void>
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }
   /**
