@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { expect, it, jest } from '@jest/globals'
-import { checkWorkflows, createBus } from '@litebus/bus'
+import { checkWorkflows, createBus, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { createConsole } from '@litebus/console'
 import { silentLogger as logger, type MessageSender } from '@litebus/core'
@@ -9,7 +8,7 @@ import type { PostgresStorage } from '@litebus/storage-postgres'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
 import { openBilling } from '../../../support/operations/installation.ts'
-import { onSources } from '../../../support/processes/on-sources.ts'
+import { runCli } from '../../../support/processes/run-cli.ts'
 import { eventually } from '../../../support/services/index.ts'
 import {
   child,
@@ -23,10 +22,7 @@ import type { DatabaseOfKind } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
-const [main, release] = [
-  pathOf('../../../../packages/cli/src/main.ts'),
-  pathOf('../../../fixtures/workflow-release.ts'),
-]
+const release = pathOf('../../../fixtures/workflow-release.ts')
 const checkout =
   (charge: string): Flow =>
   async ({ step, sleep }) => {
@@ -50,6 +46,25 @@ async function withJobs(flow: Flow, count: number, kind = databaseKind) {
   return { ...installation, ids }
 }
 
+async function dumpOf(service: DatabaseOfKind) {
+  const tables = await service.query<{ name: string }>({
+    postgres:
+      "select 'litebus_billing.' || tablename as name from pg_tables where schemaname = 'litebus_billing' order by 1",
+    mysql:
+      'SELECT table_name AS name FROM information_schema.tables WHERE table_schema = DATABASE() ORDER BY 1',
+  })
+  const rowsOf = ({ name }: { name: string }) =>
+    service.query({
+      postgres: `select xmin::text, xmax::text, t::text from ${name} t order by 3`,
+      mysql: `SELECT * FROM ${name}`,
+    })
+  const sequences = await service.query({
+    postgres: 'select sequencename, last_value from pg_sequences order by 1',
+    mysql: `SHOW CREATE TABLE ${service.table('inbox_queue')}`,
+  })
+  return [await Promise.all(tables.map(rowsOf)), sequences]
+}
+
 it('changes no table and runs no step, even with a role that may write', async () => {
   const work = jest.fn(() => undefined)
   const calls: Flow[] = [
@@ -63,39 +78,47 @@ it('changes no table and runs no step, even with a role that may write', async (
     ({ step }) => step('new', work, { mustFinish: true, storeAttemptFirst: true }),
     () => Promise.resolve('ended'),
   ]
-  await using service = await withJobs(({ sleep }) => sleep('packing', hour), calls.length + 1)
+  const held: (() => Promise<unknown>)[] = [
+    () =>
+      bus.transaction((transaction) =>
+        service.queryIn(transaction, `delete from ${service.table('inbox_queue')}`),
+      ),
+    () => bus.jobOf(parent, String(service.ids[0])).cancel(),
+    () => bus.drain(),
+    () => bus.runOnce(),
+    async () =>
+      bus.storage.transaction?.(async (transaction) => {
+        await service.queryIn(transaction, `insert into ${service.table('voucher')} values (1)`)
+        await bus.send(note, 'in a transaction of the application', { transaction })
+      }),
+  ]
+  const jobs = calls.length + held.length + 1
+  await using service = await withJobs(({ sleep }) => sleep('packing', hour), jobs)
   const options = optionsOf(service, async (context, n) => {
     context.reportProgress(n)
-    await (context as unknown as MessageSender<unknown>).send(note, 'from the context')
-    await bus.send(note, 'from the bus')
+    for (const sender of [context as unknown as MessageSender<unknown>, bus]) {
+      await sender.send(note, 'a')
+      await sender.publish(note, 'b')
+      await sender.sendBatch(note, [{ message: 'c' }])
+      await sender.publishBatch(note, [{ message: 'd' }])
+      await sender.schedule(note, 'e', { key: 'pending', afterMs: 1 })
+      await sender.scheduleRecurring(note, 'f', { key: 'f', everyMs: hour })
+      await sender.cancel(note, { key: 'pending' })
+      await sendSignal(sender, note, 'g', { job: parent, id: context.messageId })
+    }
+    await held[n - calls.length]?.()
     void context.sleep('packing', hour)
     return (calls[n] ?? calls[0])?.(context, n)
   })
   await using storage = options.storage
   const bus = createBus({ ...options, storage })
   await bus.prepare()
+  await service.query(`create table ${service.table('voucher')} (id integer)`)
+  await bus.schedule(note, 'timer', { key: 'pending', afterMs: hour })
   await bus.jobOf(parent, String(service.ids.at(-1))).cancel()
-  const dump = async () => {
-    const tables = await service.query<{ name: string }>({
-      postgres:
-        "select 'litebus_billing.' || tablename as name from pg_tables where schemaname = 'litebus_billing' order by 1",
-      mysql:
-        'SELECT table_name AS name FROM information_schema.tables WHERE table_schema = DATABASE() ORDER BY 1',
-    })
-    const rowsOf = ({ name }: { name: string }) =>
-      service.query({
-        postgres: `select xmin::text, xmax::text, t::text from ${name} t order by 3`,
-        mysql: `SELECT * FROM ${name}`,
-      })
-    const sequences = await service.query({
-      postgres: 'select sequencename, last_value from pg_sequences order by 1',
-      mysql: `SHOW CREATE TABLE ${service.table('inbox_queue')}`,
-    })
-    return [await Promise.all(tables.map(rowsOf)), sequences]
-  }
-  const before = await dump()
-  expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs: calls.length + 1, unchecked: 0 })
-  expect(await dump()).toEqual(before)
+  const before = await dumpOf(service)
+  expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs, unchecked: held.length })
+  expect(await dumpOf(service)).toEqual(before)
   expect(work).not.toHaveBeenCalled()
   await bus.stop()
 })
@@ -112,39 +135,51 @@ it('reads through the storage of an ORM', async () => {
 it('litebus check-workflows needs only the reading role, and passes only what it has checked', async () => {
   await using service = await withJobs(checkout('charge'), 2)
   await service.assignTo('billing')
+  await using sender = await createTestBus(optionsOf(service, checkout('charge')))
+  await sender.schedule(parent, 3, { key: 'later', afterMs: hour })
   const { url } = await service.createLogin('read')
-  const check = (env: Record<string, string>, ...flags: string[]) =>
-    new Promise((resolve) => {
-      const args = [...onSources, main, 'check-workflows', release, ...flags]
-      execFile(
-        process.execPath,
-        args,
-        { env: { ...process.env, DATABASE_URL: url, ...env } },
-        (error, out, err) => {
-          resolve([error?.code ?? 0, flags.includes('--json') ? JSON.parse(out) : out + err])
-        },
-      )
+  const check = async (env: Record<string, string>, ...flags: string[]) => {
+    const { code, out, err } = await runCli(['check-workflows', release, ...flags], {
+      DATABASE_URL: url,
+      ...env,
     })
-  expect(await check({})).toEqual([0, 'Jobs: 2, with conflicts: 0, unchecked: 0.\n'])
+    return [code, flags.includes('--json') ? (JSON.parse(out) as unknown) : out + err]
+  }
+  expect(await check({})).toEqual([0, 'Jobs: 3, with conflicts: 0, unchecked: 0.\n'])
   expect(await check({ STEP: 'bill card' })).toEqual([
     3,
     `conflict: parent, jobs: 2, such as ${String(service.ids[0])}
   They have stored "charge", but would now run "bill card" in its place or before it.
   Raise revision, and keep the former path for jobs with an earlier context.revision.
 
-Jobs: 2, with conflicts: 2, unchecked: 0.
+Jobs: 3, with conflicts: 2, unchecked: 0.
 `,
   ])
   expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([
     3,
     { unchecked: 2, uncheckedWorkflows: ['parent'] },
   ])
-  expect(await check({ SERVICE: 'shop' })).toEqual([1, expect.stringContaining('litebus_shop')])
+  const ofShop = await check({ SERVICE: 'shop' })
+  expect(ofShop).toEqual([1, expect.stringMatching(/litebus_shop.*; correct service/u)])
+  expect(ofShop).toEqual([1, expect.not.stringMatching(/start|migrate: true/u)])
   expect(await check({ SERVICE: 'shop', PLACE: 'litebus_billing' })).toEqual([
     2,
     expect.stringMatching(/belongs? to billing/u),
   ])
 }, 300_000)
+
+it('litebus check-workflows lets a module that starts its bus change no table', async () => {
+  await using service = await withJobs(checkout('charge'), 2)
+  await service.assignTo('billing')
+  await service.storage.advanceTime?.(2 * hour)
+  const before = await dumpOf(service)
+  const env = { DATABASE_URL: service.url, STEP: 'bill card', START: 'yes' }
+  expect(await runCli(['check-workflows', release, '--json'], env)).toMatchObject({
+    code: 3,
+    out: expect.stringContaining('"conflicts":2'),
+  })
+  expect(await dumpOf(service)).toEqual(before)
+}, 120_000)
 
 it('litebus check-workflows shows its progress on a terminal, and refuses what it would ignore', async () => {
   await using service = await withJobs(checkout('charge'), 2)
