@@ -42,7 +42,7 @@ import { createPartitionBinding, UnboundPartitionError } from './partition/bindi
 import { createPartitionRecord } from './partition/record.ts'
 import { createPartitionWatch } from './partition/watch.ts'
 import { connectionOf } from './pool/connection-config.ts'
-import { ignoreIdleErrors, openClient, openPools } from './pool/driver.ts'
+import { closeIdle, ignoreIdleErrors, openClient, openPools } from './pool/driver.ts'
 import { hasConnected } from './pool/own-connection.ts'
 import { PoolGate } from './pool/pool-gate.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
@@ -434,15 +434,7 @@ function openStorage(
       },
       verify: () => verifyOwner(database, current === own ? ownNames : names, profile.service),
     }
-    const closeIdleConnections = (): Promise<void> =>
-      (own as typeof storage).closeIdleConnections().finally(() => storage.closeIdleConnections())
-    return {
-      ...forwarded,
-      ...{ closeIdleConnections },
-      claim,
-      close: closeBoth,
-      [Symbol.asyncDispose]: closeBoth,
-    }
+    return { ...forwarded, claim, close: closeBoth, [Symbol.asyncDispose]: closeBoth }
   }
   const storage: Required<PostgresStorage> & BusMembers = {
     ...stores,
@@ -452,9 +444,7 @@ function openStorage(
     adoptLogger(ofBus) {
       adoptLogger(logger, ofBus)
     },
-    async closeIdleConnections() {
-      for (let left = ownPool?.idleCount ?? 0; left > 0; left--) (await ownPool?.connect())?.release(true)
-    },
+    closeIdleConnections: () => closeIdle(source),
     forService,
     timers: createTimerStore({
       database: housekeeping.database,

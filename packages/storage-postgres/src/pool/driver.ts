@@ -65,6 +65,19 @@ export function createPool(connection: PostgresConnection, defaults: pg.PoolConf
   return new pg.Pool({ ...config, Client: TidyClient })
 }
 
+/**
+ * Closes the idle connections of a pool, unless it is the application's. `pg` has no method for that, but closes a
+ * connection that is released with `true`.
+ */
+export async function closeIdle(source: {
+  readonly pool: PostgresPool
+  readonly ownsPool: boolean
+}): Promise<void> {
+  if (!source.ownsPool) return
+  const pool = source.pool as pg.Pool
+  for (let left = pool.idleCount; left > 0; left--) (await pool.connect()).release(true)
+}
+
 /** Creates the client that a pool with these settings would create. */
 export function createClient(connection: PostgresConnection): pg.Client {
   const config: pg.PoolConfig = clientConfig(connection)
