@@ -54,7 +54,10 @@ describe('the end of a replay', () => {
       'one of two parallel steps',
       ({ step }) => Promise.all([step('charge', () => reject({ code: 'DECLINED' })), step('log', () => 1)]),
     ],
-    ['an error behind its last step', ({ step }) => step('charge', () => 1).then(() => JSON.parse(''))],
+    [
+      'an error behind its last step',
+      ({ step }) => step('charge', () => 1).then(() => Promise.reject(new TypeError())),
+    ],
     ['an error before its first step', () => Promise.reject(new TypeError())],
   ])('comes before the catch and finally of a dead letter with %s', async (_, failing) => {
     const mail = jest.fn()
@@ -203,6 +206,10 @@ describe('a write in a replay', () => {
 describe('the middleware of the bus', () => {
   const tenant = new AsyncLocalStorage<string | undefined>()
   const enterTenant: HandlerMiddleware = (context, next) => tenant.run(context.tenantId, next)
+  const hiding: HandlerMiddleware = async (_, next) => {
+    await Promise.allSettled([next()])
+    return reject({ code: 'OTHER' })
+  }
   const options = { middleware: [enterTenant] }
   const flow =
     (ofAcme: string): Flow =>
@@ -224,7 +231,7 @@ describe('the middleware of the bus', () => {
   it.each<[string, HandlerMiddleware, string]>([
     ['skips the function', () => undefined, 'without calling the function'],
     ['throws', () => Promise.reject(new Error()), 'without calling the function'],
-    ['hides an error', (_, next) => next().catch(() => reject({ code: 'OTHER' })), 'throws TypeError'],
+    ['hides an error', hiding, 'throws TypeError'],
   ])('does not make a job pass if it %s', async (_, middleware, problem) => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
@@ -239,7 +246,10 @@ describe('the middleware of the bus', () => {
 })
 
 it.each(['strict', 'middleware'])('refuses the option %s for a bus that would ignore it', async (name) => {
-  const earlier = { send: jest.fn<never>(), [checkWorkflowsKey]: () => Promise.resolve(passed) }
+  const earlier = {
+    send: () => Promise.reject(new Error()),
+    [checkWorkflowsKey]: () => Promise.resolve(passed),
+  }
   await expect(checkWorkflows(earlier, { [name]: true })).rejects.toThrow('update its @litebus/bus')
   expect(await checkWorkflows(earlier, { [name]: false })).toBe(passed)
 })

@@ -7,14 +7,7 @@
  *   effects. For example, the `catch` of a dead letter could send a mail. `isBetweenCalls` has the one exception.
  * - The store is a snapshot of the job, which refuses every write and has no reference to the real store.
  */
-import {
-  noTelemetry,
-  silentLogger,
-  systemClock,
-  withMiddleware,
-  type HandlerMiddleware,
-  type HandlerResult,
-} from '@litebus/core'
+import { noTelemetry, silentLogger, systemClock, withMiddleware, type HandlerMiddleware } from '@litebus/core'
 import { sleep, withTimeout, type Hold } from '@litebus/core/adapter'
 import { executionOf, isRetryOrReject } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
@@ -99,7 +92,7 @@ export async function dryRun<TTransaction>(
   // The end is recorded inside the middleware, which may replace a result or an error.
   const handle: typeof handler.handle = async (message, given) => {
     try {
-      const result = (await handler.handle(message, given)) as HandlerResult
+      const result = await handler.handle(message, given)
       seen.end = endOf(result, seen.observed?.parts.run.cause === 'interrupted')
       return result
     } catch (error) {
