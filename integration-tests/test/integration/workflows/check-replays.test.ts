@@ -230,7 +230,7 @@ describe('the middleware of the bus', () => {
 
   it.each<[string, HandlerMiddleware, string]>([
     ['skips the function', () => undefined, 'without calling the function'],
-    ['throws', () => Promise.reject(new Error()), 'without calling the function'],
+    ['throws', () => Promise.reject<undefined>(new Error()), 'without calling the function'],
     ['hides an error', hiding, 'throws TypeError'],
   ])('does not make a job pass if it %s', async (_, middleware, problem) => {
     await using service = await open('memory', workflow(checkout()))

@@ -74,7 +74,7 @@ export async function closeIdle(source: {
   readonly ownsPool: boolean
 }): Promise<void> {
   if (!source.ownsPool) return
-  const pool = source.pool as pg.Pool
+  const pool = source.pool as Pick<pg.Pool, 'idleCount' | 'connect'>
   for (let left = pool.idleCount; left > 0; left--) (await pool.connect()).release(true)
 }
 
