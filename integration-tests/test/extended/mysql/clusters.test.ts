@@ -18,7 +18,7 @@ async function galera() {
   }
 }
 
-async function group(singlePrimary: 'ON' | 'OFF') {
+function group(singlePrimary: 'ON' | 'OFF') {
   return {
     ...{ plugin_load: 'group_replication.so', gtid_mode: 'ON', enforce_gtid_consistency: 'ON' },
     ...{ group_replication_group_name: randomUUID(), group_replication_start_on_boot: 'OFF' },
@@ -63,7 +63,7 @@ await describeWithServices('a node of a cluster', ['startMysqlNode'], ({ startMy
   )
 
   it('is not named in single-primary mode', async () => {
-    await using node = await start('MySQL', await group('ON'))
+    await using node = await start('MySQL', group('ON'))
     expect(await noticesOf(node.url)).toEqual([])
   })
 })

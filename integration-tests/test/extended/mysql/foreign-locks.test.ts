@@ -28,7 +28,10 @@ await describeMysql('a lock of another session', (server) => {
     const bus = scope.use(
       createBus({ ...common, storage: mysqlStorage({ connection: url }), handlers: [handler] }),
     )
-    scope.defer(() => finished.resolve(undefined))
+    const finish = (): void => {
+      finished.resolve(undefined)
+    }
+    scope.defer(finish)
     await bus.start()
     const { id } = await bus.send(job, null)
     await until(() => signals.length === 1)
@@ -41,7 +44,7 @@ await describeMysql('a lock of another session', (server) => {
     await until(async () => (await queryMysql(url, alive)).length === 0, { intervalMs: 500 })
     const owned = scope.move()
     return {
-      ...{ url, signals, backup, job: bus.jobOf(job, id), finish: () => finished.resolve(undefined) },
+      ...{ url, signals, backup, job: bus.jobOf(job, id), finish },
       [Symbol.asyncDispose]: () => owned.disposeAsync(),
     }
   }
@@ -63,6 +66,7 @@ await describeMysql('a lock of another session', (server) => {
     )
     await queryMysql(scene.url, `KILL ${String(holder)}`)
     await until(() => scene.signals[0]?.aborted === true)
+    expect(scene.signals).toHaveLength(1)
   })
 
   it('on the row of a failing workflow does not make it lose its step', async () => {
@@ -95,6 +99,8 @@ await describeMysql('a lock of another session', (server) => {
     await other.query('ROLLBACK')
     expect(await bus.jobOf(job, id).wait({ timeoutMs: 60_000 })).toMatchObject({ state: 'failed' })
     const operations = createServiceOperations({ storage: bus.storage })
-    expect((await operations.messages({ state: 'parked', step: 'charge' })).items).toMatchObject([{ message: { id } }])
+    expect((await operations.messages({ state: 'parked', step: 'charge' })).items).toMatchObject([
+      { message: { id } },
+    ])
   })
 })

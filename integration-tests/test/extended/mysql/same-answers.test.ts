@@ -3,7 +3,9 @@
  * the same random histories through the ports of all of them, and expect the same answers.
  */
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import type { BusStorage } from '@litebus/bus'
 import { uuidV7 } from '@litebus/core'
+import type { LeasedEnvelope, Lease, NewTimer } from '@litebus/core/adapter'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { testStorage } from '../../../support/storages/tested-storages.ts'
@@ -12,8 +14,20 @@ const hour = 3_600_000
 const note = { actor: 'operator', reason: 'test', subject: 'history' }
 const body = Buffer.from('{}')
 
+/** All storages have these optional ports, except the two members by which time passes. */
+type Complete<T> = T extends (...given: never[]) => unknown
+  ? T
+  : { [K in keyof T]-?: Complete<NonNullable<T[K]>> }
+type Storage = Omit<Complete<BusStorage<unknown>>, 'timers' | 'advanceTime'> & {
+  readonly timers: Complete<Omit<NonNullable<BusStorage<unknown>['timers']>, 'merge'>> & {
+    merge?(): Promise<unknown>
+  }
+  advanceTime?(ms: number): Promise<void>
+}
+type End = 'succeeded' | 'deadLettered'
+
 /** The names, ids and leases of one history on one storage. Its answers call a message by the step that has created it. */
-function stageOn(storage: any) {
+function stageOn(storage: Storage) {
   const tag = uuidV7().slice(-12)
   const names = new Map<string, string>()
   return {
@@ -21,14 +35,14 @@ function stageOn(storage: any) {
     tag,
     contractName: `c${tag}`,
     nameOf: (id: string | undefined) => id && (names.get(id) ?? 'copy'),
-    newId(name: string) {
+    newId: (name: string) => {
       const id = uuidV7()
       names.set(id, name)
       return id
     },
     /** A call that only tidies up returns nothing, so it takes two empty calls to know that nothing is ready. */
-    async lease(group: string) {
-      const leased: any[] = []
+    lease: async (group: string) => {
+      const leased: LeasedEnvelope[] = []
       for (let empty = 0; empty < 2;) {
         const { envelopes } = await storage.inbox.lease({
           owner: 'w',
@@ -42,17 +56,17 @@ function stageOn(storage: any) {
       }
       return leased
     },
-    settle: (lease: unknown, kind: string) =>
+    settle: (lease: Lease, kind: End) =>
       storage.inbox.settle([{ kind, lease, category: 'VALIDATION', code: 'BAD' }]),
   }
 }
 
 type Stage = ReturnType<typeof stageOn>
-type Actions = Record<string, (...given: any[]) => Promise<unknown>>
+type Actions = Record<string, (...given: never[]) => Promise<unknown>>
 
 /** Timers, debounced jobs and unique jobs with one key. */
 function timers({ storage, tag, contractName, nameOf, newId, lease, settle }: Stage): Actions {
-  const running: any[] = []
+  const running: Lease[] = []
   let count = 0
   const timerOf = (afterMs: number) => ({
     key: tag,
@@ -60,8 +74,8 @@ function timers({ storage, tag, contractName, nameOf, newId, lease, settle }: St
     due: { afterMs },
   })
   return {
-    set: (afterMs) => storage.timers.set(timerOf(afterMs)),
-    async trigger(afterMs, terms) {
+    set: (afterMs: number) => storage.timers.set(timerOf(afterMs)),
+    async trigger(afterMs: number, terms: Partial<NewTimer>) {
       let joined: string | undefined
       const onJoin = (id: string) => (joined = nameOf(id))
       const [outcome] = await storage.timers.trigger([{ ...timerOf(afterMs), ...terms, onJoin }])
@@ -73,15 +87,15 @@ function timers({ storage, tag, contractName, nameOf, newId, lease, settle }: St
       // A database may round the time of a request up.
       await storage.advanceTime?.(10)
       await storage.timers.merge?.()
-      await storage.timers.fire((message: any) => [{ ...message, group: message.contractName }], {
+      await storage.timers.fire((message) => [{ ...message, group: message.contractName }], {
         isCancellable: true,
       })
     },
     async start() {
       const started = []
       for (const { message, lease: held } of await lease(contractName)) {
-        const cancelled = await storage.inbox.startTimers([message.timerId])
-        started.push([nameOf(message.id), cancelled.length === 0 ? 'runs' : 'is skipped'])
+        const cancelled = await storage.inbox.startTimers([String(message.timerId)])
+        started.push([nameOf(message.id), cancelled?.length === 0 ? 'runs' : 'is skipped'])
         running.push(held)
       }
       return started.sort()
@@ -96,42 +110,44 @@ function timers({ storage, tag, contractName, nameOf, newId, lease, settle }: St
 async function family({ storage, tag, contractName, newId, lease, settle }: Stage): Promise<Actions> {
   const { inbox, operations } = storage
   const ids = [0, 1, 2].map((n) => newId(`job ${String(n)}`))
+  const idOf = (n: number) => String(ids[n])
   const groupOf = (n: number) => `g${String(n)}${tag}`
   await inbox.append(
     ids.map((id, n) => ({ id, contractName, contractVersion: 1, body, group: groupOf(n), tenantId: tag })),
   )
   const signalIds = [uuidV7(), uuidV7()]
-  const leases = new Map<number, unknown>()
+  const leases = new Map<number, Lease | undefined>()
   const running =
-    (work: (held: unknown, n: number, given: any) => Promise<unknown>) =>
-    async (n: number, given: unknown) => {
-      leases.set(n, leases.get(n) ?? (await lease(groupOf(n)))[0]?.lease)
-      return leases.get(n) === undefined ? 'is not ready' : work(leases.get(n), n, given)
+    <T>(work: (held: Lease, n: number, given: T) => Promise<unknown>) =>
+    async (n: number, given: T) => {
+      const held = leases.get(n) ?? (await lease(groupOf(n)))[0]?.lease
+      leases.set(n, held)
+      return held === undefined ? 'is not ready' : work(held, n, given)
     }
   return {
-    open: running(async (held, _, onCancel) => {
+    open: running(async (held, _, onCancel: 'throw' | 'stop') => {
       const opened = await inbox.steps.workflows.lifetime.open(held, { terms: { onCancel } })
-      return opened === 'leaseLost' ? opened : opened.cancelledAt !== undefined
+      return typeof opened === 'string' ? opened : opened.cancelledAt !== undefined
     }),
-    adopt: running((held, n, mustFinish) => {
-      const step = { name: 'child', kind: 'children', position: 1, startedAt: 1, writer: 'workflow' }
-      return inbox.steps.save(held, { ...step, children: [ids[n + 1]], ...(mustFinish && { mustFinish }) })
+    adopt: running((held, n, mustFinish: boolean) => {
+      const step = { name: 'child', kind: 'children', position: 1, startedAt: 1, writer: 'workflow' } as const
+      return inbox.steps.save(held, { ...step, children: [idOf(n + 1)], ...(mustFinish && { mustFinish }) })
     }),
-    end: running(async (held, n, kind) => {
+    end: running(async (held, n, kind: End | 'waiting') => {
       leases.delete(n)
       await (kind === 'waiting' ? inbox.release([held], { delayMs: hour }) : settle(held, kind))
     }),
-    cancel: (n) => inbox.jobs.cancel(ids[n]),
-    async operate(n, action) {
-      await operations.work.changeMessages({ axis: 'inbox', filter: { ids: [ids[n]] }, action }, note, {
+    cancel: (n: number) => inbox.jobs.cancel(idOf(n)),
+    async operate(n: number, action: 'cancel' | 'purge') {
+      await operations.work.changeMessages({ axis: 'inbox', filter: { ids: [idOf(n)] }, action }, note, {
         limit: 10,
       })
     },
-    redrive: async (n) => (await inbox.requeue({ ids: [ids[n]] })).requeued,
-    signal(n, id, keepIfFailed) {
+    redrive: async (n: number) => (await inbox.requeue({ ids: [idOf(n)] })).requeued,
+    signal(n: number, id: number, keepIfFailed: boolean) {
       const signal = {
-        id: signalIds[id],
-        jobId: ids[n],
+        id: String(signalIds[id]),
+        jobId: idOf(n),
         jobName: contractName,
         tenantId: tag,
         name: 'paid',
@@ -141,8 +157,8 @@ async function family({ storage, tag, contractName, newId, lease, settle }: Stag
         Promise.resolve({ ...signal, limits: { count: 10, bytes: 1000 }, keepIfFailed }),
       )
     },
-    erase: (n, cancelUnfinished) =>
-      operations.work.erase({ tenant: tag, ids: [ids[n]], cancelUnfinished }, note),
+    erase: (n: number, cancelUnfinished: boolean) =>
+      operations.work.erase({ tenant: tag, ids: [idOf(n)], cancelUnfinished }, note),
     async look() {
       const jobs = await inbox.jobs.read(ids)
       return ids.map((id) => {
@@ -150,7 +166,7 @@ async function family({ storage, tag, contractName, newId, lease, settle }: Stag
           state = 'gone',
           isCleaningUp = false,
           isStopping = false,
-        } = jobs.find((job: any) => job.id === id) ?? {}
+        } = jobs.find((job) => job.id === id) ?? {}
         return [state, isCleaningUp && 'cleaning up', isStopping && 'stopping'].filter(Boolean).join()
       })
     },
@@ -163,22 +179,23 @@ function repairs({ storage, tag, contractName, nameOf, newId, lease, settle }: S
   const ids: string[] = []
   const idAt = (n: number) => ids.slice(n % ids.length, (n % ids.length) + 1)
   return {
-    async send(orderingKey) {
+    async send(orderingKey: string) {
       ids.push(newId(`message ${String(ids.length)}`))
       const message = { contractName, contractVersion: 1, body, group: contractName, tenantId: tag }
-      await inbox.append([{ ...message, id: ids.at(-1), orderingKey }])
+      await inbox.append([{ ...message, id: String(ids.at(-1)), orderingKey }])
     },
-    async handle(kind) {
+    async handle(kind: End) {
       const leased = await lease(contractName)
       for (const { lease: held } of leased) await settle(held, kind)
       return leased.map(({ message }) => [message.orderingKey, nameOf(message.id)]).sort()
     },
-    rerun: (n, again) => operations.reruns.queue(idAt(n), { rerunId: uuidV7(), asNew: false, again }, note),
-    redrive: async (n) => (ids.length === 0 ? 0 : (await inbox.requeue({ ids: idAt(n) })).requeued),
-    erase: (orderingKey, cancelUnfinished) =>
+    rerun: (n: number, again: boolean) =>
+      operations.reruns.queue(idAt(n), { rerunId: uuidV7(), asNew: false, again }, note),
+    redrive: async (n: number) => (ids.length === 0 ? 0 : (await inbox.requeue({ ids: idAt(n) })).requeued),
+    erase: (orderingKey: string, cancelUnfinished: boolean) =>
       operations.work.erase({ tenant: tag, orderingKey, cancelUnfinished }, note),
     look: async () =>
-      (await operations.reruns.examine(ids)).map(({ id, kind, lastOfKey }: any) => [
+      (await operations.reruns.examine(ids)).map(({ id, kind, lastOfKey }) => [
         nameOf(id),
         kind,
         nameOf(lastOfKey),
@@ -243,22 +260,27 @@ const kinds = [
 
 await describeWithServices('all storages', ['postgres', 'mysql', 'mariadb'], () => {
   const resources = new AsyncDisposableStack()
-  const storages = new Map<string, unknown>()
+  const storages = new Map<string, Storage>()
   beforeAll(async () => {
     for (const kind of ['memory', 'PostgreSQL', 'MySQL', 'MariaDB'] as const)
-      storages.set(kind, resources.use(resources.use(await testStorage(kind)).open()))
+      storages.set(kind, resources.use(resources.use(await testStorage(kind)).open() as Storage))
   })
   afterAll(() => resources.disposeAsync())
 
   it.each(kinds)(
     'give the same answers in random histories of $title',
     async ({ actionsOf, histories, reaches }) => {
-      async function play(storage: unknown, steps: readonly (readonly unknown[])[]): Promise<string[]> {
+      async function play(storage: Storage, steps: readonly (readonly unknown[])[]): Promise<string[]> {
         const actions = await actionsOf(stageOn(storage))
         const answers = []
         for (const [name, ...given] of steps)
           answers.push(
-            JSON.stringify([name, given, await actions[String(name)]?.(...given), await actions.look?.()]),
+            JSON.stringify([
+              name,
+              given,
+              await actions[String(name)]?.(...(given as never[])),
+              await actions.look?.(),
+            ]),
           )
         return answers
       }

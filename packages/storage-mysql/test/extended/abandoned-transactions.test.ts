@@ -15,7 +15,7 @@ const terms = { limit: 1, leaseMs: 600_000, maxAttempts: 10 }
 /** Two instances with one lease each. The test stops renewing that of `frozen`, as a frozen process would. */
 async function arrange(
   server: MysqlService,
-  { hasTwoLogins = false, tap = (_: Buffer): void => undefined } = {},
+  { hasTwoLogins = false, tap }: { hasTwoLogins?: boolean; tap?: (bytes: Buffer) => void } = {},
 ) {
   await using scope = new AsyncDisposableStack()
   const { url } = scope.use(await server.migratedDatabase())
@@ -25,7 +25,7 @@ async function arrange(
   const logger = recordingLogger()
   const frozen = scope.use(mysqlStorage({ connection: url }))
   const { hostname: host, port } = new URL(url)
-  const proxy = scope.use(await startTcpProxy({ host, port: Number(port), tap: () => tap }))
+  const proxy = scope.use(await startTcpProxy({ host, port: Number(port), ...(tap && { tap: () => tap }) }))
   const healthy = scope.use(mysqlStorage({ connection: proxy.through(account?.url ?? url), logger }))
   async function leaseOne({ inbox }: MysqlStorage, owner: string): Promise<Lease> {
     await inbox.append([
