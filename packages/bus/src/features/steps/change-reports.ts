@@ -1,6 +1,9 @@
 /*
  * Remembers the jobs that have gone on although their workflow had changed. The instance announces them as findings,
  * which `litebus doctor` and the console show. Such a job usually succeeds, so nothing in the store reveals it.
+ *
+ * A job counts only as long as it has not called the stored step. An unchanged function calls that step late if it first
+ * awaits something slow outside a step.
  */
 import type { Clock } from '@litebus/core'
 import type { Finding } from '@litebus/core/adapter'
@@ -17,6 +20,8 @@ const keepMs = 86_400_000
 export interface ChangeReports {
   /** Records that the job with this row id has gone on without calling a stored step. */
   readonly report: (contractName: string, id: string, change: Change) => void
+  /** Records that the job has called a step, which it therefore no longer lacks. */
+  readonly withdraw: (contractName: string, id: string, step: string) => void
   readonly findings: () => Finding[]
 }
 
@@ -45,17 +50,27 @@ export function createChangeReports(clock: Clock): ChangeReports {
   return {
     report(contractName, id, change) {
       forgetOld()
-      const key = JSON.stringify([contractName, change.step])
+      const key = keyOf(contractName, change.step)
       const entry = entries.get(key) ?? { ...change, contractName, ids: new Set(), seenAt: 0 }
       entry.seenAt = clock.monotonic()
       if (entry.ids.size < maxIds) entry.ids.add(id)
       if (entries.set(key, entry).size > maxChanges) makeRoom()
+    },
+    withdraw(contractName, id, step) {
+      if (entries.size === 0) return
+      const key = keyOf(contractName, step)
+      const ids = entries.get(key)?.ids
+      if (ids?.delete(id) === true && ids.size === 0) entries.delete(key)
     },
     findings() {
       forgetOld()
       return [...entries.values()].map(findingOf)
     },
   }
+}
+
+function keyOf(contractName: string, step: string): string {
+  return JSON.stringify([contractName, step])
 }
 
 function findingOf({ contractName, step, instead, ids }: Entry): Finding {

@@ -6,7 +6,6 @@ import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, hasCondition, missingKeyOf, withWiring } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
-import type { ChangeReports } from './change-reports.ts'
 import type { Change } from './replay.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
@@ -53,10 +52,10 @@ export interface Obstacles extends Pick<
  * Returns a function that creates the {@link Obstacles} for one run, given the id of its inbox row and its
  * context.
  */
-export function createObstacles<TTransaction>(
-  { options: { clock, logger }, storage }: BusPlan<TTransaction>,
-  reportChange: ChangeReports['report'],
-): (id: string, context: HandlerContext<TTransaction>) => Obstacles {
+export function createObstacles<TTransaction>({
+  options: { clock, logger },
+  storage,
+}: BusPlan<TTransaction>): (id: string, context: HandlerContext<TTransaction>) => Obstacles {
   const throttle = createLogThrottle(clock)
   const once = createLogThrottle(clock, Number.POSITIVE_INFINITY)
   const late = new Map<string, Grace>()
@@ -118,7 +117,6 @@ export function createObstacles<TTransaction>(
             'Deploy a function that keeps its former path for this context.revision, or rerun the job from a step.',
         }),
       warnOfChange({ step, instead }) {
-        reportChange(contractName, id, { step, instead })
         isolateLogger(logger).warn(
           "a workflow has changed while this job was in flight, and goes on without calling a stored step, so an effect may repeat or come too late: raise revision and keep the former path for earlier jobs, and set onChange: 'wait' to hold such jobs",
           {

@@ -31,6 +31,8 @@ export class Replay {
    */
   readonly #uncalled: Map<string, string | undefined>
   readonly #held: { readonly call: Call; readonly start: () => void }[] = []
+  /** The change despite which the run has continued. */
+  #accepted: Change | undefined
   /** Whether calls without a stored outcome are still held back. */
   isActive: boolean
 
@@ -63,8 +65,19 @@ export class Replay {
 
   /** Returns the first stored step that the function should have called by now, but has not. */
   findChange(): Change | undefined {
-    for (const step of this.#uncalled.keys())
-      if (this.#lacks(step)) return { step, instead: this.held.findLast(({ isNew }) => isNew)?.name }
+    const step = this.#accepted === undefined ? this.#firstLacking() : undefined
+    return step === undefined ? undefined : { step, instead: this.held.findLast(({ isNew }) => isNew)?.name }
+  }
+
+  /** Returns the first stored step that the function still lacks, if the run has continued after a change. */
+  findSkipped(): Change | undefined {
+    const step = this.#accepted && this.#firstLacking()
+    if (step === undefined) return undefined
+    return step === this.#accepted?.step ? this.#accepted : { step, instead: undefined }
+  }
+
+  #firstLacking(): string | undefined {
+    for (const step of this.#uncalled.keys()) if (this.#lacks(step)) return step
     return undefined
   }
 
@@ -77,6 +90,7 @@ export class Replay {
    * Retrying `ship` would ship an order whose payment has been refunded.
    */
   refusal(): RunEnd | undefined {
+    if (this.#accepted !== undefined) return undefined
     const [step, failed] = this.#afterFailure.find(([{ name }]) => this.#lacks(name)) ?? []
     if (step === undefined || failed === undefined) return undefined
     return RunEnd.rejected(
@@ -91,9 +105,9 @@ export class Replay {
     return this.#uncalled.has(step) && (follows === undefined || this.#outcomes.hasDelivered(follows))
   }
 
-  /** Stops checking for changes in this run. Called after a change has been reported. */
-  acceptChange(): void {
-    this.#uncalled.clear()
+  /** Stops checking for changes in this run. Called after a change has been logged. */
+  acceptChange(change: Change): void {
+    this.#accepted = change
   }
 
   /**
@@ -101,7 +115,7 @@ export class Replay {
    * are delivered.
    */
   release(): boolean {
-    this.isActive &&= this.#uncalled.size > 0
+    this.isActive &&= this.#accepted === undefined && this.#uncalled.size > 0
     const held = this.#held.splice(0)
     for (const { start } of held) start()
     return held.length > 0

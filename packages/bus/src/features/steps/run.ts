@@ -88,6 +88,10 @@ interface ChangeCheck {
   readonly steps: readonly StepRecord[]
   /** Logs a change. The run then continues. */
   readonly warn: (change: Change) => void
+  /** Called if a run has continued after a change, and has ended without calling a stored step. */
+  readonly report: (change: Change) => void
+  /** Called with the name of each call, also after the end of the run. It takes back a report of that step. */
+  readonly withdraw: (step: string) => void
   /**
    * Defined only if the workflow has `onChange: 'wait'`. Returns a `RunEnd` that postpones the job until a deployment
    * brings code that matches the stored steps.
@@ -197,6 +201,7 @@ export class WorkflowRun {
     void this.#callFunction(handle)
     const { end } = await this.#over.promise
     for (const signal of this.#signals) signal.removeEventListener('abort', this.#scheduleTurn)
+    this.#reportSkipped()
     return end.outcome()
   }
 
@@ -231,6 +236,8 @@ export class WorkflowRun {
     const { signal, stopping } = this.#options.context
     this.#noteCall({ type: 'called' })
     this.#replay.noteCall(terms.name)
+    this.#options.changes.withdraw(terms.name)
+    if (isOver(this.#phase)) this.#reportSkipped()
     if (signal.aborted) this.#interrupt(RunEnd.failed(signal.reason))
     if (this.isInterrupted && !terms.isReplay) this.#interrupt(RunEnd.postponed(0))
     const result = Promise.withResolvers<T>()
@@ -349,6 +356,11 @@ export class WorkflowRun {
     this.#dispatch(event)
   }
 
+  #reportSkipped(): void {
+    const change = this.#replay.findSkipped()
+    if (change !== undefined) this.#options.changes.report(change)
+  }
+
   #markRunning(call: Call): void {
     if (this.#running.add(call).size === 1) this.#options.onBusy(true)
   }
@@ -444,7 +456,7 @@ export class WorkflowRun {
       held.some(({ isNew }) => isNew) || this.cause === 'succeeded' ? this.#replay.findChange() : undefined
     if (change !== undefined) {
       this.#options.changes.warn(change)
-      this.#replay.acceptChange()
+      this.#replay.acceptChange(change)
     }
     return this.#replay.release()
   }

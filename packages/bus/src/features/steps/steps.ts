@@ -74,8 +74,8 @@ export function createSteps<TTransaction>(
   const cipher = cipherOf(options.encryption)
   const limits = valueLimits(options)
   const telemetryOf = createStepTelemetry(options.telemetry)
-  const { report, findings } = createChangeReports(clock)
-  const obstaclesOf = createObstacles(plan, report)
+  const { report, withdraw, findings } = createChangeReports(clock)
+  const obstaclesOf = createObstacles(plan)
   const cancellations = storage.steps?.lifetime && createCancellations(storage.steps.lifetime, clock)
 
   const runWorkflow: Steps<TTransaction>['runWorkflow'] = async (given, workflow, earlierRules) => {
@@ -152,6 +152,8 @@ export function createSteps<TTransaction>(
       changes: {
         steps: writer === 'workflow' ? expectedSteps(job) : [],
         warn: obstacles.warnOfChange,
+        report: report.bind(undefined, context.contract.name, lease.id),
+        withdraw: withdraw.bind(undefined, context.contract.name, lease.id),
         hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
       },
       onBusy: (isBusy) => attempts?.setTimed(!isBusy),
