@@ -164,6 +164,7 @@ const shapes: Readonly<
         by.length > 0 && by.length <= fields.length && by.every((field) => fields.includes(field)),
       `to list some of ${fields.join(', ')}`,
     ),
+    allTenants: 'boolean?',
   },
   message: { axis: namedAxis, id: 'text' },
   activity: { axis: namedAxis, windowMs: optional.integer(3_600_000, { min: 60_000, max: 86_400_000 }) },

@@ -45,6 +45,7 @@ export type {
   ActivityPoint,
   AuditEntry,
   FindRequest,
+  FoundMessages,
   GroupStatus,
   MessageDetails,
   MessagePayload,

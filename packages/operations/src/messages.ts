@@ -23,7 +23,7 @@ import { readPage, type List } from './pages.ts'
 import { inEachStore } from './partitions/each-store.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
-import type { FindRequest, MessageDetails, Page } from './types.ts'
+import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
 import { isWorkflow } from './families/family.ts'
 import { isFinalFailure } from './families/later-steps.ts'
 import { isDenial } from './families/notes.ts'
@@ -36,11 +36,11 @@ export async function findMessages(
   context: Context,
   text: string,
   request: FindRequest = {},
-): Promise<Page<MessageSummary>> {
+): Promise<FoundMessages> {
   const { store } = context
-  const { by, ...page } = readRequest('find', { ...request, text })
+  const { by, allTenants, ...page } = readRequest('find', { ...request, text })
   const lineages = request.by === undefined ? await readLineages(context) : []
-  const search = async (wanted: string): Promise<Page<MessageSummary>> => {
+  const search = async (wanted: string): Promise<FoundMessages> => {
     const idempotencyKeys = lineages.map((lineage) => keyOfGroupCopy(wanted, lineage))
     const timerIds = (request.by === undefined ? await store.work?.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
@@ -63,9 +63,12 @@ export async function findMessages(
     const lists = axes.map(
       (axis): List<MessageSummary> =>
         (range) =>
-          store.find(axis, { text: wanted, by, idempotencyKeys }, range),
+          store.find(axis, { text: wanted, by, idempotencyKeys, allTenants }, range),
     )
-    return readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
+    const found = await readPage([...lists, ofTimers], page, ({ createdAt }) => -createdAt.getTime())
+    const mayBeNarrowed = idempotencyKeys.length > 0 && allTenants !== true
+    const isNarrowed = mayBeNarrowed && (await store.narrowsSearch?.({ text: wanted, by }))
+    return isNarrowed === true ? { ...found, isNarrowed } : found
   }
   const found = await search(text)
   // Keys may contain spaces and capitals, so a pasted value is normalized only if it matches nothing as it is.

@@ -1,6 +1,6 @@
 import { errorType, type MessageSummary, type SearchField } from '@litebus/core/adapter'
 import { isStorable, readRequest } from './arguments.ts'
-import type { Operations } from './types.ts'
+import type { FindRequest, Operations } from './types.ts'
 
 /** A stored message on a {@link Trail}. */
 export interface TrailStep {
@@ -20,6 +20,8 @@ export interface Trail {
   readonly steps: readonly TrailStep[]
   /** Whether there may be more. */
   readonly isTruncated: boolean
+  /** Set if a service has not searched the idempotency keys of all its tenants. See `allTenants` of `find`. */
+  readonly isNarrowed?: true
   /** The services, or partitions of them, that could not be searched, with the type of each error. */
   readonly unavailable: readonly { readonly service: string; readonly error: string }[]
 }
@@ -32,19 +34,27 @@ const links: readonly SearchField[] = ['id', 'sourceId', 'causationId', 'correla
 export async function followMessage(
   services: Readonly<Record<string, Pick<Operations, 'find'>>>,
   text: string,
+  { allTenants }: Pick<FindRequest, 'allTenants'> = {},
 ): Promise<Trail> {
-  readRequest('find', { text })
+  readRequest('find', { text, allTenants })
   const found = new Map<string, TrailStep>()
   const errors = new Map<string, string>()
   const ids = new Set<string>()
+  const narrowed = new Set<string>()
   const search = async (wanted: string, by?: readonly SearchField[]): Promise<void> => {
     const searches = Object.entries(services).map(async ([service, operations]) => {
       if (errors.has(service)) return []
       try {
-        const { items, unavailablePartitions = [] } = await operations.find(wanted, {
+        const {
+          items,
+          isNarrowed,
+          unavailablePartitions = [],
+        } = await operations.find(wanted, {
           by,
           limit: mostSteps + 1,
+          ...(allTenants === true && { allTenants }),
         })
+        if (isNarrowed === true) narrowed.add(service)
         for (const name of unavailablePartitions)
           errors.set(`${service} (partition ${name})`, 'StoreUnavailableError')
         return items.map((message) => ({
@@ -73,6 +83,7 @@ export async function followMessage(
   return {
     steps: inCausalOrder([...found.values()]),
     isTruncated: found.size > mostSteps || searches > mostSearches,
+    ...(narrowed.size > 0 && { isNarrowed: true }),
     unavailable: [...errors].map(([service, error]) => ({ service, error })),
   }
 }

@@ -90,6 +90,17 @@ export interface Overview {
 export interface FindRequest extends PageRequest {
   /** The fields of which one must equal the text. @defaultValue all except `causationId`, and also idempotency keys and the keys of fired timers */
   readonly by?: readonly SearchField[] | undefined
+  /**
+   * Looks for the idempotency key in all tenants, even if the text matches another field. On PostgreSQL, that costs a lookup for
+   * each tenant. @defaultValue false
+   */
+  readonly allTenants?: boolean | undefined
+}
+
+/** A page of the messages that a search has found. */
+export interface FoundMessages extends Page<MessageSummary> {
+  /** Set if the idempotency keys of some tenants were not searched, because the text matches another field. See `allTenants`. */
+  readonly isNarrowed?: true
 }
 
 /** A message, and what is known about its history. */
@@ -258,7 +269,7 @@ export interface Operations {
    */
   activity(axis: Axis, windowMs?: number): Promise<readonly ActivityPoint[]>
   /** Finds messages in any state, in inbox and outbox, newest first. */
-  find(text: string, request?: FindRequest): Promise<Page<MessageSummary>>
+  find(text: string, request?: FindRequest): Promise<FoundMessages>
   /** Explains one message; undefined if it does not exist. */
   message(axis: Axis, id: string): Promise<MessageDetails | undefined>
   /** Reads the body and headers of a message; undefined if it does not exist or retention has deleted them. */

@@ -81,6 +81,10 @@ export function addOperationsCommands(
 }
 
 function addInspection(add: Add): void {
+  const allTenants = [
+    '--all-tenants',
+    'search the idempotency keys of all tenants, even if another field matches',
+  ] as const
   add('doctor', 'find stalled work, and check the installation', doctor).addOption(
     several('--application <user>', 'database user to check, besides those of the running instances'),
   )
@@ -90,10 +94,10 @@ function addInspection(add: Add): void {
       "find messages by id, sender's id, ordering key, idempotency key or correlation id",
       find,
     ),
-  )
-  add('trace <text>', 'find messages in all services, and draw their causes and effects', trace).addOption(
-    several('--with-config <file>', 'config file of another database to search; may be repeated'),
-  )
+  ).option(...allTenants)
+  add('trace <text>', 'find messages in all services, and draw their causes and effects', trace)
+    .addOption(several('--with-config <file>', 'config file of another database to search; may be repeated'))
+    .option(...allTenants)
   add('show <message-id>', 'show why a message waits, its failures, and the messages that it caused', show)
     .option('--headers', 'include its headers, which may contain personal data')
     .option('--values', 'include the values of its steps, which may contain personal data')

@@ -1,6 +1,12 @@
 import { createStepQueries } from '@litebus/operations'
 import { definedOptions } from '@litebus/core/adapter'
-import type { MessageDetails, MessagePayload, MessageSummary, PageRequest } from '@litebus/operations'
+import type {
+  FindRequest,
+  MessageDetails,
+  MessagePayload,
+  MessageSummary,
+  PageRequest,
+} from '@litebus/operations'
 import { nameOfAction, repairOf } from '@litebus/core/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
@@ -31,8 +37,12 @@ const messageColumns: readonly Column<MessageSummary>[] = [
   { title: 'last error', value: lastErrorOf },
 ]
 
+/** What `find` and `trace` say if they have left out tenants. */
+export const narrowedHint =
+  'The idempotency keys of other tenants were not searched, because the text matches another field. To search them too, add --all-tenants'
+
 /** Prints the messages that match a text. */
-export async function find(invocation: Invocation): Promise<void> {
+export async function find(invocation: Invocation<FindRequest>): Promise<void> {
   const { operations, argument = '', options, scope } = invocation
   const page = await operations.find(argument, options)
   const onFirst = (name: string): string => commandLine(name, page.items[0]?.id, scope)
@@ -41,6 +51,7 @@ export async function find(invocation: Invocation): Promise<void> {
     ifEmpty: `No message has exactly this id, sender's id, ordering key, idempotency key or correlation id. Payloads are not searched, and after retention only the id and the idempotency key are. For pending timers: litebus timers`,
     hint: `Why a message waits: ${onFirst('show')}\nIts causes and effects in all services: ${onFirst('trace')}`,
   })
+  if (page.isNarrowed === true) invocation.terminal.err(narrowedHint)
 }
 
 /** Prints the blocked keys. */

@@ -4,10 +4,11 @@ import { planLine } from '../command-line.ts'
 import { json as toJson, plain, ageOf } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'
 import { lastErrorOf, placeOf, statusOf } from './message-columns.ts'
+import { narrowedHint } from './messages.ts'
 import { adviceOn } from './remedies.ts'
 import { withServices } from './services.ts'
 
-type Tracing = Invocation<{ readonly withConfig?: readonly string[] }>
+type Tracing = Invocation<{ readonly withConfig?: readonly string[]; readonly allTenants?: boolean }>
 type Step = TrailStep & ExplainedMessage
 
 /** Draws the causes and effects of a message. Returns whether every service could be searched. */
@@ -18,12 +19,13 @@ export async function trace(invocation: Tracing): Promise<boolean> {
 }
 
 async function printTrail(
-  { terminal, json, argument = '' }: Tracing,
+  { terminal, json, options, argument = '' }: Tracing,
   services: ReadonlyMap<string, Service>,
 ): Promise<boolean> {
   const trail = await followMessage(
     Object.fromEntries([...services].map(([name, { operations }]) => [name, operations])),
     argument,
+    options,
   )
   const failed = trail.unavailable.map(({ service, error }) => `${service} (${error})`).join(', ')
   const problem = `expected to search all services, found these unavailable: ${failed}; litebus status shows the cause`
@@ -52,6 +54,7 @@ async function printTrail(
   }
   if (trail.isTruncated)
     terminal.err('The trail may be longer: litebus show ID lists what one message caused')
+  if (trail.isNarrowed === true) terminal.err(narrowedHint)
   if (failed !== '') terminal.err(plain(problem))
   return failed === ''
 }

@@ -124,7 +124,7 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     const { items } = await visit.read(workOf(visit).messages({ ...selection, ...candidate, limit: 1 }))
     if (items.length > 0) return { ...selection, ...candidate }
   }
-  const found = await visit.read(visit.operations.find(text))
+  const found = await visit.read(visit.operations.find(text, { allTenants: true }))
   const ids = found.items
     .filter((one) => one.axis === selection.axis && sendersKeyOf(one) === text)
     .map(({ id }) => id)

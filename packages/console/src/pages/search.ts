@@ -1,5 +1,5 @@
-import { followMessage, type Operations, type Trail } from '@litebus/operations'
-import { card, empty, pager, partOf } from '../ui/components.ts'
+import { followMessage, type FindRequest, type Operations, type Trail } from '@litebus/operations'
+import { card, currentUrl, empty, link, notice, pager, partOf } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { messageTable } from '../ui/messages.ts'
 import { trailCard } from '../ui/trail.ts'
@@ -30,7 +30,11 @@ export async function searchPage(visit: Visit): Promise<View> {
     search,
     // Each step costs a search in every service.
     refreshMs: steps.length > pageSize ? 6 * refreshMs : refreshMs,
-    content: [trail && addsToList && trailCard(trail, visit), matches],
+    content: [
+      trail?.isNarrowed && narrowedNotice(visit),
+      trail && addsToList && trailCard(trail, visit),
+      matches,
+    ],
   }
 }
 
@@ -39,11 +43,13 @@ async function ownMatches(search: string, visit: Visit): Promise<Content> {
   const by = query.has('caused') ? (['causationId'] as const) : undefined
   const [found, timers] = await read(
     Promise.all([
-      operations.find(search, { ...requestedPage(visit), by }),
+      operations.find(search, { ...requestedPage(visit), ...tenantsOf(visit), by }),
       operations.timers({ key: search, limit: pageSize }),
     ]),
   )
   return [
+    // The first page has this notice for all services together.
+    query.has('after') && found.isNarrowed && narrowedNotice(visit),
     timers.items.length > 0 &&
       card(
         timers.next === undefined ? 'Pending timers' : 'The earliest pending timers',
@@ -57,11 +63,24 @@ async function ownMatches(search: string, visit: Visit): Promise<Content> {
   ]
 }
 
+function tenantsOf({ query }: Visit): Pick<FindRequest, 'allTenants'> {
+  return query.get('tenants') === 'all' ? { allTenants: true } : {}
+}
+
+function narrowedNotice(visit: Visit): Content {
+  return notice(
+    'info',
+    'The idempotency keys of other tenants were not searched, because the text matches another field. ',
+    link(currentUrl(visit, { tenants: 'all', after: undefined }), 'Search all tenants'),
+  )
+}
+
 /** Each search has its own time limit, so that a service that does not answer is left out. */
-function follow(search: string, { services, read }: Visit): Promise<Trail> {
+function follow(search: string, visit: Visit): Promise<Trail> {
+  const { services, read } = visit
   const finders = services.map(({ name = '', operations }): [string, Pick<Operations, 'find'>] => [
     name,
     { find: (text, request) => read(operations.find(text, request)) },
   ])
-  return followMessage(Object.fromEntries(finders), search)
+  return followMessage(Object.fromEntries(finders), search, tenantsOf(visit))
 }

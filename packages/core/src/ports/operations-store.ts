@@ -118,12 +118,16 @@ export interface OperationsStore {
       readonly by: readonly SearchField[]
       /**
        * Also finds the messages of any tenant that are stored with one of these keys. If the text matches a field, a store may
-       * look only in the tenants of those matches. It may also ignore the keys. @defaultValue none
+       * look only in the tenants of those matches, and then has `narrowsSearch`. It may also ignore the keys. @defaultValue none
        */
       readonly idempotencyKeys?: readonly string[] | undefined
+      /** Whether the keys have to be looked up in all tenants, even if the text matches a field. @defaultValue false */
+      readonly allTenants?: boolean | undefined
     },
     range: ListRange,
   ): Promise<readonly Listed<MessageSummary>[]>
+  /** Whether `find` without `allTenants` leaves out a tenant that has idempotency keys. @defaultValue it never does */
+  narrowsSearch?(search: { readonly text: string; readonly by: readonly SearchField[] }): Promise<boolean>
   /** For a waiting message: the earliest dead letter of its ordering key, or else its earliest unfinished predecessor. */
   waitsFor(axis: Axis, id: string): Promise<MessageSummary | undefined>
   /** Ordering keys that have a dead letter, in the order in which those messages were stored. */

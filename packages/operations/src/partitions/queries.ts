@@ -12,6 +12,8 @@ export function combineQueries(stores: FanOut<OperationsStore>): OperationsStore
         read: (store, part) => store.find(axis, search, part),
         rank: ({ createdAt }) => -createdAt.getTime(),
       }),
+    narrowsSearch: async (search) =>
+      (await stores.read(async (store) => store.narrowsSearch?.(search))).includes(true),
     waitsFor: async (axis, id) => (await stores.read((store) => store.waitsFor(axis, id))).find(Boolean),
     blockedKeys: (axis, range) =>
       readMerged(stores, range, {

@@ -41,7 +41,7 @@ export async function findMessages(
   read: Run,
   names: Names,
   side: Axis,
-  { text, by, idempotencyKeys = [], limit, after }: ListRange & Search,
+  { text, by, idempotencyKeys = [], allTenants = false, limit, after }: ListRange & Search,
 ): Promise<readonly Listed<MessageSummary>[]> {
   const axis = names[side]
   const values: unknown[] = [after?.[0] ?? null, limit]
@@ -51,8 +51,8 @@ export async function findMessages(
   const searches = by.map((field) => pageOf(axis.message, conditionOf(axis, field, text, parameter)))
   if (idempotencyKeys.length > 0) {
     const list = (texts: readonly string[]): string => `unnest(${parameter(textArray(texts))}::text::text[])`
-    const matched = await tenantsOfMatches(read, names, { text, by })
-    const tenants = matched.length === 0 ? allTenants(axis) : list([...new Set(['', ...matched])])
+    const searched = allTenants ? undefined : await searchedTenants(read, names, { text, by })
+    const tenants = searched === undefined ? tenantsWithKeys(axis) : list(searched)
     searches.push(pageOf(rowsWithKeys(axis, tenants, list(idempotencyKeys)), 'true'))
   }
   const rows = await read(
@@ -69,14 +69,27 @@ export async function findMessages(
   return found.map(({ item, position }) => ({ item: withOutcome(item), position }))
 }
 
+/** See `OperationsStore.narrowsSearch`. Each side stops at its first tenant that is left out. */
+export async function narrowsSearch(read: Run, names: Names, search: Search): Promise<boolean> {
+  const searched = await searchedTenants(read, names, search)
+  if (searched === undefined) return false
+  const hasOther = (axis: AxisNames): string =>
+    `exists (select from ${tenantsWithKeys(axis)} t where t.tenant <> all ($1::text::text[]))`
+  const rows = await read(`select 'yes' where ${hasOther(names.inbox)} or ${hasOther(names.outbox)}`, [
+    textArray(searched),
+  ])
+  return rows.length > 0
+}
+
 /** How many of the newest matches of a field determine the tenants in which idempotency keys are looked up. */
 const sampledMatches = 1000
 
 /**
- * The tenants of the messages in inbox and outbox of which a field equals the text. The result does not depend on the page
- * or the side that is being read, so all pages of a search agree.
+ * The tenants of the messages in inbox and outbox of which a field equals the text, and the empty name of the messages without
+ * a tenant. Undefined, which stands for all tenants, if no field matches. The result does not depend on the page or the side that
+ * is being read, so all pages of a search agree.
  */
-async function tenantsOfMatches(read: Run, names: Names, { text, by }: Search): Promise<string[]> {
+async function searchedTenants(read: Run, names: Names, { text, by }: Search): Promise<string[] | undefined> {
   const values: unknown[] = []
   const parameter: Parameter = (value) => `$${String(values.push(value))}`
   const searches = [names.inbox, names.outbox].flatMap((axis) =>
@@ -85,13 +98,13 @@ async function tenantsOfMatches(read: Run, names: Names, { text, by }: Search): 
         order by s.seq desc limit ${String(sampledMatches)})`,
     ),
   )
-  if (searches.length === 0) return []
+  if (searches.length === 0) return undefined
   const rows = await read(`select distinct tenant from (${searches.join(' union all ')}) found`, values)
-  return rows.map(([tenant]) => String(tenant))
+  return rows.length === 0 ? undefined : [...new Set(['', ...rows.map(([tenant]) => String(tenant))])]
 }
 
 /** All tenants that have an idempotency key. The query steps through the index of those keys from one tenant to the next. */
-function allTenants({ message }: AxisNames): string {
+function tenantsWithKeys({ message }: AxisNames): string {
   const firstTenant = (condition: string): string => `(select k.tenant from ${message} k
     where k.idempotency_key is not null and ${condition} order by k.tenant limit 1)`
   return `(with recursive t as (${firstTenant('true')} union all select n.tenant from t, lateral ${firstTenant('k.tenant > t.tenant')} n)
@@ -100,7 +113,8 @@ function allTenants({ message }: AxisNames): string {
 
 /**
  * The sequences of the messages with one of some idempotency keys. The unique index on those keys begins with the tenant, so
- * the keys are looked up in each of `tenants`. That is why all tenants are searched only for a text that matches nothing else.
+ * the keys are looked up in each of `tenants`. That is why all tenants are searched only on request, or for a text that
+ * matches nothing else.
  */
 function rowsWithKeys({ message }: AxisNames, tenants: string, keys: string): string {
   return `(select f.seq from ${tenants} t(tenant), ${keys} u(key),

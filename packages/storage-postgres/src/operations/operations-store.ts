@@ -25,7 +25,7 @@ import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { createHistory } from './history.ts'
-import { blockedKeys, findMessages, waitsFor } from './messages.ts'
+import { blockedKeys, findMessages, narrowsSearch, waitsFor } from './messages.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
 import { readKeyUses, readVersionUses, versionOfTimer } from './uses.ts'
@@ -79,6 +79,7 @@ export function createOperationsStore(
     listsByOutcome: true,
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names, axis, { ...search, ...range }),
+    narrowsSearch: (search) => narrowsSearch(read, names, search),
     waitsFor: (axis, id) => waitsFor(read, names[axis], id),
     blockedKeys: (axis, range) => blockedKeys(read, names[axis], range),
     activity: (axis, windowMs, intervals) => readActivity(read, names[axis], { windowMs, intervals }),
