@@ -14,7 +14,6 @@ import {
 } from '@litebus/core/adapter'
 import {
   isEncrypted,
-  isThrottled,
   missingKeyOf,
   readForeign,
   type Cipher,
@@ -317,9 +316,14 @@ function carried({ delayMs, attempt, copies, firstFailureAt }: Failed): ReturnOp
   }
 }
 
-/** Whether dead-lettering is suspended for this failure, because the timeout budget is used up. */
+/**
+ * Whether dead-lettering is suspended for this failure, because the timeout budget is used up.
+ *
+ * Unlike in an inbox, successes restore the budget for throttled calls too. A held delivery pauses the whole consumer, so a
+ * single receiver that always answers 429 would otherwise stop the deliveries to all others.
+ */
 function standsStill({ failure }: Failed, { timeouts }: ConsumeContext): boolean {
-  return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take(isThrottled(failure))
+  return timeouts !== undefined && timeouts.applies(failure.category) && !timeouts.take()
 }
 
 async function waitOutOutage(

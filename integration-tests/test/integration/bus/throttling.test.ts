@@ -69,15 +69,15 @@ describe.each([
   })
 })
 
-it('a consumer holds its deliveries when throttling has used up the budget, although other calls succeed', async () => {
+async function consumeTenMails(handle: Call) {
   const broker = memoryBroker({ queues: [{ name: 'mails' }, { name: 'dead' }] })
   const transport = memoryTransport({ broker })
   const errors: string[] = []
-  await using consumer = createConsumer({
+  const consumer = createConsumer({
     transport,
     source: 'mails',
     concurrency: 1,
-    handlers: [defineHandler({ contract: mail, handle: providerWith(429) })],
+    handlers: [defineHandler({ contract: mail, handle })],
     retry: { mode: 'inline', maxAttempts: 1, deadLetterDestination: 'dead' },
     classifier: classifyHttpOutage,
     timeoutBudget: { max: 2, refillMs: 3_600_000 },
@@ -89,12 +89,34 @@ it('a consumer holds its deliveries when throttling has used up the budget, alth
     await transport.publisher.publish([
       { destination: 'mails', messageId: crypto.randomUUID(), headers, body: Buffer.from(String(n)) },
     ])
+  return {
+    state: () => ({
+      deadLetters: broker.count('dead').ready,
+      hasPaused: errors.join().includes('the timeout budget is used up'),
+    }),
+    [Symbol.asyncDispose]: () => consumer.stop(),
+  }
+}
+
+it('a consumer goes on if some of its deliveries are always throttled, and the others succeed', async () => {
+  await using consumer = await consumeTenMails(providerWith(429))
   await eventually(
     () => {
-      expect(errors.join()).toContain('the timeout budget is used up')
-      expect(broker.count('dead').ready).toBe(2)
+      expect(consumer.state()).toEqual({ deadLetters: 5, hasPaused: false })
     },
-    { expectation: 'the consumer waits' },
+    { expectation: 'the consumer to handle all mails' },
+  )
+})
+
+it('a consumer holds its deliveries if all of them are throttled', async () => {
+  await using consumer = await consumeTenMails(() => {
+    providerWith(429)(1)
+  })
+  await eventually(
+    () => {
+      expect(consumer.state()).toEqual({ deadLetters: 2, hasPaused: true })
+    },
+    { expectation: 'the consumer to wait' },
   )
 })
 

@@ -18,8 +18,8 @@ export interface TimeoutBudgetOptions {
   /** Interval at which the budget grows by one dead letter, in milliseconds. @defaultValue 5 minutes */
   readonly refillMs?: number
   /**
-   * How many more dead letters the budget allows after each success of its handler or step. This does not apply to the
-   * throttling that `classifyHttpOutage` recognizes, because a rate limit always lets some calls succeed.
+   * How many more dead letters the budget allows after each success of its handler or step. In an inbox, this does not apply
+   * to the throttling that `classifyHttpOutage` recognizes, because a rate limit always lets some calls succeed.
    *
    * @defaultValue 1
    */
