@@ -189,6 +189,29 @@ it.each([
   expect(classifyHttpOutage(new TypeError('fetch failed', { cause: new Error(text) }))?.code).toBe(code)
 })
 
+it.each([
+  ['error sending request to the CRM', 400, undefined],
+  ['error sending request to the CRM', 500, undefined],
+  ['error sending request to the CRM', 200, undefined],
+  ['error sending request to the CRM', 429, 'HTTP_429'],
+  ['error reading a body from connection', 400, undefined],
+  ['error reading a body from connection', 503, 'HTTP_503'],
+  ['error reading a body from connection', 200, 'HTTP_ANSWER_INCOMPLETE'],
+])('a status above or below the text "%s" decides first: %i', (text, status, code) => {
+  const below = new Error(text, { cause: new Error('refused', { cause: new Response(null, { status }) }) })
+  const above = Object.assign(new Error('refused', { cause: new Error(text) }), { status })
+  expect([below, above].map((error) => classifyHttpOutage(error)?.code)).toEqual([code, code])
+})
+
+it('the status that Octokit makes up for a failed fetch on Deno is no answer', async () => {
+  const fetch = () => Promise.reject(new TypeError('error sending request for url (http://127.0.0.1:45289/)'))
+  const error: unknown = await request('GET /', { baseUrl: url, request: { fetch } }).catch(
+    (thrown: unknown) => thrown,
+  )
+  expect(error).toMatchObject({ status: 500 })
+  expect(classifyHttpOutage(error)?.code).toBe('FETCH_FAILED')
+})
+
 it('a loop of redirects is no outage, although its error has no code', async () => {
   answer = { status: 302, body: '', headers: { location: '/' } }
   expect(await fetch(url).then(() => 'answered', classifyHttpOutage)).toBeUndefined()

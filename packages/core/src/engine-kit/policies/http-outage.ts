@@ -41,7 +41,7 @@ interface ClientError {
  * A `classifier` that treats the HTTP statuses 408, 429, 502, 503 and 504 as an outage of a dependency. `timeoutBudget` then
  * limits how many messages become dead letters, and how many steps fail, while that outage lasts. The failure has the category
  * `DEPENDENCY`, and a code such as `HTTP_503`. The throttling of AWS and GitHub counts too, although it has the status 400 or
- * 403. While a provider throttles, the calls that succeed allow no further dead letters.
+ * 403. While a provider throttles, the calls that succeed allow no further dead letters in an inbox.
  *
  * **The budget also repeats a handler with `maxAttempts: 1`.** If a call must not be repeated, set `timeoutBudget: false` on
  * its handler.
@@ -58,24 +58,32 @@ interface ClientError {
  * ```
  */
 export function classifyHttpOutage(error: unknown): Failure | undefined {
+  const chain: ClientError[] = []
   let link = error
   for (let depth = 0; depth < maxCauses && typeof link === 'object' && link !== null; depth += 1) {
     const failure =
-      classifyClientError(link) ??
-      classifyCutAnswer(link) ??
-      classifyByCode(link) ??
-      classifyTimeout(link) ??
-      classifyFetchOfDeno(link)
+      classifyClientError(link) ?? classifyCutAnswer(link) ?? classifyByCode(link) ?? classifyTimeout(link)
     if (failure !== undefined) return failure
+    chain.push(link)
     link = (link as ClientError).cause
   }
-  return undefined
+  const answers = chain.filter((one) => !isUnansweredOctokit(one)).flatMap(statusesOf)
+  return chain.map((one) => classifyFetchOfDeno(one, answers)).find(Boolean)
+}
+
+function statusesOf({ status, statusCode, response, $metadata }: ClientError): number[] {
+  const members = [status, statusCode, response?.status, response?.statusCode, $metadata?.httpStatusCode]
+  return members.filter((one): one is number => typeof one === 'number' && one >= 100)
+}
+
+/** Octokit gives the status 500 to a request that has got no answer. */
+function isUnansweredOctokit({ name, status, request, response }: ClientError): boolean {
+  return name === 'HttpError' && status === 500 && request !== undefined && response === undefined
 }
 
 function classifyClientError(error: ClientError): Failure | undefined {
-  const { status, statusCode, response, $metadata, type, raw } = error
-  const statuses = [status, statusCode, response?.status, response?.statusCode, $metadata?.httpStatusCode]
-  const found = statuses.find((one): one is number => outageStatuses.has(one))
+  const { type, raw } = error
+  const found = statusesOf(error).find((one) => outageStatuses.has(one))
   const failure: Failure = { category: 'DEPENDENCY', code: `HTTP_${String(found ?? 'THROTTLED')}` }
   if (found === 429 || isProviderThrottling(error)) return throttled(failure)
   if (found !== undefined) return failure
@@ -102,12 +110,16 @@ function classifyTimeout({ name, code, config }: ClientError): Failure | undefin
 /**
  * The network errors of Deno have no code, so only their text identifies them. The text `fetch failed` would not do, because
  * Node also uses it for a wrong URL or a loop of redirects. As on Node, a failed TLS handshake is no outage.
+ *
+ * An application may use the same words, so `statuses`, from the whole chain of causes, decide first. A request that has a
+ * status was answered. Only the body of a successful answer can still have been cut off.
  */
-function classifyFetchOfDeno({ message }: ClientError): Failure | undefined {
+function classifyFetchOfDeno({ message }: ClientError, statuses: readonly number[]): Failure | undefined {
   if (typeof message !== 'string') return undefined
-  if (message.startsWith('error reading a body from connection'))
+  if (message.startsWith('error reading a body from connection') && statuses.every((one) => one < 300))
     return { category: 'DEPENDENCY', code: 'HTTP_ANSWER_INCOMPLETE' }
   const isUnanswered =
+    statuses.length === 0 &&
     message.startsWith('error sending request') &&
     !/: (?:invalid peer certificate|received corrupt message|received fatal alert)/u.test(message)
   return isUnanswered ? { category: 'DEPENDENCY', code: 'FETCH_FAILED' } : undefined
