@@ -1,5 +1,6 @@
-import { afterAll, describe, expect, it } from '@jest/globals'
-import { trackTransactions } from '@litebus/storage-postgres'
+import { afterAll, describe, expect, it, jest } from '@jest/globals'
+import { silentLogger } from '@litebus/core'
+import { postgresStorage, trackTransactions } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import { drizzle } from 'drizzle-orm/node-postgres'
@@ -96,6 +97,92 @@ describe('trackTransactions on objects that the application has wrapped', () => 
     client.release()
     await counting.end()
     expect(await app.shipped()).toEqual(['untracked', 'tracked'])
+  })
+
+  it('sends through a patched query that finds its state by the identity of the client', async () => {
+    const logs = new WeakMap<object, unknown[]>()
+    const logging = new pg.Pool({ connectionString: url }).on('connect', (client) => {
+      const original = client.query.bind(client) as (...values: unknown[]) => unknown
+      logs.set(client, [])
+      Object.assign(client, {
+        query(this: object, ...values: unknown[]) {
+          const log = logs.get(this)
+          if (log === undefined) throw new TypeError('this is not the client')
+          log.push(values[0])
+          return original(...values)
+        },
+      })
+    })
+    await using app = await start(drizzleStorage)
+    await drizzle(logging).transaction((transaction) => app.send('logged', transaction))
+    await logging.end()
+    expect(await app.shipped()).toEqual(['logged'])
+  })
+
+  describe('if a send has the client of a tracked pool itself,', () => {
+    type Work = (client: pg.ClientBase) => Promise<unknown>
+    async function inTransaction(client: pg.ClientBase, work: Work) {
+      await client.query('begin')
+      await work(client)
+      await client.query('commit')
+    }
+    class AppClient extends pg.Client {
+      transaction(work: Work) {
+        return inTransaction(this, work)
+      }
+    }
+    const told = [
+      expect.stringMatching(/without its tracking.*pass the object that await pool\.connect\(\)/u),
+    ]
+
+    it.each<[string, unknown[], (pool: pg.Pool, work: Work) => Promise<unknown>]>([
+      [
+        'warns once of the this of a method',
+        told,
+        async (pool, work) => {
+          const client = await pool.connect()
+          await (client as unknown as AppClient).transaction(work)
+          client.release()
+        },
+      ],
+      [
+        'warns once of a client from a callback',
+        told,
+        (pool, work) =>
+          new Promise((resolve, reject) => {
+            pool.connect((error, client, release) => {
+              if (client === undefined) reject(error as Error)
+              else inTransaction(client, work).finally(release).then(resolve, reject)
+            })
+          }),
+      ],
+      [
+        'does not warn of what connect has returned',
+        [],
+        async (pool, work) => {
+          const client = await pool.connect()
+          await inTransaction(client, work)
+          client.release()
+        },
+      ],
+    ])('%s', async (_, warnings, run) => {
+      await using app = await start((plain) => plain)
+      const tracked = trackTransactions(new pg.Pool({ connectionString: url, Client: AppClient }))
+      await Promise.all(['a', 'a'].map((id) => run(tracked, (client) => app.send(id, client))))
+      await tracked.end()
+      expect([await app.shipped(), app.warnings]).toEqual([['a', 'a'], warnings])
+    })
+
+    it('does not warn of the transactions that a storage begins on that pool', async () => {
+      const tracked = trackTransactions(new pg.Pool({ connectionString: url }))
+      const warn = jest.fn()
+      const storage = postgresStorage({ pool: tracked, listen: false, logger: { ...silentLogger, warn } })
+      await using app = await start(() => storage)
+      await app.bus.transaction((transaction) => app.send('lent', transaction))
+      await app.bus.stop()
+      await tracked.end()
+      expect([await app.shipped(), warn.mock.calls]).toEqual([['lent'], []])
+    })
   })
 
   it('lets each checkout patch a method and restore it, as the guide of node-postgres does', async () => {

@@ -21,7 +21,8 @@ import {
   type RunInLibrary,
   type TransactionWatch,
 } from '../transaction/library-client.ts'
-import { endedScope, openScope, scopeOf, withScope, type Scope } from '../transaction/scope.ts'
+import { withScope } from '../transaction/client-views.ts'
+import { endedScope, openScope, scopeOf, type Scope } from '../transaction/scope.ts'
 
 /** The adapter that each library's entry point provides. */
 interface TransactionLibrary<TTransaction> {

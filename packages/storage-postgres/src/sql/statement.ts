@@ -1,4 +1,5 @@
 /* Sends one statement, and formats the values that the driver does not. */
+import { clientBehindViews } from '../transaction/client-views.ts'
 import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
 
 /** One row of a result. Every value is text or null, including message bodies; see {@link statement}. */
@@ -28,7 +29,7 @@ export async function statement(
   values: readonly unknown[] = [],
 ): Promise<StatementResult> {
   const sent = [...values]
-  const answer: PostgresResult | PostgresResult[] = await client.query({
+  const answer: PostgresResult | PostgresResult[] = await clientBehindViews(client).query({
     text,
     values: sent,
     rowMode: 'array',

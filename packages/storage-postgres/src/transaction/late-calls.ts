@@ -14,7 +14,7 @@ import {
   type HoldOptions,
 } from './callers-transaction.ts'
 import { scopeOf } from './scope.ts'
-import { warnOfUntrackable } from './track-transactions.ts'
+import { warnOfBareClient, warnOfUntrackable } from './track-transactions.ts'
 
 /** A call whose transaction has ended before the call could write. */
 interface LateCall<T> {
@@ -67,6 +67,7 @@ export function createLateCalls({ database, clock, logger, givenUp, epoch }: Lat
   return {
     hold(transaction, options) {
       warnOfUntrackable(logger)
+      warnOfBareClient(transaction, logger)
       scopeOf(transaction)?.warn?.(logger)
       return holdTransaction(transaction, options)
     },

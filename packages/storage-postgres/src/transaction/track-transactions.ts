@@ -2,9 +2,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { ArgumentError, type Logger } from '@litebus/core'
 import { processWide } from '@litebus/core/internal'
+import { withScope } from './client-views.ts'
 import { describeHandle, has, isDrizzle, isPostgresJs, type Handle } from './foreign-handles.ts'
 import { hasContextEnded, type KyselyState } from './query-builders.ts'
-import { openScope, scopeKey, scopeOf, setScope, TrackedScope, withScope, type Scope } from './scope.ts'
+import { openScope, scopeKey, scopeOf, setScope, TrackedScope, type Scope } from './scope.ts'
 
 type Method = (this: unknown, ...values: unknown[]) => unknown
 
@@ -221,19 +222,44 @@ function trackMikroOrm(connection: Handle): void {
   })
 }
 
+/** The clients of tracked pools, as opposed to their views. The value says whether the log has warned of that pool. */
+const bareClients = processWide('bareClients', () => new WeakMap<object, { isTold: boolean }>())
+
+/**
+ * Logs, once for each pool, that a call has come with a client of a tracked pool instead of its view. That object is the same
+ * in every checkout, so it does not show which of them the call belongs to.
+ */
+export function warnOfBareClient(handle: object, logger: Logger): void {
+  const pool = bareClients.get(handle)
+  if (pool === undefined || pool.isTold) return
+  pool.isTold = true
+  logger.warn(
+    'a client of a tracked pool was passed without its tracking, so a write that outlives its transaction can join another one: ' +
+      'pass the object that await pool.connect() has returned, and not the this of one of its methods, or a client from a callback',
+  )
+}
+
 /**
  * A pool hands out the same client again and again, so each checkout gets a view of it whose scope ends with `release`.
  * `pool.query` and the storage take their clients with a callback, and get the client itself.
  */
 function trackPool(pool: Handle): void {
+  const warning = { isTold: false }
   wrap(
     pool,
     'connect',
     (connect) =>
       function (...values) {
+        const [callback] = values
+        if (typeof callback === 'function')
+          return connect.call(this, (error: unknown, client?: object, ...rest: unknown[]) => {
+            if (client) bareClients.set(client, warning)
+            return (callback as Method)(error, client, ...rest)
+          })
         if (values.length > 0) return connect.apply(this, values)
         return (connect.call(this) as Promise<Handle>).then((client) => {
           const scope = new TrackedScope()
+          bareClients.set(client, warning)
           // The pool gives the client a new `release` for each checkout.
           wrap(client, 'release', (release) => (...given) => {
             scope.end('returned')
