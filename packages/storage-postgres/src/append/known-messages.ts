@@ -1,5 +1,5 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -39,7 +39,7 @@ export async function readKnown(
   const columns = `m.id::text, m.contract_name, m.contract_version::text,
     (date_part('epoch', m.created_at) * 1000)::bigint::text as created, m.tenant, m.idempotency_key, m.trace,
     encode(${storedDigest}, 'hex') as digest,
-    case when m.body is not null then coalesce(m.metadata, '{}') end as metadata, ${hasStandbyColumn}`
+    case when m.body is not null then coalesce(m.metadata, '{}') end as metadata, ${standbyColumn}`
   const keyed = messages.filter((message) => message.idempotency !== undefined)
   const rows = await run(
     `select ${columns} from ${names.message} m where m.id = any ($1::uuid[])

@@ -5,7 +5,7 @@ import {
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
@@ -122,7 +122,7 @@ function claimSql(names: Names, isAwaited: string): string {
 )
 select 'claimed', t.generation::text, null from taken t where ${isAwaited}
 union all select 'claimed', m.generation::text, null from made m where ${isAwaited}
-union all select case when d.ended_at is null then 'inProgress' else 'completed' end, d.generation::text, ${hasStandbyColumn}
+union all select case when d.ended_at is null then 'inProgress' else 'completed' end, d.generation::text, ${standbyColumn}
   from ${names.dedup} d where d.key = $1::text and not exists (select from taken) and not exists (select from made)`
 }
 

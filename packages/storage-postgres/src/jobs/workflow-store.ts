@@ -1,5 +1,5 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
-import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'
@@ -138,12 +138,13 @@ async function sendSignal(
 ): Promise<string> {
   const doing = 'send a signal'
   const call = signalCall(axis)
+  const mayBeRepeat = (outcome: unknown): boolean => outcome !== 'sent'
   const alone = async (): Promise<string> => {
     const values = signalValues(await signal)
     await ready()
     const answer = await database.transaction(doing, async (run) => {
-      const [[outcome, hasStandby] = []] = await run(`select ${call}, ${hasStandbyColumn}`, values)
-      if (outcome !== 'sent') await awaitStandby(run, hasStandby)
+      const [[outcome, standby] = []] = await run(`select ${call}, ${standbyColumn}`, values)
+      if (mayBeRepeat(outcome)) await awaitStandby(run, standby)
       return outcome
     })
     wake()
@@ -154,7 +155,7 @@ async function sendSignal(
   try {
     const values = signalValues(await signal)
     await ready(held.run)
-    return await held.write(...binding.guard([evaluate(call), values], [], 'callers'))
+    return await held.write(...binding.guard([evaluate(call), values], [], 'callers'), { mayBeRepeat })
   } catch (error) {
     if (!(error instanceof HeldTransactionEnded)) throw error
     return await lateCalls.finish(error, { doing, again: alone, subject: { place: 'signals' } })

@@ -1,7 +1,7 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { awaitStandby, hasStandbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
@@ -47,6 +47,7 @@ interface TimerParts extends SchemaCheck {
 const epochOf = (time: string): string => `floor(extract(epoch from ${time}) * 1000)`
 /** The answers of calls that have certainly written. A call that repeats an earlier one may have written nothing. */
 const written = new Set<unknown>(['scheduled', 'rescheduled', 'cancelled'])
+const mayBeRepeat = (answer: unknown): boolean => !written.has(answer)
 const pruneBatch = 2000
 const setCall = (timer: NewTimer): Call => ({ values: setValues(timer), rows: [timer.message] })
 const triggerCall = (timers: readonly NewTimer[]): Call => ({
@@ -94,7 +95,7 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
       // writes would deadlock.
       const { values, rows } = await inOrder(await held.id(), () => prepared)
       await ready(held.run)
-      return await held.write(...binding.guard([textOf, values], rows, 'callers'))
+      return await held.write(...binding.guard([textOf, values], rows, 'callers'), { mayBeRepeat })
     } catch (error) {
       if (!(error instanceof HeldTransactionEnded)) throw error
       return await inOrder(error.deciding?.transactionId, () =>
@@ -106,9 +107,9 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   }
   const writeAlone = async (run: Run, statement: GuardedText, given: Call): ReturnType<Run> => {
     const [textOf, values] = binding.guard([statement, given.values], given.rows, 'own')
-    const rows = await run(textOf('true', `, ${hasStandbyColumn}`), values)
-    const [[answer, hasStandby] = []] = rows
-    if (!written.has(answer)) await awaitStandby(run, hasStandby)
+    const rows = await run(textOf('true', `, ${standbyColumn}`), values)
+    const [[answer, standby] = []] = rows
+    if (mayBeRepeat(answer)) await awaitStandby(run, standby)
     return rows
   }
   const change = (

@@ -38,6 +38,7 @@
  * ROLLBACK, Kysely would report a commit, and the message would be stored.
  */
 import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
+import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import { sqlStateOf, translateError } from '../errors/translate-error.ts'
 import { isClientOfPg, statusOf } from '../pool/client-state.ts'
@@ -102,6 +103,13 @@ export interface WriteHow {
    * @defaultValue false
    */
   readonly marks?: boolean
+  /**
+   * Whether the statement may have changed nothing, given its value. If so, the caller's commit is made to wait for a
+   * synchronous standby all the same. This needs a transaction that is held without `atOnce`.
+   *
+   * @defaultValue the statement always writes
+   */
+  readonly mayBeRepeat?: (answer: string) => boolean
 }
 
 /**
@@ -237,7 +245,7 @@ export function holdTransaction(
         throw endedIfRefused(error, known)
       })
     },
-    async write(textOf, values, { marks: isMarking = false } = {}) {
+    async write(textOf, values, { marks: isMarking = false, mayBeRepeat } = {}) {
       if (marked === undefined) {
         look()
         if (!isAlone) throw new HeldTransactionUnknown()
@@ -255,7 +263,8 @@ export function holdTransaction(
       // set, so this check is needed as well.
       if (isRolledBack()) throw new HeldTransactionEnded()
       const { condition, endedColumn } = known
-      const [row] = await send(textOf(condition, `, ${endedColumn}`), values).catch((error: unknown) => {
+      const columns = `, ${endedColumn}${mayBeRepeat ? `, ${standbyColumn}` : ''}`
+      const [row] = await send(textOf(condition, columns), values).catch((error: unknown) => {
         if (error instanceof LentTransactionOver)
           // The write came after the handler had finished, and was refused. The store will repeat it if the handler's
           // transaction commits, unless the write's savepoint was rolled back. So ask the same session about that
@@ -264,7 +273,10 @@ export function holdTransaction(
           return error.readAfterwards(`select null, ${endedColumn}`).then((row) => [row ?? [null, 'ended']])
         throw endedIfRefused(error, known)
       })
-      if (row?.[0] != null) return row[0]
+      if (row?.[0] != null) {
+        if (mayBeRepeat?.(row[0]) === true) await awaitStandby(send, row[2]).catch(ignoreEnd)
+        return row[0]
+      }
       if (row?.[1] == null) throw new HeldTransactionEnded()
       await refuseEscaped(client)
       throw ended(known)
@@ -276,6 +288,11 @@ export function holdTransaction(
       mark = undefined
     },
   }
+}
+
+/** An application that has ended its transaction without awaiting a call has not relied on the answer of that call. */
+function ignoreEnd(error: unknown): void {
+  if (!(error instanceof LibraryTransactionOver || error instanceof LentTransactionOver)) throw error
 }
 
 /** Stands for a transaction that had ended before the call began. It sends no statement. */
