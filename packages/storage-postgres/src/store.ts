@@ -18,6 +18,7 @@ import { requeue } from './admin/requeue.ts'
 import { runGroupRetention, runRetention } from './admin/retention.ts'
 import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
+import { awaitStandbyAlone } from './database/await-standby.ts'
 import type { Database } from './database/database.ts'
 import type { Housekeeping } from './database/housekeeping.ts'
 import type { Lifeline } from './database/lifeline.ts'
@@ -243,11 +244,13 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     deadLetters: createDeadLetterReader(maintenance, axis, parts.watch),
     async requeue(filter, requeueOptions) {
       const result = await requeue(administration, readRequeue(filter, requeueOptions, options.logger))
+      if (result.requeued === 0) await awaitStandbyAlone(context.database)
       signals.raiseAll()
       return result
     },
     async purge(filter, purgeOptions) {
       const purged = await purge(administration, readPurge(filter, purgeOptions, options.logger))
+      if (purged === 0) await awaitStandbyAlone(context.database)
       signals.raiseAll()
       return purged
     },

@@ -46,4 +46,11 @@ export interface JobStore {
   setProgress(lease: Lease, progress: string): Promise<void>
   /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */
   cancel(id: string): Promise<boolean>
+  /**
+   * Resolves once no failover can undo what the store shows now. The bus calls it before it answers a cancellation that has
+   * changed nothing, since an earlier call may have made that change without reaching a synchronous standby.
+   *
+   * @defaultValue the bus answers at once
+   */
+  awaitStandby?(): Promise<void>
 }

@@ -108,6 +108,11 @@ export interface OperationsStore {
   readonly listsByEncryptionKey?: boolean
   /** Whether `find` and `work.browse` set the `outcome` of messages, and `work.browse` selects by it. @defaultValue false */
   readonly listsByOutcome?: boolean
+  /**
+   * Resolves once no failover can undo what the store shows now. It is called before each change of an operator, who would
+   * otherwise find work done that a synchronous standby lacks. @defaultValue a change begins at once
+   */
+  awaitStandby?(): Promise<void>
   /** The name of the database schema, if the storage has one. */
   schemaName?(): string
   /** Messages of which one of the fields equals the text, newest first. */

@@ -66,7 +66,13 @@ function acrossPartitions<T>(
     const onUnavailable = (partition: string, error: Error): void => {
       if (missing.size < missing.add(partition).size) report(partition, error)
     }
-    const result = await call(build(partitioned.with({ isStrict: strict.has(name), onUnavailable })))
+    const reach = { isStrict: strict.has(name), onUnavailable }
+    // An erasure covers all partitions, even if the operator has chosen one.
+    if (changes.has(name))
+      await partitioned
+        .with({ ...reach, ...(name === 'erase' && { only: undefined }) })
+        .store.awaitStandby?.()
+    const result = await call(build(partitioned.with(reach)))
     if (missing.size === 0) return result
     const unavailablePartitions = [...missing].sort()
     if (result === undefined && name === 'message')
@@ -78,7 +84,13 @@ function acrossPartitions<T>(
   }
 }
 
-/** The methods that change a store, and need its schema. */
+/**
+ * The methods that change a store, and need its schema.
+ *
+ * Each of them first waits until a synchronous standby has all that the store shows. A repeated call may find its work done and
+ * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
+ * into an error if the database became unavailable in between.
+ */
 const changes: ReadonlySet<string> = new Set<
   keyof (ServiceOperations & LimitOperations & RecoveryOperations) | `deadLetters.${keyof Redrive}`
 >([
@@ -99,7 +111,7 @@ const changes: ReadonlySet<string> = new Set<
  * A store can become a partition at any time, and notices that in the statements of a call. The check therefore follows
  * each call. It costs a store that is no partition nothing, except one statement before a change after idle time.
  */
-function onSingleStore<T>({ storage: { inbox } }: Context, operations: T): Around<T> {
+function onSingleStore<T>({ storage: { inbox }, store }: Context, operations: T): Around<T> {
   const check = async ({ beforeChange = false, mayFail = false }): Promise<void> => {
     const { partition: record } = inbox
     const place = await (record?.readIfSeen?.({ beforeChange }) ?? record?.read())?.catch(
@@ -118,6 +130,7 @@ function onSingleStore<T>({ storage: { inbox } }: Context, operations: T): Aroun
     // `doctor` has to work on an unreachable database, and a change that has committed has not failed.
     const [isDoctor, isChange] = [name === 'doctor', changes.has(name)]
     await check({ beforeChange: isChange, mayFail: isDoctor })
+    if (isChange) await store.awaitStandby?.()
     // The refusal also explains an error, such as a message that was not found.
     return call(operations).finally(() => check({ mayFail: isDoctor || isChange }))
   }

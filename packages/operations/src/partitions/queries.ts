@@ -7,6 +7,9 @@ import { added, labelled, later, mergeBy } from './merge.ts'
 export function combineQueries(stores: FanOut<OperationsStore>): OperationsStore {
   return {
     listsByEncryptionKey: true,
+    async awaitStandby() {
+      await stores.read(async (store) => store.awaitStandby?.())
+    },
     find: (axis, search, range) =>
       readMerged(stores, range, {
         read: (store, part) => store.find(axis, search, part),

@@ -7,6 +7,7 @@ import {
   selectionOfFilter,
   type MessageAdministration,
 } from '@litebus/core/adapter'
+import { awaitingReplica } from '../append/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
@@ -29,6 +30,7 @@ export function createChanges(context: Context): Pick<MessageAdministration, 're
         )
         const rows = found.filter((row) => isDeadLetter(row) && row.line !== Line.ended)
         for (const row of rows) await requeue(unit, row)
+        if (rows.length === 0) awaitingReplica(t).forEach(unit.own.defer)
         return { requested: found.length, requeued: rows.length }
       })
     },
@@ -37,6 +39,7 @@ export function createChanges(context: Context): Pick<MessageAdministration, 're
       return Unit.run(context, { doing: `purge messages of the ${axis}`, database }, async (unit) => {
         const found = await unit.lockFound(select(filter, `${stateName} <> 'leased'`, limit))
         const rows = found.filter((row) => row.state !== State.leased || expiryOf(row) <= unit.now)
+        if (rows.length === 0) awaitingReplica(t).forEach(unit.own.defer)
         return (await forget(unit, rows)).length
       })
     },

@@ -9,6 +9,8 @@
  * wait for the replica. The replica receives the log in order, so it then has the earlier row too.
  */
 import { randomUUID } from 'node:crypto'
+import type { Context } from '../database/context.ts'
+import { errors, ifServerSays } from '../errors/server-errors.ts'
 import { binary, deleteFrom } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 
@@ -16,4 +18,18 @@ import type { Tables } from '../sql/names.ts'
 export function awaitingReplica({ cell }: Tables): readonly string[] {
   const name = binary(randomUUID())
   return [`INSERT INTO ${cell} (name) VALUES (${name})`, deleteFrom(cell, 'name', [name])]
+}
+
+/**
+ * Runs those statements in a transaction of their own, so that it resolves only once the replica has the rows. A user that may
+ * only read does not wait, because it cannot have made a change that it now repeats.
+ */
+export async function awaitReplicaAlone({ t, database, ready }: Context): Promise<void> {
+  await ready()
+  await database
+    .transaction('wait for the replica', ({ defer }) => {
+      awaitingReplica(t).forEach(defer)
+      return Promise.resolve()
+    })
+    .catch(ifServerSays([errors.tableAccessDenied], undefined))
 }

@@ -1,4 +1,5 @@
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { awaitingReplica, awaitReplicaAlone } from '../append/await-replica.ts'
 import { keyNameOf } from '../append/slots.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, failuresOf, isQueued } from '../database/queue-row.ts'
@@ -44,6 +45,8 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
     Unit.run(context, { doing: 'cancel a job' }, async (unit) => {
       const [row] = await unit.lockIds([id])
       if (row === undefined || !isQueued(row)) return row && false
+      // For a workflow that is cleaning up already, the cancellation changes nothing.
+      if (row.job.workflow?.cancelledAt !== undefined) awaitingReplica(t).forEach(unit.own.defer)
       if (!(await storeCancellation(unit, row))) endAsCancelled(unit, row)
       return true
     })
@@ -65,6 +68,7 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
         if (row !== undefined) row.job.progress = progress
       })
     },
+    awaitStandby: () => awaitReplicaAlone(context),
     async cancel(id) {
       await timers.absorbJoined(id)
       return (await cancelRow(id)) ?? ((await timers.cancel(id)) || ((await cancelRow(id)) ?? false))

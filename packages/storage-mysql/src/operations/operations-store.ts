@@ -10,6 +10,7 @@ import { groupsOf } from '../admin/groups.ts'
 import { listRedrives } from '../admin/redrive-audit.ts'
 import { bareSummaryOf, operatorsReader, readMessages } from '../admin/seen-messages.ts'
 import { stateName } from '../admin/selection-sql.ts'
+import { awaitReplicaAlone } from '../append/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued } from '../database/queue-row.ts'
 import type { Installation } from '../installation.ts'
@@ -36,6 +37,7 @@ export function createOperationsStore(installation: Installation): OperationsSto
     system: 'mysql',
     listsByEncryptionKey: true,
     listsByOutcome: true,
+    awaitStandby: () => awaitReplicaAlone(inbox),
     schemaName: () => installation.names.database,
     work: createWorkStore(installation),
     reruns: createReruns(inbox, outbox),

@@ -2,6 +2,7 @@ import type { JobRecord, JobStore } from '@litebus/core/adapter'
 import { cancelWithCleanup, lockChangedRows } from '../admin/change-messages.ts'
 import { failuresOf } from '../admin/query.ts'
 import { selectionSql } from '../admin/selection-sql.ts'
+import { awaitStandbyAlone } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../errors/translate-error.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
@@ -100,6 +101,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           if (!isLockTimeout(error)) throw error
         })
     },
+    awaitStandby: () => awaitStandbyAlone(database),
     async cancel(id) {
       await ready()
       const ended = await database.contended({ doing: 'cancel a job', lock: id }, async (run) => {

@@ -8,6 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { audit, createActionLists } from '../admin/action-log.ts'
+import { awaitStandbyAlone } from '../database/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'
@@ -77,6 +78,7 @@ export function createOperationsStore(
     families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     listsByEncryptionKey: true,
     listsByOutcome: true,
+    awaitStandby: () => awaitStandbyAlone(database),
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names, axis, { ...search, ...range }),
     narrowsSearch: (search) => narrowsSearch(read, names, search),
