@@ -51,6 +51,8 @@ export async function openTool(
     await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
   }
   try {
+    // The plan is empty if an earlier run has done the work, which may not have reached a synchronous standby.
+    if (changes) await storage?.operations?.awaitStandby?.()
     const { user = await homeUserOf(settings), address } = (await sessionOf(settings)) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
