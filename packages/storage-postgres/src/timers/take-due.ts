@@ -41,6 +41,7 @@ export function createTakeDue(names: Names): TakeDue {
     (select bool_or(is_unique or deadline_at is not null)::text from (select is_unique, deadline_at from ${timer}
       where ${isPending} and due_at between (select min(f.due_at) from (${frontsOf(names, 'timers', '$2::text::json')}) f) and now() ${order} limit ${String(timerLimits.batchSize)}) d),
     ${disabled.map((name) => `set_config('${name}', 'off', true)`).join(', ')}`
+  // Each update below repeats its keys in an array. Otherwise it reads the whole table if the statistics say that it is empty.
   const fireSql = `with due as (
       select s.name, key, contract_name, tenant, t.due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
         case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
@@ -56,6 +57,7 @@ export function createTakeDue(names: Names): TakeDue {
     ), fired as (
       update ${timer} t set fired_at = now(), firing_id = b.firing_id, message = null, body = null from batch b
       where (t.key, t.contract_name, t.tenant) = (b.key, b.contract_name, b.tenant) and b.recurrence is null
+        and t.key = any (array(select key from batch))
     ), firings as (
       insert into ${timerFiring} (id, fired_at, timer_name, owner)
       select firing_id, now(), array[key, contract_name, tenant], case when recurrence is not null or deadline_at is not null then ${ownerOf('key', 'contract_name', 'tenant')} end
@@ -65,9 +67,11 @@ export function createTakeDue(names: Names): TakeDue {
       key, recurrence, tick_ms::text, is_skipped::text from batch ${order}`
   const advanceSql = `update ${timer} t set due_at = ${timeOf('n."dueAt"')}, tick_ms = n."tickAt", tick_ids = coalesce(n.ids, t.tick_ids)
     from json_to_recordset($1::text::json) n (key text, "contractName" text, "tenantId" text, "dueAt" float8, "tickAt" bigint, ids uuid[])
-    where (t.key, t.contract_name, t.tenant) = (n.key, n."contractName", n."tenantId")`
+    where (t.key, t.contract_name, t.tenant) = (n.key, n."contractName", n."tenantId")
+      and t.key = any (array(select n.key from json_to_recordset($1::text::json) n (key text)))`
   const rowIdsSql = `update ${timerFiring} f set row_ids = n.ids
-    from json_to_recordset($1::text::json) n (id uuid, ids uuid[]) where f.id = n.id`
+    from json_to_recordset($1::text::json) n (id uuid, ids uuid[])
+    where f.id = n.id and f.id = any (array(select n.id from json_to_recordset($1::text::json) n (id uuid)))`
 
   return async (run, rowsOf, { isCancellable = false, onlyJobs = false, tickOf }, fronts) => {
     const take = (): ReturnType<Run> => run(fireSql, [isCancellable, tickOf !== undefined, onlyJobs, fronts])
