@@ -8,11 +8,14 @@ const dialects = {
   MySQL: {
     ...{ source: 'source', replica: 'replica', change: 'CHANGE REPLICATION SOURCE' },
     readOnly: 'super_read_only',
+    // By default, the replica gives up after ten attempts to reconnect.
+    retries: { retry_count: 100_000 },
     settings: { plugin_load: 'semisync_source.so;semisync_replica.so' },
   },
   MariaDB: {
     ...{ source: 'master', replica: 'slave', change: 'CHANGE MASTER' },
     readOnly: 'read_only',
+    retries: {},
     settings: {},
   },
 }
@@ -29,7 +32,10 @@ export async function startMysqlCluster(startNode: typeof startMysqlNode, flavou
   const semiSync = `rpl_semi_sync_${words.source}`
   const start = async (settings: Record<string, string>) => {
     const durable = { log_bin: 'log', sync_binlog: '1', innodb_flush_log_at_trx_commit: '1' }
-    return scope.use(await startNode({ flavour, settings: { ...words.settings, ...durable, ...settings } }))
+    const roomy = { max_connections: '400' }
+    return scope.use(
+      await startNode({ flavour, settings: { ...words.settings, ...durable, ...roomy, ...settings } }),
+    )
   }
   const source = await start({
     server_id: '1',
@@ -40,7 +46,7 @@ export async function startMysqlCluster(startNode: typeof startMysqlNode, flavou
   const replica = await start({ server_id: '2', [`rpl_semi_sync_${words.replica}_enabled`]: 'ON' })
   const link = scope.use(await startTcpProxy({ port: source.port }))
   const address = scope.use(await startTcpProxy({ port: source.port }))
-  const origin = { host: "'127.0.0.1'", port: link.port, user: "'root'", connect_retry: 1 }
+  const origin = { host: "'127.0.0.1'", port: link.port, user: "'root'", connect_retry: 1, ...words.retries }
   const terms = Object.entries(origin).map(([name, value]) => `${words.source}_${name} = ${String(value)}`)
   await replica.ctl([`${words.change} TO ${terms.join()}`, 'START REPLICA', 'SET GLOBAL read_only = ON'])
   const status = async (name: string): Promise<number> =>

@@ -11,7 +11,8 @@ import { drizzle } from 'drizzle-orm/postgres-js'
 import pg from 'pg'
 import postgres from 'postgres'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
-import { eventually, startTcpProxy, until } from '../../../support/services/index.ts'
+import { eventually, until } from '../../../support/services/index.ts'
+import { startPostgresCluster } from '../../../support/services/postgres/start-postgres-cluster.ts'
 
 const work = defineContract<string>({ name: 'work', version: 1 })
 const approval = defineContract<string>({ name: 'approval', version: 1 })
@@ -25,44 +26,6 @@ await describeWithServices(
   'a failover to a synchronous standby that was cut off',
   ['startPostgresNode', 'rabbitmq'],
   ({ startPostgresNode, rabbitmq }) => {
-    /** A primary and its standby. Clients use `url`, which leads to the standby after `failOver`. */
-    async function startCluster(scope: AsyncDisposableStack) {
-      const primary = scope.use(await startPostgresNode({ settings: { max_connections: '200' } }))
-      const link = scope.use(await startTcpProxy({ port: primary.port }))
-      const settings = { max_connections: '200', primary_conninfo: link.through(primary.url) }
-      const standby = scope.use(await startPostgresNode({ standbyOf: primary, settings }))
-      const address = scope.use(await startTcpProxy({ port: primary.port }))
-      const query = async (url: string, text: string) => {
-        const client = new pg.Client(url).on('error', () => undefined)
-        await client.connect()
-        const { rows } = await client.query<[string]>({ text, rowMode: 'array' }).finally(() => client.end())
-        return rows.map(([value]) => value)
-      }
-      return {
-        primary,
-        url: address.through(primary.url),
-        onPrimary: (text: string) => query(primary.url, text),
-        onStandby: (text: string) => query(standby.url, text),
-        async requireStandby() {
-          await query(primary.url, "alter system set synchronous_standby_names = '*'")
-          await query(primary.url, 'select pg_reload_conf()')
-          const synchronous = "select 1 from pg_stat_replication where sync_state = 'sync'"
-          await until(async () => (await query(primary.url, synchronous)).length > 0, patiently)
-        },
-        cutOff() {
-          link.refuse()
-          link.cut()
-        },
-        async promote() {
-          await primary.kill()
-          await standby.ctl(['promote', '--wait'])
-        },
-        failOver: () => {
-          address.redirect(standby.port)
-        },
-      }
-    }
-
     it.each([
       ['keeps running', false],
       ['is restarted meanwhile', true],
@@ -70,7 +33,7 @@ await describeWithServices(
       'loses nothing that was confirmed, if the primary %s',
       async (_, isRestarted) => {
         await using scope = new AsyncDisposableStack()
-        const cluster = await startCluster(scope)
+        const cluster = scope.use(await startPostgresCluster(startPostgresNode))
         const broker = scope.use(await rabbitmq.createVhost()).url
         const effects: string[] = []
         const record = (contract: typeof work) =>

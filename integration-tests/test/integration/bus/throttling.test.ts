@@ -94,7 +94,7 @@ async function consumeTenMails(handle: Call) {
       deadLetters: broker.count('dead').ready,
       hasPaused: errors.join().includes('the timeout budget is used up'),
     }),
-    [Symbol.asyncDispose]: () => consumer.stop(),
+    [Symbol.asyncDispose]: () => consumer[Symbol.asyncDispose](),
   }
 }
 

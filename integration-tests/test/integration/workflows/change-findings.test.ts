@@ -55,7 +55,7 @@ const signUp =
       lookup.then(() => step('welcome', nothing)),
       sleep('trial', 20_000)
         .then(() => step('invoice', nothing))
-        .then(() => sleepsOn && sleep('renewal', hour)),
+        .then(() => (sleepsOn ? sleep('renewal', hour) : undefined)),
     ])
 
 it('does not blame a job that is still waiting for a lookup before its stored step', async () => {
