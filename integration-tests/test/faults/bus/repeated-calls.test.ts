@@ -70,7 +70,7 @@ function describeRepeats(name: string, start: () => Promise<Cluster>): void {
           )
           await until(async () => (await cluster.countWaitingCommits()) + answered.length >= started, {
             ...patiently,
-            expectation: `"${key}" to answer, or to wait for the standby`,
+            expectation: `"${key}" to answer or to wait for the standby (answered so far: ${answered.join(', ')})`,
           })
         }
         return [...answered]
