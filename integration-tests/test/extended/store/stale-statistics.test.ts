@@ -60,7 +60,9 @@ async function pagesOfCalls(isAnalyzed: boolean): Promise<Map<string, number>> {
   async function pagesSoFar(): Promise<number> {
     const clients = await Promise.all(Array.from({ length: pool.totalCount }, () => pool.connect()))
     for (const client of clients)
-      await client.query('select pg_stat_force_next_flush()').finally(() => void client.release())
+      await client.query('select pg_stat_force_next_flush()').finally(() => {
+        client.release()
+      })
     const { rows } = await pool.query<{ sum: string }>(`select sum(heap_blks_hit + heap_blks_read
       + coalesce(idx_blks_hit + idx_blks_read, 0)) from pg_statio_user_tables`)
     return Number(rows[0]?.sum)

@@ -91,7 +91,8 @@ function describeRepeats(name: string, start: () => Promise<Cluster>): void {
           cluster.reconnect()
           await until(async () => (await cluster.countWaitingCommits()) === 0, patiently)
         })
-        if (first === 'interrupted') expect(await answersWithoutStandby(calls)).toEqual([])
+        const firstAnswers = first === 'interrupted' ? await answersWithoutStandby(calls) : []
+        expect(firstAnswers).toEqual([])
         await cluster.restart()
         expect(await answersWithoutStandby(calls)).toEqual([])
       },

@@ -61,16 +61,22 @@ await describeWithServices('the wait of a repeated call', ['startPostgresNode'],
     'is hidden from logical decoding with $name',
     async (tested) => {
       await using own = new AsyncDisposableStack()
-      const library = own.adopt(await tested.open(url), async (opened) => void (await opened.close()))
+      const library = own.adopt(await tested.open(url), async (opened) => {
+        await opened.close()
+      })
       const bus = createBus({ storage: library.storage(own.use(open())), sends: [work], logger })
       const calls = [
         (transaction: never) => bus.send(work, 'a', { ...once, transaction }),
         (transaction: never) => bus.cancel(work, { key: 'gone', transaction }),
       ]
       for (const call of calls)
-        expect(await observe(() => library.transaction(async (one) => void (await call(one))))).toEqual(
-          unseen,
-        )
+        expect(
+          await observe(() =>
+            library.transaction(async (one) => {
+              await call(one)
+            }),
+          ),
+        ).toEqual(unseen)
     },
   )
 
@@ -113,7 +119,9 @@ await describeWithServices('the wait of a repeated call', ['startPostgresNode'],
     const object = right.replace('pg_logical_emit_message', rows.map(({ name }) => name).join())
     await using own = new AsyncDisposableStack()
     await admin.query(`revoke ${object} from public`)
-    own.defer(async () => void (await admin.query(`grant ${object} to public`)))
+    own.defer(async () => {
+      await admin.query(`grant ${object} to public`)
+    })
     const bus = createBus({ storage: own.use(open()), sends: [work], logger })
     const repeat = async () => {
       expect(await bus.transaction(() => bus.send(work, 'a', once))).toMatchObject({ outcome: 'alreadySent' })

@@ -151,7 +151,7 @@ describe('trackTransactions on objects that the application has wrapped', () => 
         (pool, work) =>
           new Promise((resolve, reject) => {
             pool.connect((error, client, release) => {
-              if (client === undefined) reject(error as Error)
+              if (client === undefined) reject(new Error('no client', { cause: error }))
               else inTransaction(client, work).finally(release).then(resolve, reject)
             })
           }),
