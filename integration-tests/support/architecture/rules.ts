@@ -66,6 +66,7 @@ export const architectureRules: ArchitectureRules = {
       ],
       builtins: [
         ...pureBuiltins,
+        'node:fs',
         'node:fs/promises',
         'node:module',
         'node:process',
