@@ -84,12 +84,12 @@ export function createAppender<TTransaction>(
     const packetBytes = await prepare(messages)
     return {
       isSingle: messages.length === 0,
-      async perform(run, claim) {
+      async perform(run, joined) {
         signal?.throwIfAborted()
         if (ordering === 'commit') await takeTurns(run, messages)
         const known = await findDuplicates(context, messages, run)
         const results = await writeBatch({ t, run, packetBytes }, messages, known)
-        void claim.outcome.then((outcome) => {
+        void joined.outcome.then((outcome) => {
           if (outcome !== 'rolledBack') wake(messages)
         })
         return results

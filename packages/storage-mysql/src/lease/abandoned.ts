@@ -16,7 +16,7 @@ import { isSessionDead, type OwnerSession } from '../signal/owner-session.ts'
 import { isAmong, literal, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, text, type Run } from '../sql/rows.ts'
-import type { Claim, ClaimedGate } from '../transaction/claim.ts'
+import type { JoinedTransaction, JoinedGate } from '../transaction/joined-transaction.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 
 /** A lease can have several transactions, as for steps that run in parallel. They take these numbers in turn. */
@@ -24,7 +24,7 @@ const slots = [0, 1, 2, 3, 4, 5, 6, 7]
 const transactionCounts = new WeakMap<Lease, number>()
 
 /** The mark that each connection has. */
-const marks = new WeakMap<ClaimedGate, string>()
+const marks = new WeakMap<JoinedGate, string>()
 
 /** The error for a `KILL` of another user's session. */
 const killDenied = 1095
@@ -40,18 +40,18 @@ export function markTransaction<TTransaction>(
   transactions: Transactions<TTransaction>,
   handle: TTransaction,
   lease: Lease,
-): Promise<{ readonly claim: Claim; readonly unmark: string }> {
+): Promise<{ readonly joined: JoinedTransaction; readonly unmark: string }> {
   const count = transactionCounts.get(lease) ?? 0
   transactionCounts.set(lease, count + 1)
   const mark = markOf(t, literal(seqOf(lease)), literal(Number(lease.generation)), count % slots.length)
   return transactions.join('begin a transaction', handle, {
     isSingle: true,
-    async perform(run, claim) {
-      const { gate } = claim
+    async perform(run, joined) {
+      const { gate } = joined
       const earlier = marks.get(gate)
       marks.set(gate, mark)
       await run(`DO ${earlier === undefined ? '' : `RELEASE_LOCK(${earlier}), `}GET_LOCK(${mark}, 0)`)
-      return { claim, unmark: `DO RELEASE_LOCK(${mark})` }
+      return { joined, unmark: `DO RELEASE_LOCK(${mark})` }
     },
   })
 }

@@ -21,7 +21,7 @@ import { markTransaction } from '../lease/abandoned.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
-import type { Claim } from '../transaction/claim.ts'
+import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 
 export type Completing<TTransaction> = Required<
@@ -84,16 +84,16 @@ export function createCompleting<TTransaction>(
     return true
   }
 
-  function completionOf(lease: Lease, claim: Claim): OpenCompletion {
-    const { partialRollbacks } = claim
+  function completionOf(lease: Lease, joined: JoinedTransaction): OpenCompletion {
+    const { partialRollbacks } = joined
     return {
       async outcome() {
         const outcome = await withTimeoutOr(
-          claim.outcome,
+          joined.outcome,
           { clock: systemClock, limitMs: longestEndMs },
           'unknown',
         )
-        if (outcome !== 'committed' || claim.partialRollbacks === partialRollbacks) return outcome
+        if (outcome !== 'committed' || joined.partialRollbacks === partialRollbacks) return outcome
         // A rollback to a savepoint may have undone the completion.
         const rows = await database.read(
           doing,
@@ -118,7 +118,7 @@ export function createCompleting<TTransaction>(
           transactions
             .join(doing, handle, { isSingle: true, perform: () => Promise.resolve() })
             .catch((error: unknown) => {
-              throw marked?.claim.failure ?? error
+              throw marked?.joined.failure ?? error
             })
         await work(handle, beforeNext)
       },
@@ -130,8 +130,8 @@ export function createCompleting<TTransaction>(
     completeIn: (lease, transaction) =>
       transactions.join(doing, transaction, {
         isSingle: !(sagaJobKey in lease),
-        perform: async (run, claim) =>
-          (await markEnded(run, [lease])) ? completionOf(lease, claim) : undefined,
+        perform: async (run, joined) =>
+          (await markEnded(run, [lease])) ? completionOf(lease, joined) : undefined,
       }),
   }
 }

@@ -16,7 +16,7 @@ import { firstFreeId } from '../jobs/caused-messages.ts'
 import { mutexCount } from '../schema/tables.ts'
 import { binary, bySize, jsonLiteral, literal, micros } from '../sql/literals.ts'
 import { text } from '../sql/rows.ts'
-import type { Claim } from '../transaction/claim.ts'
+import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn, type Writer } from '../transaction/write-in.ts'
 import {
@@ -53,7 +53,7 @@ const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
 
 /** The timers that each transaction of the application has locked. It sees their documents better than the store does. */
-const lockedBy = new WeakMap<Claim, Set<string>>()
+const lockedBy = new WeakMap<JoinedTransaction, Set<string>>()
 
 export function createTimerCalls<TTransaction>(
   context: Context,
@@ -123,9 +123,9 @@ export function createTimerCalls<TTransaction>(
     const mutex = `SELECT n FROM ${t.mutex} WHERE n = ${literal(mutexCount)} LIMIT 1`
     if (isSerialized === true) await writer.run(`${mutex} FOR UPDATE`, mutex)
     const documents = await lockDocuments(writer.run, t, names)
-    if (writer.claim !== undefined) {
-      const locked = lockedBy.get(writer.claim) ?? new Set()
-      lockedBy.set(writer.claim, locked)
+    if (writer.joined !== undefined) {
+      const locked = lockedBy.get(writer.joined) ?? new Set()
+      lockedBy.set(writer.joined, locked)
       for (const name of names) locked.add(name)
     }
     return documents
@@ -186,7 +186,7 @@ export function createTimerCalls<TTransaction>(
   /** What each of these timers is going to be once the triggers that the writer sees are merged. It takes no lock. */
   async function forecast(writer: Writer, names: readonly string[]) {
     const { committed, own } = await triggersSeenBy(writer, t, names)
-    const locked = (writer.claim && lockedBy.get(writer.claim)) ?? new Set()
+    const locked = (writer.joined && lockedBy.get(writer.joined)) ?? new Set()
     const documents = new Map([
       ...(await readDocuments(
         writer.latest,
@@ -233,7 +233,7 @@ export function createTimerCalls<TTransaction>(
       const joins =
         next.isUnique === true &&
         waiting?.isUnique === true &&
-        (writer.claim === undefined || own !== undefined)
+        (writer.joined === undefined || own !== undefined)
       const timer = joins ? next : await withDerivedId(writer, next, call)
       const receiptId = String((joins ? waiting.id : undefined) ?? timer.message?.id)
       if (joins) call.onJoin?.(receiptId)
@@ -282,8 +282,8 @@ export function recordingCancel(t: Context['t'], timer: Timer | undefined): stri
 }
 
 /** An AUTO_INCREMENT column replaces the id that the application may still want to read in its session. */
-async function keepingInsertId({ claim, run, own }: Writer, insert: () => Promise<void>): Promise<void> {
-  const [row] = claim === undefined ? [] : await own('SELECT LAST_INSERT_ID() AS id LIMIT 1')
+async function keepingInsertId({ joined, run, own }: Writer, insert: () => Promise<void>): Promise<void> {
+  const [row] = joined === undefined ? [] : await own('SELECT LAST_INSERT_ID() AS id LIMIT 1')
   await insert()
   if (row !== undefined) await run(`DO LAST_INSERT_ID(${String(BigInt(text(row.id)))})`)
 }

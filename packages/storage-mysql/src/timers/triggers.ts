@@ -66,11 +66,11 @@ function storedOf({ n, name, doc }: Row): StoredTrigger {
 
 /** The triggers of some timers that a transaction sees: those that are committed, and its own. Each list is in order. */
 export async function triggersSeenBy(
-  { own, latest, uncommitted, claim }: Writer,
+  { own, latest, uncommitted, joined }: Writer,
   t: Tables,
   names: readonly string[],
 ): Promise<{ readonly committed: readonly StoredTrigger[]; readonly own: readonly StoredTrigger[] }> {
-  if (claim === undefined) return { committed: (await readTriggers(own, t, names)).map(storedOf), own: [] }
+  if (joined === undefined) return { committed: (await readTriggers(own, t, names)).map(storedOf), own: [] }
   const readExisting = async (): Promise<Set<number>> =>
     new Set((await readTriggers(uncommitted, t, names, 'n')).map(({ n }) => integer(n)))
   if ((await readExisting()).size === 0) return { committed: [], own: [] }

@@ -6,13 +6,13 @@
 import { randomBytes } from 'node:crypto'
 import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
 import type { Run } from '../sql/rows.ts'
-import type { Claim } from './claim.ts'
+import type { JoinedTransaction } from './joined-transaction.ts'
 
 /** What a call does on the connection. No statement of the application runs between its statements. */
 export interface Write<T> {
   /** Set if it changes rows with at most one statement, and so needs no savepoint. */
   readonly isSingle: boolean
-  perform(run: Run, claim: Claim): Promise<T>
+  perform(run: Run, joined: JoinedTransaction): Promise<T>
 }
 
 /** A call that has not ended. */

@@ -26,7 +26,7 @@ import { translateError } from '../errors/translate-error.ts'
 import { sessionOf, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { redeem, tick, ticketIn, transactionEnded, type Call, type Write } from './calls.ts'
-import { Claim, type ClaimedGate, type Outcome } from './claim.ts'
+import { JoinedTransaction, type JoinedGate, type Outcome } from './joined-transaction.ts'
 import type { Link, Reply, Statement } from './link.ts'
 import { isBoundary, kindOf, type Kind } from './statement-kind.ts'
 import { Turns } from './turns.ts'
@@ -42,16 +42,16 @@ function rolledBackByServer(error: unknown): Error {
   return Object.assign(new Error(text, { cause }), { errno, code, sqlState, sqlMessage: text })
 }
 
-export class Gate implements ClaimedGate {
+export class Gate implements JoinedGate {
   readonly #link: Link
   readonly #turns = new Turns((call, write) => this.#write(call, write))
   #isCommitting = false
   /** The open transaction, if LiteBus takes part in it. */
-  #claim: Claim | undefined
+  #joined: JoinedTransaction | undefined
   /** Set if the last answer had no status, although its statement may have ended the transaction. */
   #doubt: { readonly error?: unknown } | undefined
   /** Set while statements are refused. A ROLLBACK ends that, except in a lent transaction, whose branches may still run. */
-  #refusal: { readonly error: Error; readonly lent?: Claim } | undefined
+  #refusal: { readonly error: Error; readonly lent?: JoinedTransaction } | undefined
   #boundaryAt = 0
   #checkedOutAt = 0
   #source: object | undefined
@@ -74,7 +74,7 @@ export class Gate implements ClaimedGate {
   }
 
   get #isAwake(): boolean {
-    return this.#claim !== undefined || this.#refusal !== undefined || this.#turns.isBusy
+    return this.#joined !== undefined || this.#refusal !== undefined || this.#turns.isBusy
   }
 
   /** Whether a statement has to be submitted. Otherwise it goes to the driver untouched. */
@@ -100,7 +100,7 @@ export class Gate implements ClaimedGate {
       else this.#turns.enqueue(() => this.#bind(statement, ticket))
       return Promise.resolve()
     }
-    void (this.#claim?.admit?.(enqueue) ?? enqueue()).catch((error: unknown) => {
+    void (this.#joined?.admit?.(enqueue) ?? enqueue()).catch((error: unknown) => {
       statement.refuse(error as Error)
     })
   }
@@ -112,7 +112,7 @@ export class Gate implements ClaimedGate {
     this.#checkedOutAt = this.#boundaryAt = tick()
     if (!this.#isAwake) return
     this.#turns.enqueue(async () => {
-      if (this.#claim?.isLent === true) await this.#abandon(transactionEnded())
+      if (this.#joined?.isLent === true) await this.#abandon(transactionEnded())
       this.#end('unknown')
       this.#refusal = undefined
     })
@@ -125,12 +125,12 @@ export class Gate implements ClaimedGate {
   }
 
   queue(sql: string): Promise<void> {
-    const claim = this.#claim
+    const joined = this.#joined
     const kind = kindOf(sql)
     return new Promise((resolve, reject) => {
       const step = async (): Promise<void> => {
         await this.#resolveDoubt()
-        if (claim === undefined || claim !== this.#claim) throw this.#refusal?.error ?? transactionEnded()
+        if (joined === undefined || joined !== this.#joined) throw this.#refusal?.error ?? transactionEnded()
         if (kind === 'rollbackTo') this.#turns.dropCalls()
         await this.#link.run(sql).catch((error: unknown) => {
           this.#doubt = { error }
@@ -141,18 +141,18 @@ export class Gate implements ClaimedGate {
     })
   }
 
-  interrupt(claim: Claim, reason: Error): boolean {
-    if (claim !== this.#claim || this.#isCommitting) return false
+  interrupt(joined: JoinedTransaction, reason: Error): boolean {
+    if (joined !== this.#joined || this.#isCommitting) return false
     this.#end('rolledBack', reason)
     this.#link.destroy?.()
     return true
   }
 
-  close(claim: Claim): void {
-    if (this.#claim !== claim && this.#refusal?.lent !== claim) return
+  close(joined: JoinedTransaction): void {
+    if (this.#joined !== joined && this.#refusal?.lent !== joined) return
     this.#turns.enqueue(async () => {
-      if (this.#claim === claim) await this.#abandon(transactionEnded())
-      if (this.#refusal?.lent === claim) this.#refusal = undefined
+      if (this.#joined === joined) await this.#abandon(transactionEnded())
+      if (this.#refusal?.lent === joined) this.#refusal = undefined
     })
   }
 
@@ -164,7 +164,7 @@ export class Gate implements ClaimedGate {
     await this.#resolveDoubt()
     // The driver sends this question after all commands that it was given while the gate slept.
     const isOpen =
-      this.#claim !== undefined ||
+      this.#joined !== undefined ||
       (this.#refusal === undefined && (this.#isJustBegun || (await this.#askIfOpen().catch(() => false))))
     this.#isJustBegun = false
     const call = redeem(number)
@@ -179,15 +179,15 @@ export class Gate implements ClaimedGate {
       )
     else if (!isOpen || this.#boundaryAt > call.startedAt) call.reject(transactionEnded(this.#refusal?.error))
     else {
-      this.#claim ??= new Claim(this)
+      this.#joined ??= new JoinedTransaction(this)
       this.#turns.accept(call)
     }
   }
 
   async #write(call: Call, write: Write<unknown>): Promise<void> {
     await this.#resolveDoubt()
-    const claim = this.#claim
-    if (claim === undefined) {
+    const joined = this.#joined
+    if (joined === undefined) {
       call.reject(transactionEnded(this.#refusal?.error))
       return
     }
@@ -204,8 +204,8 @@ export class Gate implements ClaimedGate {
         )
         state.hasSavepoint = true
       }
-      call.resolve(await write.perform(run, claim))
-      this.#hasLent ||= claim.isLent
+      call.resolve(await write.perform(run, joined))
+      this.#hasLent ||= joined.isLent
     } catch (error) {
       // An append that meets a duplicate has removed its rows itself. A rollback to the savepoint would leave gap locks.
       const isRefusal =
@@ -227,15 +227,15 @@ export class Gate implements ClaimedGate {
       await this.#resolveDoubt()
     }
     // The application may never look at this error, and must not believe that its COMMIT has succeeded.
-    if (this.#claim === undefined) this.#refusal ??= { error: rolledBackByServer(error) }
+    if (this.#joined === undefined) this.#refusal ??= { error: rolledBackByServer(error) }
   }
 
   async #pass(statement: Statement, kind: Kind): Promise<void> {
     // Sequelize answers a deadlock with a ROLLBACK of its own, which is not the handler's doing.
     const earlier = this.#doubt?.error
     if (kind !== 'rollback') await this.#resolveDoubt()
-    const claim = this.#claim
-    if (claim === undefined && this.#refusal === undefined) {
+    const joined = this.#joined
+    if (joined === undefined && this.#refusal === undefined) {
       statement.forward()
       return
     }
@@ -246,9 +246,9 @@ export class Gate implements ClaimedGate {
       return
     }
     // A procedure can end the transaction and begin another, which the status does not show. A savepoint does.
-    const isWatched = kind === 'opaque' && claim?.isLent === true
+    const isWatched = kind === 'opaque' && joined?.isLent === true
     if (isWatched) await this.#link.run('SAVEPOINT litebus').catch(() => undefined)
-    else if (kind === 'opaque' && claim !== undefined) claim.mayHaveCommitted = true
+    else if (kind === 'opaque' && joined !== undefined) joined.mayHaveCommitted = true
     this.#isCommitting = kind === 'commit' || kind === 'begin' || kind === 'other'
     const { error, status } = await new Promise<Reply>((resolve) => {
       statement.send((reply) => {
@@ -257,7 +257,7 @@ export class Gate implements ClaimedGate {
       })
     })
     this.#isCommitting = false
-    if (claim === undefined || claim !== this.#claim) return
+    if (joined === undefined || joined !== this.#joined) return
     if ((error as { fatal?: unknown } | undefined)?.fatal === true) this.#noteCutOff()
     if (isWatched && !(await this.#link.run('RELEASE SAVEPOINT litebus').then(Boolean, () => false))) {
       const reason = error === undefined ? new TransactionEndedByHandlerError() : rolledBackByServer(error)
@@ -265,13 +265,13 @@ export class Gate implements ClaimedGate {
     } else if (kind === 'rollback') {
       const byWork =
         earlier === undefined ? new TransactionEndedByHandlerError() : rolledBackByServer(earlier)
-      this.#end('rolledBack', claim.isWorkOver ? transactionEnded(earlier) : byWork)
-    } else this.#learnFrom(claim, kind, { error, status })
+      this.#end('rolledBack', joined.isWorkOver ? transactionEnded(earlier) : byWork)
+    } else this.#learnFrom(joined, kind, { error, status })
   }
 
-  #learnFrom(claim: Claim, kind: Kind, { error, status }: Reply): void {
+  #learnFrom(joined: JoinedTransaction, kind: Kind, { error, status }: Reply): void {
     if (kind === 'rollbackTo') {
-      claim.partialRollbacks += 1
+      joined.partialRollbacks += 1
       this.#turns.dropCalls()
     }
     if (kind === 'commit' || kind === 'begin') {
@@ -294,17 +294,17 @@ export class Gate implements ClaimedGate {
 
   /** Before the COMMIT of a lent transaction, it also runs the completion. */
   async #refusalIfLent(kind: Kind): Promise<Error | undefined> {
-    const claim = this.#claim
-    if (claim?.isLent !== true) return undefined
+    const joined = this.#joined
+    if (joined?.isLent !== true) return undefined
     if (kind === 'begin' || kind === 'other')
       return new InvalidOperationError(
         'expected a statement that cannot commit in the transaction of a handler or of bus.transaction, found one that may commit implicitly, such as DDL, TRUNCATE or LOCK TABLES: run it on another connection',
       )
     if (kind !== 'commit') return undefined
     try {
-      if (claim.completion === undefined) throw new TransactionEndedByHandlerError()
-      await claim.completion(this.#link.run)
-      return claim.failure
+      if (joined.completion === undefined) throw new TransactionEndedByHandlerError()
+      await joined.completion(this.#link.run)
+      return joined.failure
     } catch (error) {
       await this.#abandon(error as Error)
       return error as Error
@@ -340,15 +340,15 @@ export class Gate implements ClaimedGate {
   }
 
   readonly #noteCutOff = (): void => {
-    if (this.#claim !== undefined) this.#claim.isCutOff = true
+    if (this.#joined !== undefined) this.#joined.isCutOff = true
   }
 
   #end(outcome: Outcome, reason?: Error): void {
-    const claim = this.#claim
-    this.#claim = this.#doubt = undefined
-    if (reason !== undefined && claim?.isLent === true) this.#refusal = { error: reason, lent: claim }
-    this.#turns.dropCalls(claim?.isLent === true ? reason : undefined)
-    claim?.end(outcome, reason)
+    const joined = this.#joined
+    this.#joined = this.#doubt = undefined
+    if (reason !== undefined && joined?.isLent === true) this.#refusal = { error: reason, lent: joined }
+    this.#turns.dropCalls(joined?.isLent === true ? reason : undefined)
+    joined?.end(outcome, reason)
     this.#turns.advance()
   }
 }

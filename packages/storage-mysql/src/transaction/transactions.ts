@@ -9,7 +9,7 @@ import { connectionLost } from '../pool/driver.ts'
 import { leaveIfReadOnly, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { startCall, type Write } from './calls.ts'
-import type { Claim } from './claim.ts'
+import type { JoinedTransaction } from './joined-transaction.ts'
 import { entryFor, handOver } from './entry-points.ts'
 import type { Library, Purpose } from './library.ts'
 import { inScope } from './scopes.ts'
@@ -52,7 +52,7 @@ export interface Transactions<TTransaction> {
 
 /** A transaction that is lent to the application. */
 interface Lent {
-  readonly claim: Claim
+  readonly joined: JoinedTransaction
   readonly session: Session
   /** Present from its first savepoint on. */
   nested?: NestedTransactions
@@ -62,7 +62,7 @@ interface Lent {
 class LeaseLost extends Error {}
 
 /** The lent transaction in whose work the calling code was started. */
-const surrounding = new AsyncLocalStorage<Claim>()
+const surrounding = new AsyncLocalStorage<JoinedTransaction>()
 
 export function createTransactions<TTransaction extends object>(
   library: Library<TTransaction>,
@@ -84,7 +84,7 @@ export function createTransactions<TTransaction extends object>(
   const join: Transactions<TTransaction>['join'] = (doing, handle, write) => {
     const ready = Promise.resolve(write).then((given): Awaited<typeof write> => ({
       isSingle: given.isSingle,
-      perform: (run, claim) => given.perform(asStore(doing, run), claim),
+      perform: (run, joined) => given.perform(asStore(doing, run), joined),
     }))
     const key = Object(handle) === handle ? library.keyOf(handle) : undefined
     if (typeof key !== 'object' || key === null) {
@@ -101,15 +101,15 @@ export function createTransactions<TTransaction extends object>(
   const reserve = (doing: string, handle: TTransaction): Promise<Lent> =>
     join(doing, handle, {
       isSingle: true,
-      async perform(run, claim) {
-        claim.isLent = true
-        const session = await claim.gate.session(run)
+      async perform(run, joined) {
+        joined.isLent = true
+        const session = await joined.gate.session(run)
         // After a failover, the application's pool keeps its connections to the former source, where all work would fail.
         if (!connections.isCurrent(session) && (await leaveIfReadOnly(run)))
           throw new StoreUnavailableError(
             `expected to ${doing}, found that the pool has lent a connection to another server, which is read-only: that connection was closed. If this goes on, connect the pool to the source`,
           )
-        return { claim, session }
+        return { joined, session }
       },
     })
 
@@ -122,21 +122,21 @@ export function createTransactions<TTransaction extends object>(
     const state: { lent?: Lent; thrown?: { readonly error: unknown } } = {}
     const inTransaction = async (handle: TTransaction): Promise<void> => {
       const own = await reserve(doing, handle)
-      const { claim } = (state.lent = own)
+      const { joined } = (state.lent = own)
       lent.set(handle, own)
       try {
         signal?.throwIfAborted()
-        await untilAborted(surrounding.run(claim, work, handle), signal)
+        await untilAborted(surrounding.run(joined, work, handle), signal)
         await own.nested?.finish()
       } catch (error) {
         state.thrown = { error }
         own.nested?.abort()
         throw error
       } finally {
-        claim.isWorkOver = true
-        claim.admit = undefined
+        joined.isWorkOver = true
+        joined.admit = undefined
       }
-      claim.completion = async (run) => {
+      joined.completion = async (run) => {
         if (!(await complete(asStore(doing, run)))) throw new LeaseLost()
       }
     }
@@ -147,38 +147,39 @@ export function createTransactions<TTransaction extends object>(
       () => undefined,
       (error: unknown) => error,
     )
-    if (signal?.aborted === true && state.lent?.claim.endedAs !== 'committed') {
+    if (signal?.aborted === true && state.lent?.joined.endedAs !== 'committed') {
       if (
-        state.lent?.claim.gate.interrupt(state.lent.claim, new Error('the transaction was given up')) === true
+        state.lent?.joined.gate.interrupt(state.lent.joined, new Error('the transaction was given up')) ===
+        true
       )
         await connections.end(state.lent.session)
       signal.throwIfAborted()
     }
     if (state.lent === undefined) throw notBegun(doing, failure)
-    const { claim } = state.lent
-    claim.gate.close(claim)
+    const { joined } = state.lent
+    joined.gate.close(joined)
     // The gate's word counts, not the library's: Knex resolves after a rollback, and a hook can throw after a commit.
     const isTimedOut = isLiteBusError(failure, 'STORE_UNAVAILABLE') && state.thrown === undefined
-    const outcome = claim.endedAs ?? (isTimedOut ? 'unknown' : await claim.outcome)
+    const outcome = joined.endedAs ?? (isTimedOut ? 'unknown' : await joined.outcome)
     if (outcome === 'committed') return 'applied'
-    if (claim.isCutOff) void connections.end(state.lent.session, outcome === 'unknown')
-    if (claim.failure instanceof LeaseLost) return 'leaseLost'
+    if (joined.isCutOff) void connections.end(state.lent.session, outcome === 'unknown')
+    if (joined.failure instanceof LeaseLost) return 'leaseLost'
     // Without a completion, the outcome is unknown only if a procedure has committed. A retry could repeat its writes.
-    if (outcome === 'unknown' && claim.completion === undefined) throw claim.failure ?? failure
+    if (outcome === 'unknown' && joined.completion === undefined) throw joined.failure ?? failure
     // A send on a broken connection only knows that its transaction has ended. The caller needs to know that it can try again.
     const hasOwnError = state.thrown !== undefined && !isTransactionEnded(state.thrown.error)
-    if (purpose !== 'handler' && claim.isCutOff && outcome === 'rolledBack' && !hasOwnError)
+    if (purpose !== 'handler' && joined.isCutOff && outcome === 'rolledBack' && !hasOwnError)
       throw translateError(doing, connectionLost())
     if (state.thrown !== undefined) throw state.thrown.error
     if (outcome === 'unknown' || isTimedOut) throw commitUnknown(doing, failure)
     // If the library has rolled back by itself, as after a failed flush, its error says why.
-    throw isTransactionEnded(claim.failure) ? (failure ?? claim.failure) : (claim.failure ?? failure)
+    throw isTransactionEnded(joined.failure) ? (failure ?? joined.failure) : (joined.failure ?? failure)
   }
 
   function nestedIn(own: Lent): NestedTransactions {
-    const { claim } = own
+    const { joined } = own
     let count = 0
-    const send = (sql: string): Promise<void> => claim.gate.queue(sql)
+    const send = (sql: string): Promise<void> => joined.gate.queue(sql)
     const nested = new NestedTransactions(systemClock, async () => {
       const name = `litebus_${String((count += 1))}`
       await send(`SAVEPOINT ${name}`)
@@ -191,7 +192,7 @@ export function createTransactions<TTransaction extends object>(
             : send(`ROLLBACK TO SAVEPOINT ${name}`),
       }
     })
-    claim.admit = (submit) => nested.admit(submit)
+    joined.admit = (submit) => nested.admit(submit)
     return nested
   }
 
@@ -210,7 +211,7 @@ export function createTransactions<TTransaction extends object>(
     },
     savepoint(handle, work) {
       const own = lent.get(handle)
-      if (own === undefined || own.claim.endedAs === 'committed') return undefined
+      if (own === undefined || own.joined.endedAs === 'committed') return undefined
       return (own.nested ??= nestedIn(own)).run(work)
     },
     isLost: (handle) =>
@@ -221,7 +222,7 @@ export function createTransactions<TTransaction extends object>(
       ),
     owns(handle) {
       const own = lent.get(handle)
-      return own !== undefined && own.claim.endedAs !== 'committed'
+      return own !== undefined && own.joined.endedAs !== 'committed'
     },
   }
 }

@@ -1,7 +1,7 @@
 import { awaitingReplica } from '../append/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { rowsOf, type Read, type Run } from '../sql/rows.ts'
-import type { Claim } from './claim.ts'
+import type { JoinedTransaction } from './joined-transaction.ts'
 import type { Transactions } from './transactions.ts'
 
 /** The transaction in which a call writes: that of the application, or one of the store. */
@@ -16,7 +16,7 @@ export interface Writer {
   /** Reads what is committed, and what any open transaction has written. */
   readonly uncommitted: Read
   /** Present in a transaction of the application. */
-  readonly claim: Claim | undefined
+  readonly joined: JoinedTransaction | undefined
   /** Calls `then` when the transaction may have committed. */
   readonly afterCommit: (then: () => void) => void
 }
@@ -48,14 +48,14 @@ export async function writeIn<TTransaction, TCall, TResult>(
     const latest: Read = (sql) => database.read(doing, sql)
     const write = ready.then((call) => ({
       isSingle: false,
-      async perform(run: Run, claim: Claim) {
+      async perform(run: Run, joined: JoinedTransaction) {
         const own = rowsOf(run)
         const afterCommit = (then: () => void): void => {
-          void claim.outcome.then((outcome) => {
+          void joined.outcome.then((outcome) => {
             if (outcome !== 'rolledBack') then()
           })
         }
-        const writer = { run, own, latest, readers: [latest, own], uncommitted, claim, afterCommit }
+        const writer = { run, own, latest, readers: [latest, own], uncommitted, joined, afterCommit }
         const answer = await perform(writer, call)
         for (const sql of awaitingReplica(context.t)) await run(sql)
         return answer
@@ -69,7 +69,7 @@ export async function writeIn<TTransaction, TCall, TResult>(
     const own = rowsOf(run)
     after.clear()
     const afterCommit = (then: () => void): void => void after.add(then)
-    const writer = { run, own, latest: own, readers: [own], uncommitted, claim: undefined, afterCommit }
+    const writer = { run, own, latest: own, readers: [own], uncommitted, joined: undefined, afterCommit }
     const answer = await perform(writer, call)
     awaitingReplica(context.t).forEach(defer)
     return answer

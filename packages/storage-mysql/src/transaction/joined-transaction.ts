@@ -4,21 +4,21 @@ import type { Run } from '../sql/rows.ts'
 /** How a transaction has ended. It is `unknown` if the answer to its commit was lost, or after an implicit commit. */
 export type Outcome = 'committed' | 'rolledBack' | 'unknown'
 
-/** What a claim needs of its gate. */
-export interface ClaimedGate {
+/** What a joined transaction needs of its gate. */
+export interface JoinedGate {
   /** Runs a statement of the storage after the application's earlier statements and calls. */
   queue(sql: string): Promise<void>
   /** Gives the transaction up, unless it is committing. Returns true if it has; the caller then has to end the session. */
-  interrupt(claim: Claim, reason: Error): boolean
+  interrupt(joined: JoinedTransaction, reason: Error): boolean
   /** Rolls the transaction back if it is still open, and lets statements pass again. */
-  close(claim: Claim): void
+  close(joined: JoinedTransaction): void
   /** The session of the connection. The first call asks the server with `run`. */
   session(run: Run): Promise<Session>
 }
 
 /** One transaction in which LiteBus takes part, from its first call until its end. */
-export class Claim {
-  readonly gate: ClaimedGate
+export class JoinedTransaction {
+  readonly gate: JoinedGate
   readonly #ended = Promise.withResolvers<Outcome>()
   readonly outcome: Promise<Outcome> = this.#ended.promise
   /** The value of `outcome`, as soon as the gate knows it. */
@@ -43,7 +43,7 @@ export class Claim {
   /** While nested transactions run, it delays each statement until its level has the turn, or refuses it. */
   admit: ((submit: () => Promise<void>) => Promise<void>) | undefined
 
-  constructor(gate: ClaimedGate) {
+  constructor(gate: JoinedGate) {
     this.gate = gate
   }
 
