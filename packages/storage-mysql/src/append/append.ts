@@ -12,6 +12,9 @@ import type { Context } from '../database/context.ts'
 import { binary, micros, nameOf, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { Write } from '../transaction/calls.ts'
+import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
+import { findContested, queueFor } from '../transaction/new-rows.ts'
+import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { findDuplicates } from './find-duplicates.ts'
 import { laneOf } from './slots.ts'
@@ -40,15 +43,19 @@ export function createAppender<TTransaction>(
   }
 
   /** For `ordering: 'commit'`: waits until no other open transaction has written one of these keys in that mode. */
-  async function takeTurns(run: Run, messages: Batch): Promise<void> {
+  async function takeTurns(run: Run, messages: Batch, joined?: JoinedTransaction): Promise<void> {
     const expiry = `${now} + ${String(turnLifetime)}`
     const lanes = [...new Set(messages.flatMap((message) => laneOf(message) ?? []))].sort()
-    for (const name of lanes.map((lane) => nameOf('turn', axis, lane)))
+    const names = lanes.map((lane) => nameOf('turn', axis, lane))
+    const contested = await findContested(context, joined, t.cell, names)
+    for (const name of names) {
+      if (contested.has(name)) await queueFor(context, run, name)
       await run(
         `INSERT INTO ${t.cell} (name, expires_at) VALUES (${binary(name)}, ${expiry})
         ON DUPLICATE KEY UPDATE expires_at = ${expiry}`,
         rowsNamed(t.cell, [name]),
       )
+    }
   }
 
   function wake(messages: Batch): void {
@@ -86,9 +93,13 @@ export function createAppender<TTransaction>(
       isSingle: messages.length === 0,
       async perform(run, joined) {
         signal?.throwIfAborted()
-        if (ordering === 'commit') await takeTurns(run, messages)
-        const known = await findDuplicates(context, messages, run)
-        const results = await writeBatch({ t, run, packetBytes }, messages, known)
+        if (ordering === 'commit') await takeTurns(run, messages, joined)
+        const known = await findDuplicates(context, messages, ownMessages(context, joined.tokens))
+        const results = await writeBatch(
+          { t, run, packetBytes, token: joined.tokens.next() },
+          messages,
+          known,
+        )
         void joined.outcome.then((outcome) => {
           if (outcome !== 'rolledBack') wake(messages)
         })

@@ -11,7 +11,7 @@ import { DuplicateInFlightError, type ConflictingSlot } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { binary, inChunks, isAmong, literal, unionOf } from '../sql/literals.ts'
-import { nameOrNull, uuid, type Row, type Run } from '../sql/rows.ts'
+import { nameOrNull, uuid, type Read } from '../sql/rows.ts'
 import { keyNameOf, learn, sentBody, type KnownMessages } from './slots.ts'
 
 const doing = 'look for duplicates'
@@ -19,13 +19,13 @@ const doing = 'look for duplicates'
 /**
  * Returns the stored messages that have an id or a key of the batch.
  *
- * @param own - Reads in the caller's transaction, if there is one.
+ * @param own - Reads the messages that the caller's transaction has written, if there is such a transaction.
  * @throws DuplicateInFlightError
  */
 export async function findDuplicates(
   { database, probes, t }: Context,
   messages: readonly NewMessage[],
-  own?: Run,
+  own?: Read,
 ): Promise<KnownMessages> {
   const known: KnownMessages = new Map()
   const keys = messages.map(({ tenantId, idempotency }) => keyNameOf(tenantId, idempotency?.key))
@@ -44,14 +44,10 @@ export async function findDuplicates(
       for (const { name, id } of await probes.readUncommitted(doing, unionOf(queries)))
         written.set(nameOrNull(name) ?? uuid(id), uuid(id))
   }
-  // The snapshot of the caller's transaction may be too old to show what is committed, so the store reads that itself.
-  const readers = [
-    (sql: string) => database.read(doing, sql),
-    ...(own === undefined ? [] : [async (sql: string): Promise<readonly Row[]> => (await own(sql)).rows]),
-  ]
+  const readers = [(sql: string) => database.read(doing, sql), ...(own === undefined ? [] : [own])]
   for (const read of readers)
     for (const ids of inChunks([...new Set(written.values())].filter((id) => !known.has(id))))
-      for (const row of await read(`SELECT created_at, digest, metadata, ${sentBody} AS body FROM ${t.message} FORCE INDEX (PRIMARY)
+      for (const row of await read(`SELECT id, created_at, digest, metadata, ${sentBody} AS body FROM ${t.message} FORCE INDEX (PRIMARY)
         WHERE ${isAmong('id', ids, binary)} LIMIT ${literal(ids.length)}`))
         learn(known, row)
   const isInFlight = (name: string | undefined): boolean => {

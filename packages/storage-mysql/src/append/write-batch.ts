@@ -45,6 +45,8 @@ export interface Destination {
   /** Present in a transaction of the store, where the last statement can travel with the commit. */
   readonly defer?: (sql: string) => void
   readonly packetBytes: number
+  /** Marks the rows of this batch. No other batch may have it. @defaultValue a random number */
+  readonly token?: number
 }
 
 /** A bound on the part of a statement that is neither a body nor metadata. */
@@ -115,7 +117,7 @@ export async function writeBatch(
 class Batch {
   readonly #to: Destination
   readonly #known: KnownMessages
-  readonly #token = literal(randomKey())
+  readonly #token: string
   /** The id for each key. */
   readonly #keys = new Map<string, string>()
   /** The message for each id. */
@@ -125,6 +127,7 @@ class Batch {
   constructor(destination: Destination, known: KnownMessages) {
     this.#to = destination
     this.#known = known
+    this.#token = literal(destination.token ?? randomKey())
   }
 
   /** Deletes the inserted rows that belong to none of these slots. */
@@ -240,7 +243,7 @@ class Batch {
       if (defer === undefined) await run(sql)
       else defer(sql)
     }
-    // The column `seq` has replaced the id that the application may still want to read in its session.
+    // The insert has set LAST_INSERT_ID() to the new `seq`. The application may still need the earlier value, so it is restored.
     if (defer === undefined) await run(`DO LAST_INSERT_ID(${lastInsertId})`)
     return writtenAt
   }
@@ -252,7 +255,10 @@ class Batch {
     return (this.#session = { now: integer(row?.now), lastInsertId: String(BigInt(text(row?.id))) })
   }
 
-  /** Reads those of these existing messages that this call has not inserted. At least one of them has to be such. */
+  /**
+   * Reads the duplicates after an INSERT IGNORE has skipped `expected` rows. A message exists for each of the `ids`. Those
+   * that lack the token of this call were there before, and are added to the known messages.
+   */
   async #learn(ids: readonly string[], expected: number): Promise<void> {
     const { t, run } = this.#to
     // Only a locking read sees what was committed after the snapshot of the transaction.

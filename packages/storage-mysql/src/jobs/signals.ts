@@ -18,6 +18,9 @@ import { ifBusy } from '../errors/server-errors.ts'
 import { Line } from '../schema/tables.ts'
 import { binary, jsonLiteral, literal } from '../sql/literals.ts'
 import type { Read, Run } from '../sql/rows.ts'
+import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
+import { findContested, queueFor } from '../transaction/new-rows.ts'
+import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn } from '../transaction/write-in.ts'
 import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from './job-rows.ts'
@@ -57,11 +60,12 @@ export function createSignals<TTransaction>(
         { context, transactions, doing },
         transaction,
         pending,
-        async ({ run, readers, afterCommit }, signal) => {
+        async ({ run, latest, joined, afterCommit }, signal) => {
           afterCommit(() => {
             context.wake()
           })
-          return storeSignal(context, run, readers, signal)
+          const readers = joined === undefined ? [latest] : [latest, ownMessages(context, joined.tokens)]
+          return storeSignal(context, run, readers, signal, joined)
         },
       ),
     async readSignals(id, { names, limit }) {
@@ -92,12 +96,16 @@ export function createSignals<TTransaction>(
   }
 }
 
-/** Stores a signal with `run`. `readers` show what is committed now, and then what the caller's transaction has written. */
+/**
+ * Stores a signal with `run`. `readers` show what is committed now, and then the jobs that the caller's transaction has
+ * sent. `joined` is present if that is a transaction of the application.
+ */
 export async function storeSignal(
   context: Context,
   run: Run,
   readers: readonly Read[],
   signal: NewSignal,
+  joined?: JoinedTransaction,
 ): Promise<SignalOutcome | 'full'> {
   const { t } = context
   const { id, jobKeys, jobName, tenantId = '', name, value, limits } = signal
@@ -112,11 +120,13 @@ export async function storeSignal(
   const first = await find(jobKeys === undefined ? signal.jobId : undefined)
   if (first?.contractName !== jobName || first.tenantId !== tenantId) return 'notFound'
   const follow = (jobId: string) =>
-    storeSignal(context, run, readers, { ...signal, jobId, jobKeys: undefined })
+    storeSignal(context, run, readers, { ...signal, jobId, jobKeys: undefined }, joined)
   const { movedTo } = endingIn(first)
   if (movedTo !== undefined) return follow(movedTo)
   // Retention has deleted the mailbox, and would not delete a new one.
   if (first.line === Line.stripped) return 'alreadyEnded'
+  for (const cell of await findContested(context, joined, t.cell, [mailboxOf(first)]))
+    await queueFor(context, run, cell)
   const { doc, now } = await lockCell(run, t, mailboxOf(first), { isTransient: true })
   const mailbox = (doc ?? {}) as Mailbox
   const { ids = [], bytes = 0, closed = [] } = mailbox

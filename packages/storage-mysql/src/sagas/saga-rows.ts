@@ -41,15 +41,14 @@ export async function saveSaga(
 ): Promise<void> {
   const { t } = context
   const { saga, key, tenantId, id: instanceId, status, body } = record
-  // A savepoint may have undone some of the jobs.
+  // A savepoint may have undone some of the jobs. A read through `run` would start a snapshot; see `own-rows.ts`.
   const sent: Row[] = []
   for (const some of inChunks(jobIds))
     sent.push(
-      ...(
-        await run(
-          `SELECT seq, id FROM ${t.queue} FORCE INDEX (id) WHERE ${isAmong('id', some, binary)} LIMIT 500`,
-        )
-      ).rows,
+      ...(await context.probes.readUncommitted(
+        'find the jobs of a saga',
+        `SELECT seq, id FROM ${t.queue} FORCE INDEX (id) WHERE ${isAmong('id', some, binary)}`,
+      )),
     )
   const progress = {
     ...record.progress,

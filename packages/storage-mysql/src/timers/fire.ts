@@ -112,7 +112,7 @@ export function createFire(context: Context): TimerStore['fire'] {
         await appendIn(
           unit,
           rows,
-          await findDuplicates({ ...context, database: context.probes }, rows, unit.own.run),
+          await findDuplicates({ ...context, database: context.probes }, rows, unit.read),
         )
       },
       async park(ids, failure) {

@@ -15,8 +15,8 @@ import type { Context } from '../database/context.ts'
 import { firstFreeId } from '../jobs/caused-messages.ts'
 import { mutexCount } from '../schema/tables.ts'
 import { binary, bySize, jsonLiteral, literal, micros } from '../sql/literals.ts'
-import { text } from '../sql/rows.ts'
-import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
+import { rowsOf, text } from '../sql/rows.ts'
+import { findContested, queueFor } from '../transaction/new-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn, type Writer } from '../transaction/write-in.ts'
 import {
@@ -51,9 +51,6 @@ export type TimerCalls<TTransaction> = Required<
 
 const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
-
-/** The timers that each transaction of the application has locked. It sees their documents better than the store does. */
-const lockedBy = new WeakMap<JoinedTransaction, Set<string>>()
 
 export function createTimerCalls<TTransaction>(
   context: Context,
@@ -93,7 +90,7 @@ export function createTimerCalls<TTransaction>(
     const { found, messageId } = await make()
     const isChange = rerunMark !== undefined && (messageId !== undefined || found === 'cancelled')
     const ids = [callId, isChange ? rerunMark.id : undefined].filter((id) => id !== undefined)
-    const order = cell?.now ?? (isChange ? micros(await readTime(writer.own)) : 0)
+    const order = cell?.now ?? (isChange ? micros(await readTime(rowsOf(writer.run))) : 0)
     await runAll(writer, [
       ...undoes.map((id) => forgetting(t, cellOf.call(id))),
       ...ids.map((id) =>
@@ -122,18 +119,14 @@ export function createTimerCalls<TTransaction>(
   async function lock(writer: Writer, names: readonly string[], { isSerialized }: TimerCall) {
     const mutex = `SELECT n FROM ${t.mutex} WHERE n = ${literal(mutexCount)} LIMIT 1`
     if (isSerialized === true) await writer.run(`${mutex} FOR UPDATE`, mutex)
-    const documents = await lockDocuments(writer.run, t, names)
-    if (writer.joined !== undefined) {
-      const locked = lockedBy.get(writer.joined) ?? new Set()
-      lockedBy.set(writer.joined, locked)
-      for (const name of names) locked.add(name)
-    }
-    return documents
+    for (const name of await findContested(context, writer.joined, t.timer, names))
+      await queueFor(context, writer.run, name)
+    return lockDocuments(writer.run, t, names)
   }
 
   async function set(writer: Writer, call: NewTimer): ReturnType<TimerStore['set']> {
     const name = timerNameOf({ ...call.message, key: call.key })
-    const given = timerOf(call, await readTime(writer.own))
+    const given = timerOf(call, await readTime(rowsOf(writer.run)))
     const doc = (await lock(writer, [name], call)).get(name) ?? { firings: [] }
     const make = async (): Promise<Answer> => {
       const { committed, own } = await triggersSeenBy(writer, t, [name])
@@ -186,18 +179,15 @@ export function createTimerCalls<TTransaction>(
   /** What each of these timers is going to be once the triggers that the writer sees are merged. It takes no lock. */
   async function forecast(writer: Writer, names: readonly string[]) {
     const { committed, own } = await triggersSeenBy(writer, t, names)
-    const locked = (writer.joined && lockedBy.get(writer.joined)) ?? new Set()
+    // Only the caller can have changed a timer that it has locked, so the uncommitted document of that timer is its own.
+    const isLocked = (name: string): boolean => writer.joined?.locked.has(name) === true
     const documents = new Map([
       ...(await readDocuments(
         writer.latest,
         t,
-        names.filter((name) => !locked.has(name)),
+        names.filter((name) => !isLocked(name)),
       )),
-      ...(await readDocuments(
-        writer.own,
-        t,
-        names.filter((name) => locked.has(name)),
-      )),
+      ...(await readDocuments(writer.uncommitted, t, names.filter(isLocked))),
     ])
     const { isQueued } = await readRowStates(writer.latest, t, documents.values())
     const documentOf = (name: string): TimerDocument => {
@@ -213,7 +203,7 @@ export function createTimerCalls<TTransaction>(
     writer: Writer,
     calls: readonly NewTimer[],
   ): ReturnType<Required<TimerStore>['trigger']> {
-    const time = await readTime(writer.own)
+    const time = await readTime(rowsOf(writer.run))
     const all = calls.map((call, index) => ({
       call,
       name: timerNameOf({ ...call.message, key: call.key }),
@@ -224,6 +214,7 @@ export function createTimerCalls<TTransaction>(
     const { documentOf, isQueued, lastOwn } = await forecast(writer, [
       ...new Set(all.map(({ name }) => name)),
     ])
+    const token = writer.joined?.tokens.next()
     const rows: string[] = []
     const add = async ({ call, name, next }: (typeof all)[number]): Promise<Answer> => {
       const own = lastOwn.get(name)
@@ -244,7 +235,7 @@ export function createTimerCalls<TTransaction>(
         (next.deadline ?? own.deadline) === undefined &&
         own.at <= Math.max(next.at, time)
       if (!isIdle) {
-        const stored = { ...timer, receiptId, isJob: call.isJob === true } as Trigger
+        const stored = { ...timer, receiptId, isJob: call.isJob === true, token } as Trigger
         lastOwn.set(name, stored)
         rows.push(
           `(${binary(name)}, ${binary(stored.message.id)}, ${literal(stored.message.contractName)}, ${literal(micros(stored.at))}, ${keyStartOf(stored.key)}, ${jsonLiteral(stored)})`,
@@ -282,8 +273,8 @@ export function recordingCancel(t: Context['t'], timer: Timer | undefined): stri
 }
 
 /** An AUTO_INCREMENT column replaces the id that the application may still want to read in its session. */
-async function keepingInsertId({ joined, run, own }: Writer, insert: () => Promise<void>): Promise<void> {
-  const [row] = joined === undefined ? [] : await own('SELECT LAST_INSERT_ID() AS id LIMIT 1')
+async function keepingInsertId({ joined, run }: Writer, insert: () => Promise<void>): Promise<void> {
+  const [row] = joined === undefined ? [] : (await run('SELECT LAST_INSERT_ID() AS id LIMIT 1')).rows
   await insert()
   if (row !== undefined) await run(`DO LAST_INSERT_ID(${String(BigInt(text(row.id)))})`)
 }

@@ -33,6 +33,8 @@ export interface Trigger extends Timer {
   /** The id in the receipt of its caller. */
   readonly receiptId: string
   readonly isJob: boolean
+  /** Present if it was written in a transaction of the application, which recognizes it by this number. */
+  readonly token?: number | undefined
 }
 
 /** A row of the table `trigger`. */
@@ -66,33 +68,30 @@ function storedOf({ n, name, doc }: Row): StoredTrigger {
 
 /** The triggers of some timers that a transaction sees: those that are committed, and its own. Each list is in order. */
 export async function triggersSeenBy(
-  { own, latest, uncommitted, joined }: Writer,
+  { latest, uncommitted, joined }: Writer,
   t: Tables,
   names: readonly string[],
 ): Promise<{ readonly committed: readonly StoredTrigger[]; readonly own: readonly StoredTrigger[] }> {
-  if (joined === undefined) return { committed: (await readTriggers(own, t, names)).map(storedOf), own: [] }
-  const readExisting = async (): Promise<Set<number>> =>
-    new Set((await readTriggers(uncommitted, t, names, 'n')).map(({ n }) => integer(n)))
-  if ((await readExisting()).size === 0) return { committed: [], own: [] }
-  const seen = [await readTriggers(own, t, names), await readTriggers(latest, t, names)]
-  // The caller's snapshot still has triggers that were merged since, and the committed ones include those that the caller
-  // has deleted. A read of uncommitted rows has neither. It comes last, or a trigger that is merged between the two other
-  // reads would pass for one of the caller's own.
-  const existing = await readExisting()
-  const [inTransaction = [], committed = []] = seen.map((rows) =>
-    rows.map(storedOf).filter(({ n }) => existing.has(n)),
-  )
-  const isCommitted = new Set(committed.map(({ n }) => n))
-  return { committed, own: inTransaction.filter(({ n }) => !isCommitted.has(n)) }
+  if (joined === undefined)
+    return { committed: (await readTriggers(latest, t, names)).map(storedOf), own: [] }
+  // Unlike the committed rows, these lack the triggers that the caller's transaction has deleted.
+  const existing = (await readTriggers(uncommitted, t, names)).map(storedOf)
+  if (existing.length === 0) return { committed: [], own: [] }
+  const isCommitted = new Set((await readTriggers(latest, t, names, 'n')).map(({ n }) => integer(n)))
+  return {
+    committed: existing.filter(({ n }) => isCommitted.has(n)),
+    own: existing.filter(({ n, trigger }) => !isCommitted.has(n) && joined.tokens.has(trigger.token)),
+  }
 }
 
 /** Applies a trigger to a document. Returns the statements for the cells that this changes. */
 export function absorb(
   t: Tables,
   doc: TimerDocument,
-  { receiptId, isJob, ...next }: Trigger,
+  { receiptId, isJob, ...timer }: Trigger,
   isQueued: IsQueued,
 ): string[] {
+  const next = { ...timer, token: undefined }
   const old = doc.timer
   const { messageId: movedTo, isJoined }: Answer = join(doc, next, isQueued) ?? replace(doc, next, isQueued)
   const { id, contractName } = next.message

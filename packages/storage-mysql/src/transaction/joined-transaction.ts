@@ -1,5 +1,6 @@
 import type { Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
+import { Tokens } from './own-rows.ts'
 
 /** How a transaction has ended. It is `unknown` if the answer to its commit was lost, or after an implicit commit. */
 export type Outcome = 'committed' | 'rolledBack' | 'unknown'
@@ -21,6 +22,10 @@ export class JoinedTransaction {
   readonly gate: JoinedGate
   readonly #ended = Promise.withResolvers<Outcome>()
   readonly outcome: Promise<Outcome> = this.#ended.promise
+  /** Mark the messages and the requests for unique jobs that it has written. */
+  readonly tokens: Tokens = new Tokens()
+  /** The names of the timers and cells that it has locked. */
+  readonly locked: Set<string> = new Set()
   /** The value of `outcome`, as soon as the gate knows it. */
   endedAs: Outcome | undefined
   /** Why the transaction has ended without a commit. */

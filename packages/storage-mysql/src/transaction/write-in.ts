@@ -6,13 +6,10 @@ import type { Transactions } from './transactions.ts'
 
 /** The transaction in which a call writes: that of the application, or one of the store. */
 export interface Writer {
+  /** It must not read a table without locking it; see `own-rows.ts`. */
   readonly run: Run
-  /** Reads in that transaction. At REPEATABLE READ, it sees the transaction's own writes and an old snapshot. */
-  readonly own: Read
-  /** Reads what is committed now. In a transaction of the store, that is `own`. */
+  /** Reads what is committed now. In a transaction of the store, it also sees the writes of that transaction. */
   readonly latest: Read
-  /** `latest` and, if that is another reader, `own`. */
-  readonly readers: readonly Read[]
   /** Reads what is committed, and what any open transaction has written. */
   readonly uncommitted: Read
   /** Present in a transaction of the application. */
@@ -49,13 +46,12 @@ export async function writeIn<TTransaction, TCall, TResult>(
     const write = ready.then((call) => ({
       isSingle: false,
       async perform(run: Run, joined: JoinedTransaction) {
-        const own = rowsOf(run)
         const afterCommit = (then: () => void): void => {
           void joined.outcome.then((outcome) => {
             if (outcome !== 'rolledBack') then()
           })
         }
-        const writer = { run, own, latest, readers: [latest, own], uncommitted, joined, afterCommit }
+        const writer = { run, latest, uncommitted, joined, afterCommit }
         const answer = await perform(writer, call)
         for (const sql of awaitingReplica(context.t)) await run(sql)
         return answer
@@ -66,10 +62,9 @@ export async function writeIn<TTransaction, TCall, TResult>(
   const call = await ready
   const after = new Set<() => void>()
   const result = await database.transaction(doing, async ({ run, defer }) => {
-    const own = rowsOf(run)
     after.clear()
     const afterCommit = (then: () => void): void => void after.add(then)
-    const writer = { run, own, latest: own, readers: [own], uncommitted, joined: undefined, afterCommit }
+    const writer = { run, latest: rowsOf(run), uncommitted, joined: undefined, afterCommit }
     const answer = await perform(writer, call)
     awaitingReplica(context.t).forEach(defer)
     return answer
