@@ -31,6 +31,7 @@ const conditions: Readonly<Record<DatabaseCondition, readonly number[]>> = {
 /** An error of a driver, or the places in which ORMs keep it. */
 interface Wrapped {
   readonly errno?: unknown
+  readonly fatal?: unknown
   readonly sqlState?: unknown
   readonly originalCode?: unknown
   readonly cause?: Wrapped | null
@@ -39,19 +40,30 @@ interface Wrapped {
 }
 
 /**
- * The number of the server's error, also inside an error of the storage or of an ORM. TypeORM and MikroORM copy the
- * fields of the driver's error. Drizzle, Sequelize and Prisma keep that error within their own.
+ * An error, and those within it. TypeORM and MikroORM copy the fields of the driver's error. Drizzle, Sequelize and
+ * Prisma keep that error within their own.
  */
-export function errnoOf(error: unknown): number | undefined {
+function* chainOf(error: unknown): Generator<Wrapped> {
   let link = error as Wrapped | null | undefined
   for (let depth = 0; depth < 5 && typeof link === 'object' && link !== null; depth += 1) {
-    // The errors of Node's sockets have a negative `errno`, and no SQLSTATE.
-    if (typeof link.errno === 'number' && typeof link.sqlState === 'string') return link.errno
-    if (typeof link.originalCode === 'string' && /^\d{4}$/u.test(link.originalCode))
-      return Number(link.originalCode)
+    yield link
     link = link.original ?? link.meta?.driverAdapterError ?? link.cause
   }
+}
+
+/** The number of the server's error, also inside an error of the storage or of an ORM. */
+export function errnoOf(error: unknown): number | undefined {
+  for (const { errno, sqlState, originalCode } of chainOf(error)) {
+    // The errors of Node's sockets have a negative `errno`, and no SQLSTATE.
+    if (typeof errno === 'number' && typeof sqlState === 'string') return errno
+    if (typeof originalCode === 'string' && /^\d{4}$/u.test(originalCode)) return Number(originalCode)
+  }
   return undefined
+}
+
+/** Whether the driver has found its connection broken. */
+export function isConnectionLost(error: unknown): boolean {
+  return [...chainOf(error)].some(({ fatal }) => fatal === true)
 }
 
 /** Implements `MessageStore.explainError`. */

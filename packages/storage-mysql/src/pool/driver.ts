@@ -18,6 +18,8 @@ export interface DriverConnection extends EventEmitter {
   /** Every command passes this method on its way to the server. */
   addCommand: (command: Command) => Command
   end(callback: () => void): void
+  /** Closes the connection, and removes it from its pool at once. */
+  destroy(): void
   promise(): unknown
 }
 

@@ -18,17 +18,37 @@
  * waits until the message is written. If the request calls `bus.send` after its COMMIT instead, the call is refused,
  * even if the next request has already begun a transaction on that connection.
  *
- * The gate refuses a statement of the application in two cases only: in a transaction that LiteBus has lent to it, and
- * after a statement of LiteBus has made the server roll back.
+ * The gate is in one of these states. The second column has the field that shows it.
+ *
+ * | State    | Field             | A statement of the application                   | The state ends                       |
+ * | -------- | ----------------- | ------------------------------------------------ | ------------------------------------ |
+ * | asleep   | none of the below | goes to the driver at once.                      | when a ticket is accepted.           |
+ * | joined   | `#joined`         | passes as described above.                       | with the transaction.                |
+ * | lent     | `#joined.isLent`  | is refused if it could commit. The library's own | with the transaction. Any end except |
+ * |          |                   | COMMIT passes after the completion.              | that COMMIT leads to `refusing`.     |
+ * | in doubt | `#doubt`          | waits until `DO 0` has shown whether the         | with the answer to `DO 0`.           |
+ * |          |                   | transaction is still open.                       |                                      |
+ * | refusing | `#refusal`        | is refused, unless it is a ROLLBACK.             | at the next checkout, or see below.  |
+ *
+ * A transaction is lent if LiteBus has opened it, for a handler or for `bus.transaction`. A procedure can commit and begin
+ * again without a sign in the status, so in a lent transaction, the gate sets a savepoint before each CALL and checks it afterwards.
+ *
+ * A joined or lent gate is in doubt after an answer without a status, which is what every error is. An inert statement,
+ * such as SHOW WARNINGS, passes without the question, because `DO 0` would erase what it asks for.
+ *
+ * The gate also refuses if a statement of LiteBus has made the server roll back the application's own transaction. The
+ * application's next COMMIT, ROLLBACK or BEGIN ends that refusal. The refusal of a lent transaction lasts until `close`,
+ * because branches of its work may still be running.
  */
 import { InvalidOperationError, isLiteBusError, TransactionEndedByHandlerError } from '@litebus/core'
+import { isConnectionLost } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
-import { sessionOf, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { redeem, tick, ticketIn, transactionEnded, type Call, type Write } from './calls.ts'
 import { JoinedTransaction, type JoinedGate, type Outcome } from './joined-transaction.ts'
 import type { Link, Reply, Statement } from './link.ts'
-import { isBoundary, kindOf, type Kind } from './statement-kind.ts'
+import { SessionWatch } from './session-watch.ts'
+import { isBoundary, kindOf, kindOfScript, savepointIn, type Kind } from './statement-kind.ts'
 import { Turns } from './turns.ts'
 
 /** The flag SERVER_STATUS_IN_TRANS of the protocol. */
@@ -43,6 +63,7 @@ function rolledBackByServer(error: unknown): Error {
 }
 
 export class Gate implements JoinedGate {
+  readonly watch: SessionWatch = new SessionWatch()
   readonly #link: Link
   readonly #turns = new Turns((call, write) => this.#write(call, write))
   #isCommitting = false
@@ -55,7 +76,6 @@ export class Gate implements JoinedGate {
   #boundaryAt = 0
   #checkedOutAt = 0
   #source: object | undefined
-  #session: Session | undefined
   #hasLent = false
   #isJustBegun = false
 
@@ -82,9 +102,17 @@ export class Gate implements JoinedGate {
     return this.#isAwake || ticketIn(sql) !== undefined
   }
 
-  /** To be called when a boundary that was not submitted has been answered, before the application sees that. */
-  readonly noteBoundary = (): void => {
-    this.#boundaryAt = tick()
+  /**
+   * To be called for each statement that goes to the driver untouched. For a boundary, it returns a function that has to
+   * be called when the answer arrives, before the application sees that answer.
+   */
+  notice(sql: string, kind: Kind = kindOf(sql)): (() => void) | undefined {
+    this.watch.noteStatement(sql, kind)
+    if (!isBoundary(kind)) return undefined
+    return () => {
+      this.#boundaryAt = tick()
+      if (kind === 'rollback' && this.watch.isReadOnly) this.#link.retire()
+    }
   }
 
   /** To be called after a successful BEGIN, if the next command is a ticket. That ticket then needs no question to the server. */
@@ -94,7 +122,9 @@ export class Gate implements JoinedGate {
 
   submit(statement: Statement): void {
     const ticket = ticketIn(statement.sql)
-    const kind = statement.kind ?? kindOf(statement.sql)
+    const kind =
+      statement.kind ??
+      (statement.isScript === true ? kindOfScript : kindOf)(statement.sql, this.watch.hasEscapes)
     const enqueue = (): Promise<void> => {
       if (ticket === undefined) this.#turns.enqueue(() => this.#pass(statement, kind), kind)
       else this.#turns.enqueue(() => this.#bind(statement, ticket))
@@ -120,6 +150,7 @@ export class Gate implements JoinedGate {
 
   /** To be called when the socket has closed. The server rolls back a transaction that was not committing. */
   disconnect(error: Error): void {
+    this.watch.noteReply({ error })
     this.#noteCutOff()
     this.#end(this.#isCommitting ? 'unknown' : 'rolledBack', error)
   }
@@ -130,12 +161,13 @@ export class Gate implements JoinedGate {
     return new Promise((resolve, reject) => {
       const step = async (): Promise<void> => {
         await this.#resolveDoubt()
-        if (joined === undefined || joined !== this.#joined) throw this.#refusal?.error ?? transactionEnded()
+        if (joined === undefined || joined !== this.#joined) throw this.#refusal?.error ?? this.#tooLate()
         if (kind === 'rollbackTo') this.#turns.dropCalls()
-        await this.#link.run(sql).catch((error: unknown) => {
+        await this.#run(sql).catch((error: unknown) => {
           this.#doubt = { error }
           throw error
         })
+        await this.#noteSavepoint(joined, kind, sql)
       }
       this.#turns.enqueue(() => step().then(resolve, reject), kind)
     })
@@ -156,8 +188,22 @@ export class Gate implements JoinedGate {
     })
   }
 
-  async session(run: Run): Promise<Session> {
-    return (this.#session ??= await sessionOf(run))
+  /** Runs a statement of LiteBus. */
+  readonly #run: Run = async (sql) => {
+    this.watch.noteRequest()
+    try {
+      const answer = await this.#link.run(sql)
+      this.watch.noteReply(answer)
+      return answer
+    } catch (error) {
+      this.watch.noteReply({ error })
+      throw error
+    }
+  }
+
+  /** The error for a call whose transaction has ended. */
+  #tooLate(): Error {
+    return transactionEnded(this.#refusal?.error ?? this.watch.loss?.error)
   }
 
   async #bind(ticket: Statement, number: number): Promise<void> {
@@ -171,13 +217,14 @@ export class Gate implements JoinedGate {
     ticket.acknowledge()
     if (call === undefined) return
     if (this.#source === undefined || !call.sources.has(this.#source)) call.reject(call.untracked())
+    else if (this.watch.loss !== undefined) call.reject(this.#tooLate())
     else if (!isOpen && this.#boundaryAt === this.#checkedOutAt && this.#checkedOutAt < call.startedAt)
       call.reject(
         new InvalidOperationError(
           'expected an open transaction, found a connection without one: begin the transaction first. Nothing was written',
         ),
       )
-    else if (!isOpen || this.#boundaryAt > call.startedAt) call.reject(transactionEnded(this.#refusal?.error))
+    else if (!isOpen || this.#boundaryAt > call.startedAt) call.reject(this.#tooLate())
     else {
       this.#joined ??= new JoinedTransaction(this)
       this.#turns.accept(call)
@@ -188,12 +235,12 @@ export class Gate implements JoinedGate {
     await this.#resolveDoubt()
     const joined = this.#joined
     if (joined === undefined) {
-      call.reject(transactionEnded(this.#refusal?.error))
+      call.reject(this.#tooLate())
       return
     }
     const state = { hasSavepoint: false, hasFailed: false }
     const run: Run = (sql) =>
-      this.#link.run(sql).catch((error: unknown) => {
+      this.#run(sql).catch((error: unknown) => {
         state.hasFailed = true
         throw error
       })
@@ -203,6 +250,7 @@ export class Gate implements JoinedGate {
           Promise.reject(translateError('set a savepoint', error)),
         )
         state.hasSavepoint = true
+        joined.savepointsSinceWrite = new Set()
       }
       call.resolve(await write.perform(run, joined))
       this.#hasLent ||= joined.isLent
@@ -219,9 +267,7 @@ export class Gate implements JoinedGate {
   /** Takes back the part of a write that had succeeded before `error`. */
   async #undo(error: unknown, hasSavepoint: boolean): Promise<void> {
     if (hasSavepoint)
-      await this.#link
-        .run('ROLLBACK TO SAVEPOINT litebus')
-        .catch(() => this.#abandon(rolledBackByServer(error)))
+      await this.#run('ROLLBACK TO SAVEPOINT litebus').catch(() => this.#abandon(rolledBackByServer(error)))
     else {
       this.#doubt = { error }
       await this.#resolveDoubt()
@@ -233,50 +279,68 @@ export class Gate implements JoinedGate {
   async #pass(statement: Statement, kind: Kind): Promise<void> {
     // Sequelize answers a deadlock with a ROLLBACK of its own, which is not the handler's doing.
     const earlier = this.#doubt?.error
-    if (kind !== 'rollback') await this.#resolveDoubt()
+    if (kind !== 'rollback' && kind !== 'inert') await this.#resolveDoubt()
     const joined = this.#joined
     if (joined === undefined && this.#refusal === undefined) {
       statement.forward()
       return
     }
     const refusal =
-      kind === 'command' ? undefined : (this.#standingRefusal(kind) ?? (await this.#refusalIfLent(kind)))
+      kind === 'command' || kind === 'inert'
+        ? undefined
+        : (this.#standingRefusal(kind) ?? (await this.#refusalIfLent(kind)))
     if (refusal !== undefined) {
       statement.refuse(refusal)
       return
     }
     // A procedure can end the transaction and begin another, which the status does not show. A savepoint does.
     const isWatched = kind === 'opaque' && joined?.isLent === true
-    if (isWatched) await this.#link.run('SAVEPOINT litebus').catch(() => undefined)
+    if (isWatched) await this.#run('SAVEPOINT litebus').catch(() => undefined)
     else if (kind === 'opaque' && joined !== undefined) joined.mayHaveCommitted = true
     this.#isCommitting = kind === 'commit' || kind === 'begin' || kind === 'other'
     const { error, status } = await new Promise<Reply>((resolve) => {
+      const onAnswer = this.notice(statement.sql, kind)
+      this.watch.noteRequest()
       statement.send((reply) => {
-        if (isBoundary(kind)) this.noteBoundary()
+        // The driver answers some inert commands from its cache, which says nothing about the connection.
+        if (kind !== 'inert' || reply.error !== undefined) this.watch.noteReply(reply)
+        onAnswer?.()
         resolve(reply)
       })
     })
     this.#isCommitting = false
     if (joined === undefined || joined !== this.#joined) return
-    if ((error as { fatal?: unknown } | undefined)?.fatal === true) this.#noteCutOff()
-    if (isWatched && !(await this.#link.run('RELEASE SAVEPOINT litebus').then(Boolean, () => false))) {
+    if (isConnectionLost(error)) this.#noteCutOff()
+    if (isWatched && !(await this.#run('RELEASE SAVEPOINT litebus').then(Boolean, () => false))) {
       const reason = error === undefined ? new TransactionEndedByHandlerError() : rolledBackByServer(error)
       await this.#abandon(reason, 'unknown')
     } else if (kind === 'rollback') {
       const byWork =
         earlier === undefined ? new TransactionEndedByHandlerError() : rolledBackByServer(earlier)
       this.#end('rolledBack', joined.isWorkOver ? transactionEnded(earlier) : byWork)
-    } else this.#learnFrom(joined, kind, { error, status })
+    } else {
+      this.#learnFrom(kind, { error, status })
+      if (error === undefined) await this.#noteSavepoint(joined, kind, statement.sql)
+    }
   }
 
-  #learnFrom(joined: JoinedTransaction, kind: Kind, { error, status }: Reply): void {
-    if (kind === 'rollbackTo') {
-      joined.partialRollbacks += 1
-      this.#turns.dropCalls()
-    }
+  /** To be called after a statement has succeeded. */
+  async #noteSavepoint(joined: JoinedTransaction, kind: Kind, sql: string): Promise<void> {
+    if (kind === 'savepoint') joined.savepointsSinceWrite?.add(savepointIn(sql))
+    if (kind !== 'rollbackTo') return
+    joined.partialRollbacks += 1
+    const hasUndoneWrite = joined.savepointsSinceWrite?.has(savepointIn(sql)) === false
+    if (hasUndoneWrite && (await this.watch.keepsGapLocks(this.#run).catch(() => false)))
+      joined.onGapLocks?.()
+  }
+
+  #learnFrom(kind: Kind, { error, status }: Reply): void {
+    if (kind === 'rollbackTo') this.#turns.dropCalls()
     if (kind === 'commit' || kind === 'begin') {
       if (error === undefined) this.#end('committed')
       else this.#end('unknown', transactionEnded(error))
+    } else if (kind === 'inert') {
+      if (error !== undefined) this.#doubt ??= { error }
     }
     // A statement that commits implicitly does so even if it then fails, so its error is no sign of a rollback.
     else if (error !== undefined) this.#doubt = kind === 'other' ? {} : { error }
@@ -303,7 +367,7 @@ export class Gate implements JoinedGate {
     if (kind !== 'commit') return undefined
     try {
       if (joined.completion === undefined) throw new TransactionEndedByHandlerError()
-      await joined.completion(this.#link.run)
+      await joined.completion(this.#run)
       return joined.failure
     } catch (error) {
       await this.#abandon(error as Error)
@@ -312,7 +376,7 @@ export class Gate implements JoinedGate {
   }
 
   async #askIfOpen(): Promise<boolean> {
-    return (((await this.#link.run('DO 0')).status ?? 0) & inTransaction) !== 0
+    return (((await this.#run('DO 0')).status ?? 0) & inTransaction) !== 0
   }
 
   /** An error carries no status. Asking is the only way to know whether it has ended the transaction. */
@@ -335,7 +399,7 @@ export class Gate implements JoinedGate {
   }
 
   async #abandon(reason: Error, outcome: Outcome = 'rolledBack'): Promise<void> {
-    await this.#link.run('ROLLBACK AND NO CHAIN').catch(this.#noteCutOff)
+    await this.#run('ROLLBACK AND NO CHAIN').catch(this.#noteCutOff)
     this.#end(outcome, reason)
   }
 
@@ -347,7 +411,8 @@ export class Gate implements JoinedGate {
     const joined = this.#joined
     this.#joined = this.#doubt = undefined
     if (reason !== undefined && joined?.isLent === true) this.#refusal = { error: reason, lent: joined }
-    this.#turns.dropCalls(joined?.isLent === true ? reason : undefined)
+    if (outcome === 'committed' && this.watch.isReadOnly) this.#link.retire()
+    this.#turns.dropCalls(joined?.isLent === true ? reason : this.watch.loss?.error)
     joined?.end(outcome, reason)
     this.#turns.advance()
   }

@@ -1,20 +1,19 @@
-import type { Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
 import { Tokens } from './own-rows.ts'
+import type { SessionWatch } from './session-watch.ts'
 
 /** How a transaction has ended. It is `unknown` if the answer to its commit was lost, or after an implicit commit. */
 export type Outcome = 'committed' | 'rolledBack' | 'unknown'
 
 /** What a joined transaction needs of its gate. */
 export interface JoinedGate {
+  readonly watch: SessionWatch
   /** Runs a statement of the storage after the application's earlier statements and calls. */
   queue(sql: string): Promise<void>
   /** Gives the transaction up, unless it is committing. Returns true if it has; the caller then has to end the session. */
   interrupt(joined: JoinedTransaction, reason: Error): boolean
   /** Rolls the transaction back if it is still open, and lets statements pass again. */
   close(joined: JoinedTransaction): void
-  /** The session of the connection. The first call asks the server with `run`. */
-  session(run: Run): Promise<Session>
 }
 
 /** One transaction in which LiteBus takes part, from its first call until its end. */
@@ -34,6 +33,10 @@ export class JoinedTransaction {
   isCutOff = false
   /** The number of rollbacks to a savepoint so far. Each may have undone a write. */
   partialRollbacks = 0
+  /** The names of the savepoints that were set since the last write of a call. Undefined before the first write. */
+  savepointsSinceWrite: Set<string> | undefined
+  /** Called if a rollback to a savepoint has undone the write of a call, and has left gap locks. */
+  onGapLocks: (() => void) | undefined
   /** A procedure has run, which may have committed and begun another transaction. */
   mayHaveCommitted = false
   /**

@@ -11,8 +11,10 @@ export interface Reply {
 /** A command of the application, in the form that both drivers share. */
 export interface Statement {
   readonly sql: string
-  /** For commands without SQL, and for texts that may hold several statements. @defaultValue the kind of `sql` */
+  /** For commands without SQL. @defaultValue the kind of `sql` */
   readonly kind?: Kind | undefined
+  /** Set if `sql` may hold several statements. */
+  readonly isScript?: boolean
   /** Sends it, and calls `done` before the application gets the answer. */
   send(done: (reply: Reply) => void): void
   /** Hands it to the driver, as a sleeping gate does. */
@@ -28,4 +30,6 @@ export interface Link {
   readonly run: Run
   /** Closes the socket. Without this method, the socket closes when the storage has ended the session on the server. */
   destroy?(): void
+  /** Closes a connection that has no transaction, in such a way that its pool does not lend it again. */
+  retire(): void
 }

@@ -5,7 +5,6 @@ import { transactionEnded } from './calls.ts'
 import { Gate } from './gate.ts'
 import { hook, memberOf, type Method } from './hooks.ts'
 import { emptySuccess } from './mysql2-gate.ts'
-import { isBoundary, kindOf } from './statement-kind.ts'
 
 /** One checkout of a pool. Each is a new object, but `info` belongs to the physical connection. */
 interface Checkout {
@@ -37,6 +36,8 @@ function gateFor(checkout: Checkout): Gate {
         (result) => ({ ...answerOf(result), status: info.status }),
         (error: unknown) => Promise.reject(withoutStatement(error)),
       ),
+    // The server answers with an error, or not at all. The pool then fails to reset the connection, and drops it.
+    retire: () => void query({ sql: 'KILL CONNECTION_ID()' }).catch(() => undefined),
   })
 }
 
@@ -45,8 +46,10 @@ function routeThrough(gate: Gate, checkout: Checkout): void {
   const submit = (original: Method, values: unknown[], isRelease: boolean): Promise<unknown> => {
     const sql = isRelease ? '' : String(memberOf(values[0], 'sql') ?? values[0])
     const send = async (): Promise<unknown> => await original(...values)
-    const forward = (): Promise<unknown> =>
-      isBoundary(kindOf(sql)) ? send().finally(gate.noteBoundary) : send()
+    const forward = (): Promise<unknown> => {
+      const onAnswer = gate.notice(sql)
+      return onAnswer === undefined ? send() : send().finally(onAnswer)
+    }
     if (!gate.takes(sql)) return forward()
     return new Promise((resolve, reject) => {
       gate.submit({

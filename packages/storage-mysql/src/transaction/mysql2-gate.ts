@@ -13,7 +13,7 @@ import { transactionEnded } from './calls.ts'
 import { Gate } from './gate.ts'
 import { hook, memberOf } from './hooks.ts'
 import type { Reply, Statement } from './link.ts'
-import { isBoundary, kindOf, kindOfScript, type Kind } from './statement-kind.ts'
+import type { Kind } from './statement-kind.ts'
 
 const gates = new WeakMap<object, Gate>()
 
@@ -51,6 +51,12 @@ export function trackPool(given: unknown): object {
   return pool as object
 }
 
+/** The size of a pool with callbacks. The limit 0 means that there is none. */
+export function sizeOfPool(pool: unknown): unknown {
+  const limit = memberOf(pool, 'config', 'connectionLimit')
+  return limit === 0 ? Infinity : limit
+}
+
 /**
  * Makes a connection with promises refuse further statements. After a lent transaction has failed, a branch of its work
  * may still be running, and its statements would otherwise commit by themselves, or in the next transaction.
@@ -67,6 +73,9 @@ function install(connection: DriverConnection): Gate {
   const gate = new Gate({
     run: async (sql) => answerOf(await query(connection, { sql, ...asBytes }, add)),
     destroy: () => connection.stream.destroy(),
+    retire() {
+      connection.destroy()
+    },
   })
   /** Ends the wait for the application's statement that is running. */
   let onClose: (() => void) | undefined
@@ -74,8 +83,10 @@ function install(connection: DriverConnection): Gate {
     gate.disconnect(connectionLost())
     onClose?.()
   })
-  const forward = (command: Command, sql: string): Command =>
-    add(isBoundary(kindOf(sql)) ? command.once('end', gate.noteBoundary) : command)
+  function forward(command: Command, sql: string): Command {
+    const onAnswer = gate.notice(sql)
+    return add(onAnswer === undefined ? command : command.once('end', onAnswer))
+  }
 
   function statementOf(command: Command, sql: string): Statement {
     const { onResult } = command
@@ -88,7 +99,8 @@ function install(connection: DriverConnection): Gate {
     }
     return {
       sql,
-      kind: kindOfCommand(sql, connection),
+      kind: sql === '' ? kindOfCommand(command) : undefined,
+      isScript: connection.config.multipleStatements === true,
       forward() {
         if (isClosed(connection)) answer(connectionLost())
         else forward(command, sql)
@@ -139,9 +151,10 @@ function install(connection: DriverConnection): Gate {
   return gate
 }
 
-function kindOfCommand(sql: string, { config }: DriverConnection): Kind | undefined {
-  if (sql !== '') return config.multipleStatements === true ? kindOfScript(sql) : undefined
-  // A command without SQL may be a reset, which rolls back, or a ping, which does not. The gate then asks the server.
-  // It cannot go by the name of the command's class, which a minifier changes.
-  return 'command'
+/**
+ * Sorts a command without SQL by its members, since a minifier changes the name of its class. Those that prepare or close
+ * a statement have the `id` of that statement. Any other may be a reset, which rolls back, or a ping, which does not.
+ */
+function kindOfCommand(command: Command): Kind {
+  return typeof memberOf(command, 'id') === 'number' ? 'inert' : 'command'
 }

@@ -103,7 +103,7 @@ export function createTransactions<TTransaction extends object>(
       isSingle: true,
       async perform(run, joined) {
         joined.isLent = true
-        const session = await joined.gate.session(run)
+        const session = await joined.gate.watch.session(run)
         // After a failover, the application's pool keeps its connections to the former source, where all work would fail.
         if (!connections.isCurrent(session) && (await leaveIfReadOnly(run)))
           throw new StoreUnavailableError(

@@ -6,7 +6,7 @@ import type { Kind } from './statement-kind.ts'
 type Step = () => Promise<void>
 
 /** These do not wait for calls that are being prepared: they either cannot end the transaction, or undo those calls. */
-const passing: ReadonlySet<Kind> = new Set(['command', 'plain', 'rollback', 'rollbackTo'])
+const passing: ReadonlySet<Kind> = new Set(['command', 'inert', 'plain', 'rollback', 'rollbackTo'])
 
 /** Runs one step at a time. */
 export class Turns {
