@@ -10,8 +10,8 @@ const orders = mysqlTable('orders', { id: int().primaryKey().autoincrement(), na
 
 export const drizzle = library<Transaction>(
   { name: 'Drizzle', entry: 'drizzleStorage', savepoints: 'callbacks' },
-  (url) => {
-    const pool = createPool({ uri: url, connectionLimit: 1 })
+  (url, size) => {
+    const pool = createPool({ uri: url, connectionLimit: size })
     const db = connect({ client: pool })
     return {
       storage: (storage) => drizzleStorage(storage, db),

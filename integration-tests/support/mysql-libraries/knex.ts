@@ -4,11 +4,11 @@ import { ignore, library } from './tested-library.ts'
 
 export const knex = library<Knex.Transaction>(
   { name: 'Knex', entry: 'knexStorage', savepoints: 'callbacks' },
-  (url) => {
+  (url, size) => {
     const db = connect({
       client: 'mysql2',
       connection: url,
-      pool: { min: 0, max: 1 },
+      pool: { min: 0, max: size },
       log: { warn: ignore, error: ignore },
     })
     return {

@@ -7,8 +7,11 @@ interface Tables {
   readonly orders: { readonly id: Generated<number>; readonly name: string }
 }
 
-function open(url: string): OpenLibrary<Transaction<Tables>> & { readonly plain: Kysely<Tables> } {
-  const pool = createPool({ uri: url, connectionLimit: 1 })
+function open(
+  url: string,
+  size: number,
+): OpenLibrary<Transaction<Tables>> & { readonly plain: Kysely<Tables> } {
+  const pool = createPool({ uri: url, connectionLimit: size })
   const db = new Kysely<Tables>({ dialect: new MysqlDialect({ pool }) })
   return {
     storage: (storage) => kyselyStorage(storage, db, pool),
@@ -25,8 +28,8 @@ export const kysely = library({ name: 'Kysely', entry: 'kyselyStorage', savepoin
 
 export const kyselyByHand = library<Transaction<Tables>>(
   { name: 'startTransaction() of Kysely', entry: 'kyselyStorage', savepoints: 'byHand' },
-  (url) => {
-    const opened = open(url)
+  (url, size) => {
+    const opened = open(url, size)
     return {
       ...opened,
       transaction: async (work) =>

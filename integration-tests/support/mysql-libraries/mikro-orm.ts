@@ -10,11 +10,11 @@ export const mikroOrmOrder = new EntitySchema<{ id: number; name: string }>({
 
 export const mikroOrm = library<EntityManager>(
   { name: 'MikroORM', entry: 'mikroOrmStorage', savepoints: 'callbacks' },
-  async (url) => {
+  async (url, size) => {
     const orm = await MikroORM.init({
       clientUrl: url,
       entities: [mikroOrmOrder],
-      pool: { min: 0, max: 1 },
+      pool: { min: 0, max: size },
       logger: ignore,
     })
     return {

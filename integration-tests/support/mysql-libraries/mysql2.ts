@@ -4,8 +4,8 @@ import { endByHand, library } from './tested-library.ts'
 
 export const mysql2 = library<PoolConnection>(
   { name: 'mysql2', entry: 'mysql2Storage', savepoints: 'byHand' },
-  (url) => {
-    const pool = createPool({ uri: url, connectionLimit: 1 })
+  (url, size) => {
+    const pool = createPool({ uri: url, connectionLimit: size })
     return {
       storage: (storage) => mysql2Storage(storage, pool),
       plain: pool,

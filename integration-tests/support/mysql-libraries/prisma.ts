@@ -33,18 +33,23 @@ const Client = getPrismaClient({
   runtimeDataModel: { models: { Order: { fields, dbName: 'orders' } as never }, enums: {}, types: {} },
 })
 
-export function connectPrisma(url: string): {
+export function connectPrisma(
+  url: string,
+  size = 1,
+): {
   readonly client: PrismaClient
   readonly adapter: PrismaMariaDb
 } {
-  const adapter = new PrismaMariaDb(`${url}?connectionLimit=1&connectTimeout=30000&acquireTimeout=60000`)
+  const adapter = new PrismaMariaDb(
+    `${url}?connectionLimit=${String(size)}&connectTimeout=30000&acquireTimeout=60000`,
+  )
   return { client: new Client({ adapter }) as unknown as PrismaClient, adapter }
 }
 
 export const prisma = library<PrismaClient>(
   { name: 'Prisma', entry: 'prismaStorage', savepoints: 'callbacks' },
-  (url) => {
-    const { client, adapter } = connectPrisma(url)
+  (url, size) => {
+    const { client, adapter } = connectPrisma(url, size)
     return {
       storage: (storage) => prismaStorage(storage, client, adapter),
       plain: client,

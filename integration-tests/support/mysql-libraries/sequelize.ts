@@ -4,8 +4,8 @@ import { library } from './tested-library.ts'
 
 export const sequelize = library<Transaction>(
   { name: 'Sequelize', entry: 'sequelizeStorage', savepoints: 'callbacks' },
-  (url) => {
-    const db = new Sequelize(url, { logging: false, pool: { max: 1 } })
+  (url, size) => {
+    const db = new Sequelize(url, { logging: false, pool: { max: size } })
     const order = db.define('order', { name: DataTypes.STRING }, { timestamps: false })
     return {
       storage: (storage) => sequelizeStorage(storage, db),

@@ -26,16 +26,16 @@ export interface TestedLibrary {
   readonly entry: string
   /** Its savepoints have callbacks, or are written by hand, or do not exist. */
   readonly savepoints: 'callbacks' | 'byHand' | 'none'
-  /** Opens a pool of one connection, so that each transaction gets the connection of the previous one. */
-  readonly open: (url: string) => Promise<OpenLibrary>
+  /** By default, its pool has one connection, so that each transaction gets the connection of the previous one. */
+  readonly open: (url: string, size?: number) => Promise<OpenLibrary>
 }
 
 /** Keeps the types of one library together, and hides them from tests that run with all. */
 export function library<T>(
   facts: Omit<TestedLibrary, 'open'>,
-  open: (url: string) => OpenLibrary<T> | Promise<OpenLibrary<T>>,
+  open: (url: string, size: number) => OpenLibrary<T> | Promise<OpenLibrary<T>>,
 ): TestedLibrary {
-  return { ...facts, open: async (url) => (await open(url)) as unknown as OpenLibrary }
+  return { ...facts, open: async (url, size = 1) => (await open(url, size)) as unknown as OpenLibrary }
 }
 
 export const ignore = (): undefined => undefined

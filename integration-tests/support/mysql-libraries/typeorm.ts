@@ -10,8 +10,8 @@ export const typeOrmOrder = new EntitySchema<{ id: number; name: string }>({
 
 export const typeOrm = library<EntityManager>(
   { name: 'TypeORM', entry: 'typeOrmStorage', savepoints: 'callbacks' },
-  async (url) => {
-    const source = new DataSource({ type: 'mysql', url, poolSize: 1, entities: [typeOrmOrder] })
+  async (url, size) => {
+    const source = new DataSource({ type: 'mysql', url, poolSize: size, entities: [typeOrmOrder] })
     await source.initialize()
     return {
       storage: (storage) => typeOrmStorage(storage, source),

@@ -7,7 +7,8 @@
  * or the rows next to those that senders insert, therefore deadlocks with the application. This storage follows five rules:
  *
  * 1. A transaction of the application runs no rule about other rows. It inserts rows, or changes an existing row by its
- *    primary key. If that has consequences for other rows, it leaves a mark, on which the next lease call acts. For
+ *    primary key. It reads no table without a lock, since that would start its snapshot; see `transaction/own-rows.ts`.
+ *    If a write has consequences for other rows, it leaves a mark, on which the next lease call acts. For
  *    example, a handler moves its message to the line `ended`, and a later transaction wakes the next message of its key.
  * 2. The store's own transactions are READ COMMITTED, and do not wait. They read candidates without locks, and then
  *    lock them by primary key with SKIP LOCKED or NOWAIT. A transaction that cannot get a lock starts again.
@@ -92,6 +93,8 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /** Runs `work` in a savepoint of a transaction that the storage has opened. For any other, it returns undefined. */
   savepoint<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
+  /** Rejects if the library that was handed over cannot lend transactions to handlers. A bus calls this method. */
+  checkTransactions?(terms: { readonly isNeeded: boolean }): Promise<void>
   /**
    * Returns the storage of a named service, on the same connections. A bus calls this method. Without an explicit
    * `tablePrefix`, its tables have the prefix `litebus_<service>_`.
@@ -133,7 +136,7 @@ const opened = Symbol.for('@litebus/storage-mysql/server')
 export function mysqlStorage(options: MysqlStorageOptions): MysqlStorage {
   const server = openServer(resolveMysqlOptions(options))
   const library = ownLibrary(server.connections, server.options.statementTimeoutMs)
-  return storageOf(server, createTransactions(library, server.connections))
+  return storageOf(server, createTransactions(library, server))
 }
 
 /** Returns a storage on the same tables and connections that takes the transactions of a library. */
@@ -146,7 +149,7 @@ export function storageFor<TTransaction extends object>(
     throw new ArgumentError(
       'expected the result of mysqlStorage({ connection }) as the first argument, found another value',
     )
-  return storageOf(server, createTransactions(library, server.connections))
+  return storageOf(server, createTransactions(library, server))
 }
 
 function storageOf<TTransaction>(
@@ -182,6 +185,7 @@ function storageOf<TTransaction>(
     advanceTime: (ms) => advanceTime(installation.inbox, ms),
     transaction: transactions.transaction,
     savepoint: transactions.savepoint,
+    checkTransactions: transactions.check,
     forService({ service }) {
       const ownPrefix = options.tablePrefix ?? prefixOfService(service)
       const unnamed = options.tablePrefix === undefined ? namesOf(options.schema, defaultPrefix) : undefined

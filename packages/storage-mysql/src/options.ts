@@ -30,6 +30,18 @@ export interface MysqlStorageOptions {
    */
   readonly tablePrefix?: string
   /**
+   * The isolation level of the transactions that LiteBus opens for handlers, steps and `bus.transaction`, also with a pool
+   * or ORM. At `'read committed'`, as on PostgreSQL, `FOR UPDATE` on a missing row locks nothing.
+   * @defaultValue `'read committed'` on the storage's own connections, and the level of your pool or ORM otherwise; a warning names it
+   */
+  readonly isolation?: 'read committed' | 'repeatable read'
+  /**
+   * The number of connections in the pool or ORM that you hand over. The handlers of all groups together leave one of them
+   * to your requests.
+   * @defaultValue the size that the library reports
+   */
+  readonly poolSize?: number
+  /**
    * How long this process may be disconnected before others take over its messages, in milliseconds; at least 1000. It
    * aborts its handlers after 60 to 80 % of this time without contact to the database. Leases still expire after
    * `leaseMs`.
@@ -66,10 +78,15 @@ export interface MysqlStorageOptions {
   readonly logger?: Logger
 }
 
+/** The options whose defaults are not known before the storage is used. */
+type Unset = 'tablePrefix' | 'isolation' | 'poolSize'
+
 /** Options with their defaults. */
-export interface ResolvedOptions extends Required<Omit<MysqlStorageOptions, 'connection' | 'tablePrefix'>> {
+export interface ResolvedOptions extends Required<Omit<MysqlStorageOptions, 'connection' | Unset>> {
   readonly config: ConnectionConfig
   readonly tablePrefix: string | undefined
+  readonly isolation: MysqlStorageOptions['isolation']
+  readonly poolSize: number | undefined
 }
 
 const prefixPattern = new RegExp(`^[a-z0-9_]{1,${String(longestPrefix)}}$`, 'u')
@@ -82,6 +99,8 @@ const shape: OptionShape<MysqlStorageOptions> = {
     (prefix: unknown) => typeof prefix === 'string' && prefixPattern.test(prefix),
     `of 1 to ${String(longestPrefix)} lower-case letters, digits and underscores`,
   ),
+  isolation: optional.oneOf(undefined, ['read committed', 'repeatable read']),
+  poolSize: optional.integer(undefined, { min: 1 }),
   ownerTimeoutMs: optional.duration(10_000, { min: 1000 }),
   suspectPatienceMs: suspectPatienceRule,
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
@@ -93,14 +112,10 @@ const shape: OptionShape<MysqlStorageOptions> = {
 
 /** Fills in the defaults and reports every fault at once. */
 export function resolveMysqlOptions(given: MysqlStorageOptions): ResolvedOptions {
-  const { options, checks } = resolveOptions<MysqlStorageOptions, 'schema' | 'tablePrefix'>(
-    'mysqlStorage',
-    given,
-    {
-      shape,
-    },
-  )
-  const { connection, tablePrefix, ...rest } = options
+  const { options, checks } = resolveOptions<MysqlStorageOptions, 'schema' | Unset>('mysqlStorage', given, {
+    shape,
+  })
+  const { connection, tablePrefix, isolation, poolSize, ...rest } = options
   const config = connectionConfigOf(connection)
   if (typeof config === 'string') throw new OptionsError('mysqlStorage', [...checks.faults, config])
   const schema: unknown = options.schema ?? config.options.database
@@ -112,5 +127,5 @@ export function resolveMysqlOptions(given: MysqlStorageOptions): ResolvedOptions
   if (checks.faults.length > 0) throw new OptionsError('mysqlStorage', checks.faults)
   const logger = adoptableLogger(given.logger)
   warnOfSettings(config, logger)
-  return { ...rest, config, schema, tablePrefix, logger }
+  return { ...rest, config, schema, tablePrefix, isolation, poolSize, logger }
 }

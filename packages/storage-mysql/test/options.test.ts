@@ -29,6 +29,8 @@ describe('the options of mysqlStorage', () => {
     [{ connection: 'mysql://app:secret@db.example' }, 'the name of a database'],
     [{ connection: url, schema: 'x'.repeat(65) }, 'the name of a database'],
     [{ connection: url, tablePrefix: 'Shop-' }, 'tablePrefix'],
+    [{ connection: url, isolation: 'READ COMMITTED' }, "'read committed' or 'repeatable read'"],
+    [{ connection: url, poolSize: 0 }, 'poolSize'],
     [{ connection: url, statementTimeout: 5 }, 'statementTimeout'],
   ])('refuse %j', (options, fault) => {
     const resolve = () => resolveMysqlOptions(options as never)

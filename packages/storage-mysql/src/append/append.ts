@@ -1,6 +1,5 @@
 import {
   defaultGroup,
-  isTransactionEnded,
   type AppendOptions,
   type AppendResult,
   type GivenUpLog,
@@ -12,6 +11,7 @@ import type { Context } from '../database/context.ts'
 import { binary, micros, nameOf, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { Write } from '../transaction/calls.ts'
+import { cameTooLate } from '../transaction/join.ts'
 import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
 import { findContested, queueFor } from '../transaction/new-rows.ts'
 import { ownMessages } from '../transaction/own-rows.ts'
@@ -128,7 +128,7 @@ export function createAppender<TTransaction>(
     signal?.throwIfAborted()
     if (transaction === undefined) return appendAlone(await given, options)
     return transactions.join(doing, transaction, writeOf(given, options)).catch((error: unknown) => {
-      if (isTransactionEnded(error)) reportDropped(given)
+      if (cameTooLate(error)) reportDropped(given)
       throw error
     })
   }

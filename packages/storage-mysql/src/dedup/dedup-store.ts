@@ -13,6 +13,7 @@ import { ifBusy } from '../errors/server-errors.ts'
 import { binary, literal, micros, nameOf, now } from '../sql/literals.ts'
 import { integer, text, type Row, type Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
+import { emptyUpdate } from '../transaction/writable.ts'
 
 const [held, completed, released] = [0, 1, 2]
 
@@ -88,6 +89,7 @@ export function createDedupStore<TTransaction>(
     completeInTransaction: ({ key, generation }, work, { signal } = {}) =>
       transactions.completeWith(work, {
         doing: completing,
+        probe: emptyUpdate(t.dedup, 'state'),
         signal,
         complete: (run) => complete(run, key, generation),
       }),

@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/drizzle` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { seal, trackPool } from '../transaction/mysql2-gate.ts'
+import { seal, sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
 /** The result of `drizzle({ client: pool })` from `drizzle-orm/mysql2`. */
@@ -36,24 +36,29 @@ export function drizzleStorage<TTransaction extends object>(
   storage: MysqlStorage,
   db: DrizzleDatabase<TTransaction>,
 ): MysqlStorage<TTransaction> {
-  const source = trackPool(memberOf(db, '$client') ?? memberOf(db, '$primary', '$client'))
-  track(db, false)
+  // The result of `withReplicas` passes its transactions on to its primary database.
+  const primary = memberOf(db, '$primary') ?? db
+  const source = trackPool(memberOf(primary, '$client'))
+  track(primary, false)
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of db.transaction(async (tx) => …) of Drizzle',
     entry: 'drizzle',
     sources: new WeakSet([source]),
+    pool: { key: source, size: () => sizeOfPool(source) },
     // Only a transaction that the tracked database has begun has a key.
     keyOf: (tx) => memberOf(tx, scopeKey),
     send: (tx, sql) => invoke(tx, 'execute', sql),
-    transaction: (work) =>
-      db.transaction((tx) => {
+    transaction(work, { isolation }) {
+      const sealed = (tx: TTransaction): Promise<void> => {
         const connection = memberOf(tx, 'session', 'client')
         hook(connection, 'release', (release) => {
           seal(connection)
           return release()
         })
         return work(tx)
-      }),
+      }
+      return invoke(db, 'transaction', sealed, isolation && { isolationLevel: isolation })
+    },
   })
 }
 

@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/knex` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { checkOut } from '../transaction/mysql2-gate.ts'
+import { checkOut, sizeOfPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks, type Beginning } from '../transaction/scopes.ts'
 
 /** The result of `knex({ client: 'mysql2' })`. */
@@ -33,9 +33,18 @@ export function knexStorage<TTransaction extends object>(
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
     entry: 'knex',
     sources: new WeakSet([client]),
+    pool: {
+      key: client,
+      size() {
+        // The option `connectionPool` replaces the pool of Knex, for example with one of mysql2.
+        const given = memberOf(client, 'config', 'connectionPool')
+        return sizeOfPool(memberOf(given, 'pool') ?? given) ?? memberOf(client, 'pool', 'max')
+      },
+    },
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? how.keyOf(trx) : undefined),
     send: (trx, sql) => invoke(trx, 'raw', sql),
-    transaction: (work) => invoke(knex, 'transaction', work),
+    transaction: (work, { isolation }) =>
+      invoke(knex, 'transaction', work, isolation && { isolationLevel: isolation }),
   })
 }
 

@@ -1,8 +1,8 @@
 /* `@litebus/storage-mysql/kysely` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
-import { hook, memberOf } from '../transaction/hooks.ts'
+import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
 import { bypassQueue, sendInKysely } from '../transaction/kysely-handles.ts'
-import { trackPool } from '../transaction/mysql2-gate.ts'
+import { sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
 /** A `Kysely` object. */
@@ -30,13 +30,19 @@ export function kyselyStorage<TTransaction extends object>(
   pool: object,
 ): MysqlStorage<TTransaction> {
   hook(db, 'transaction', (begin) => track(begin()))
+  const source = trackPool(pool)
   return storageFor<TTransaction>(storage, {
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     entry: 'kysely',
-    sources: new WeakSet([trackPool(pool)]),
+    sources: new WeakSet([source]),
+    pool: { key: source, size: () => sizeOfPool(source) },
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? trx : undefined),
     send: sendInKysely,
-    transaction: (work) => db.transaction().execute((trx) => bypassQueue(trx).then(() => work(trx))),
+    transaction(work, { isolation }) {
+      const plain = db.transaction()
+      const builder = isolation === undefined ? plain : call(plain, 'setIsolationLevel', isolation)
+      return invoke(builder, 'execute', (trx: TTransaction) => bypassQueue(trx).then(() => work(trx)))
+    },
   })
 }
 

@@ -2,7 +2,7 @@
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { call, hook, invoke, memberOf } from '../transaction/hooks.ts'
 import { bypassQueue, sendInKysely, sendThrough } from '../transaction/kysely-handles.ts'
-import { trackPool } from '../transaction/mysql2-gate.ts'
+import { sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks } from '../transaction/scopes.ts'
 
 /** An `EntityManager` of MikroORM. */
@@ -45,16 +45,22 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
     expected: 'the em of em.transactional(async (em) => …) of MikroORM',
     entry: 'mikro-orm',
     sources,
+    pool: { key: connection, size: async () => sizeOfPool(await call(connection, 'getNativeClient')) },
     defersWrites: true,
     keyOf: (em) => (em as Partial<MikroOrmManager>).getTransactionContext?.(),
     send: (em, sql) => sendInKysely(em.getTransactionContext(), sql),
-    transaction: (work) =>
-      invoke(orm.em.fork(), 'transactional', async (em: TManager) => {
-        const context = em.getTransactionContext() as object
-        lent.add(context)
-        await bypassQueue(context)
-        await work(em)
-      }),
+    transaction: (work, { isolation }) =>
+      invoke(
+        orm.em.fork(),
+        'transactional',
+        async (em: TManager) => {
+          const context = em.getTransactionContext() as object
+          lent.add(context)
+          await bypassQueue(context)
+          await work(em)
+        },
+        isolation && { isolationLevel: isolation },
+      ),
   })
 }
 

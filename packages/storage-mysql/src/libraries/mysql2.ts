@@ -3,7 +3,7 @@ import { ArgumentError } from '@litebus/core'
 import type { Pool, PoolConnection } from 'mysql2/promise'
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { gateOf, seal, trackPool } from '../transaction/mysql2-gate.ts'
+import { gateOf, seal, sizeOfPool, trackPool } from '../transaction/mysql2-gate.ts'
 
 /** For each connection that a pool with promises has returned, the checkout that it stands for. */
 const checkouts = new WeakMap<object, number | undefined>()
@@ -30,15 +30,17 @@ export function mysql2Storage(storage: MysqlStorage, pool: Pool): MysqlStorage<P
     expected: 'a connection from getConnection() of the pool that mysql2Storage was given',
     entry: 'mysql2',
     sources: new WeakSet([source]),
+    pool: { key: source, size: () => sizeOfPool(source) },
     keyOf: (handle) => (checkouts.has(handle) ? handle : undefined),
     send(handle, sql) {
       if (checkouts.get(handle) === gateOf(memberOf(handle, 'connection'))?.checkout)
         return invoke(handle, 'query', sql)
       return Promise.reject(new Error('the connection was released, and the pool has lent it again'))
     },
-    async transaction(work) {
+    async transaction(work, { isolation }) {
       const connection = await pool.getConnection()
       try {
+        if (isolation !== undefined) await connection.query(`SET TRANSACTION ISOLATION LEVEL ${isolation}`)
         await connection.beginTransaction()
         await work(connection)
         await connection.commit()

@@ -25,6 +25,17 @@ function keyOf(tx: unknown): unknown {
 /** The lease limits a handler. Prisma's own limits, of two and five seconds, would fail it much earlier. */
 const limits = { maxWait: 60_000, timeout: maxTimerMs }
 
+const levels = { 'read committed': 'ReadCommitted', 'repeatable read': 'RepeatableRead' } as const
+
+/** The size of the pool of each adapter that has connected. */
+const sizes = new WeakMap<object, number | undefined>()
+
+/** The driver keeps the options of a pool private, but the text of a pool ends as in `idle=2 limit=10)`. */
+function sizeOf(pool: unknown): number | undefined {
+  const limit = /\blimit=(\d+)/u.exec(String(pool))?.[1]
+  return limit === undefined ? undefined : Number(limit)
+}
+
 /**
  * A storage that takes the interactive transactions of Prisma. Handlers and `bus.transaction` get a `tx` of that client.
  * Call this function before the client's first query, since the adapter opens its pool then.
@@ -38,7 +49,9 @@ export function prismaStorage<TTransaction extends object>(
 ): MysqlStorage<TTransaction> {
   hook(adapter, 'connect', async (connect) => {
     const connected = (await connect()) as { underlyingDriver(): unknown }
-    trackMariadbPool(connected.underlyingDriver(), adapter)
+    const pool = connected.underlyingDriver()
+    trackMariadbPool(pool, adapter)
+    sizes.set(adapter, sizeOf(pool))
     return connected
   })
   trackCallbacks(prisma, '$transaction', { keyOf: (tx) => keyOf(tx) ?? (tx as object), outerOf: keyOf })
@@ -46,12 +59,23 @@ export function prismaStorage<TTransaction extends object>(
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
     entry: 'prisma',
     sources: new WeakSet([adapter]),
+    pool: {
+      key: adapter,
+      async size() {
+        if (!sizes.has(adapter)) await invoke(prisma, '$connect')
+        return sizes.get(adapter)
+      },
+    },
     keyOf: (tx) =>
       typeof memberOf(tx, '$executeRawUnsafe') === 'function' && memberOf(tx, '$connect') === undefined
         ? (keyOf(tx) ?? tx)
         : undefined,
     send: (tx, sql) => invoke(tx, '$executeRawUnsafe', sql),
-    transaction: (work) => invoke(prisma, '$transaction', work, limits),
+    transaction: (work, { isolation }) =>
+      invoke(prisma, '$transaction', work, {
+        ...limits,
+        ...(isolation && { isolationLevel: levels[isolation] }),
+      }),
   })
 }
 

@@ -34,12 +34,27 @@ export function sequelizeStorage<TTransaction extends object>(
     expected: 'the transaction of sequelize.transaction(async (transaction) => …) of Sequelize',
     entry: 'sequelize',
     sources: new WeakSet([sequelize]),
+    pool: {
+      key: sequelize,
+      size() {
+        const pool = isVersion6 ? memberOf(sequelize, lender, 'pool') : memberOf(sequelize, lender)
+        return memberOf(memberOf(pool, 'write') ?? pool, 'maxSize')
+      },
+    },
     keyOf: (transaction) =>
       typeof memberOf(transaction, 'afterCommit') === 'function' ? transaction : undefined,
     send: (transaction, sql) =>
       invoke(sequelize, 'query', sql, { transaction, type: 'RAW', logging: false, retry: { max: 0 } }),
-    // Version 7 would otherwise reuse a transaction that it finds in the async context.
-    transaction: (work) => invoke(sequelize, 'transaction', isVersion6 ? {} : { nestMode: 'separate' }, work),
+    transaction(work, { isolation }) {
+      const level = isolation && { isolationLevel: isolation.toUpperCase() }
+      // Version 7 would otherwise reuse a transaction that it finds in the async context.
+      return invoke(
+        sequelize,
+        'transaction',
+        { ...level, ...(!isVersion6 && { nestMode: 'separate' }) },
+        work,
+      )
+    },
   })
 }
 

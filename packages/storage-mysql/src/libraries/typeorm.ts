@@ -1,7 +1,7 @@
 /* `@litebus/storage-mysql/typeorm` */
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
-import { checkOut } from '../transaction/mysql2-gate.ts'
+import { checkOut, sizeOfPool } from '../transaction/mysql2-gate.ts'
 import { trackCallbacks, type Beginning } from '../transaction/scopes.ts'
 
 /** A `DataSource` of the type `mysql` or `mariadb`, on the driver `mysql2`. */
@@ -38,9 +38,16 @@ export function typeOrmStorage<TManager extends object>(
     expected: 'the manager of dataSource.transaction(async (manager) => …) of TypeORM',
     entry: 'typeorm',
     sources: new WeakSet([driver]),
+    pool: {
+      key: driver,
+      // With replication, transactions use the node MASTER of a cluster of pools.
+      size: () =>
+        sizeOfPool(memberOf(driver, 'pool') ?? memberOf(driver, 'poolCluster', '_nodes', 'MASTER', 'pool')),
+    },
     keyOf: (manager) => how.keyOf(manager),
     send: (manager, sql) => invoke(manager, 'query', sql),
-    transaction: (work) => invoke(dataSource, 'transaction', work),
+    transaction: (work, { isolation }) =>
+      invoke(dataSource, 'transaction', ...(isolation === undefined ? [] : [isolation.toUpperCase()]), work),
   })
 }
 

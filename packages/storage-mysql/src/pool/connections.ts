@@ -16,6 +16,7 @@ import { errnoOf, errors, ifServerSays, isFull } from '../errors/server-errors.t
 import { translateError } from '../errors/translate-error.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { Run } from '../sql/rows.ts'
+import type { Isolation } from '../transaction/library.ts'
 import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
 import { createKill, type Kill } from './kill.ts'
 import { Logins } from './logins.ts'
@@ -93,8 +94,6 @@ const ownOptions = {
   ...{ multipleStatements: true, trace: false },
 }
 
-const readCommitted = 'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED'
-
 /**
  * Makes them independent of the server's defaults. The store waits at most a second for any lock, and then starts again.
  * With `wait_timeout`, the server ends the transaction of a process that is frozen or has vanished.
@@ -122,6 +121,7 @@ export function createConnections({
   config,
   connectTimeoutMs,
   statementTimeoutMs,
+  isolation = 'read committed',
   logger,
 }: ResolvedOptions): Connections {
   const closing = new AbortController()
@@ -136,11 +136,11 @@ export function createConnections({
   let currentServer: string | undefined
   const isCurrent = ({ server }: Session): boolean => server === currentServer
 
-  async function open(overrides: object, settings?: string): Promise<OwnConnection> {
+  async function open(overrides: object, level: Isolation, settings?: string): Promise<OwnConnection> {
     const driver = await logins.open(overrides)
     const run: Run = async (sql) => answerOf(await query(driver, { sql, ...asBytes }))
     const setUp = async (): Promise<OwnConnection> => {
-      await run(readCommitted)
+      await run(`SET SESSION TRANSACTION ISOLATION LEVEL ${level.toUpperCase()}`)
       if (settings !== undefined) {
         await run(settings)
         hasSnapshotIsolation = await run(`SET ${noSnapshotIsolation}`).then(
@@ -186,7 +186,7 @@ export function createConnections({
       size,
       idleMs: idleLimitMs,
       remedy: 'the server is slow, or another session has locked a table of LiteBus',
-      open: () => open(ownOptions, ownSettings(idleLimitMs)),
+      open: () => open(ownOptions, 'read committed', ownSettings(idleLimitMs)),
     })
   const own = ownPool(ownSize, idleMs)
   const probes = ownPool(probesSize, idleMs)
@@ -196,7 +196,7 @@ export function createConnections({
     size: config.options.connectionLimit || lentSize,
     idleMs,
     remedy: 'raise connectionLimit in the option connection, or shorten the transactions',
-    open: () => open({}),
+    open: () => open({}, isolation),
   })
 
   /** Returns false if the session may still be committing. */
@@ -257,7 +257,9 @@ export function createConnections({
         },
       }),
     forApplication: (sql) =>
-      hasSnapshotIsolation ? `SET STATEMENT ${noSnapshotIsolation}, sql_safe_updates = 0 FOR ${sql}` : sql,
+      hasSnapshotIsolation
+        ? `SET STATEMENT ${noSnapshotIsolation}, sql_safe_updates = 0 FOR ${sql}`
+        : `/*M! SET STATEMENT sql_safe_updates = 0 FOR */ ${sql}`,
     isCurrent,
     kill,
     async assertLifelineFree(run) {

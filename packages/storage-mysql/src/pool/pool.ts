@@ -24,9 +24,18 @@ export interface PoolOptions<T> {
   readonly makeRoom: (error: unknown) => boolean
 }
 
-interface Waiter<T> {
-  readonly reserve: number
+/** Who has or wants a connection. */
+interface User<T> {
   readonly holder: string | undefined
+  /** The connection whose user waits for this user. */
+  readonly outer: T | undefined
+}
+
+/** The most connections beyond its size with which a pool resolves a deadlock between nested users. */
+const maxExtra = 3
+
+interface Waiter<T> extends User<T> {
+  readonly reserve: number
   readonly resolve: (connection: T) => void
   readonly reject: (error: unknown) => void
 }
@@ -39,8 +48,8 @@ export class Pool<T extends Pooled> {
   readonly #options: PoolOptions<T>
   /** The most recently used connection is last. */
   readonly #idle: { readonly connection: T; readonly since: number }[] = []
-  /** The connections in use, with their holders. */
-  readonly #busy = new Map<T, string | undefined>()
+  /** The connections in use, with their users. */
+  readonly #busy = new Map<T, User<T>>()
   readonly #waiters = new Set<Waiter<T>>()
   #opening = 0
   /** Replaces `size` for a while, after the server has refused a connection. */
@@ -72,12 +81,15 @@ export class Pool<T extends Pooled> {
    * Takes a connection, and leaves at least `reserve` others to callers with a smaller reserve. Even so, a caller always
    * gets a connection of a pool that is entirely unused. A `holder` that has a connection already leaves one more.
    *
+   * `outer` is a connection that stays in use until this one is given back. If every connection waits for another in that
+   * way, none can become free, so the most deeply nested caller gets a connection beyond the size of the pool.
+   *
    * @throws StoreUnavailableError
    */
-  acquire(reserve = 0, holder?: string): Promise<T> {
+  acquire(reserve = 0, holder?: string, outer?: T): Promise<T> {
     const { waitMs, remedy } = this.#options
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const waiter = { reserve, holder, resolve, reject }
+    const waiter = { reserve, holder, outer, resolve, reject }
     this.#waiters.add(waiter)
     this.#serve()
     if (!this.#waiters.has(waiter)) return promise
@@ -130,23 +142,43 @@ export class Pool<T extends Pooled> {
     // The number of waiters that may have a connection, but for which none is idle.
     let wanted = 0
     const size = this.#size
-    const holders = new Set(this.#busy.values())
-    for (const waiter of this.#waiters) {
-      if (this.#busy.size + wanted >= size) break
-      const { reserve, holder } = waiter
-      const isFurther = holder !== undefined && holders.has(holder)
-      if (this.#busy.size + wanted >= Math.max(1, size - reserve - Number(isFurther))) continue
-      holders.add(holder)
+    const holders = new Set([...this.#busy.values()].map(({ holder }) => holder))
+    const admit = (waiter: Waiter<T>): void => {
+      holders.add(waiter.holder)
       const { connection } = this.#idle.pop() ?? {}
       if (connection === undefined) wanted += 1
       else {
         this.#waiters.delete(waiter)
-        this.#busy.set(connection, holder)
+        this.#busy.set(connection, waiter)
         connection.driver.stream.ref()
         waiter.resolve(connection)
       }
     }
+    for (const waiter of this.#waiters) {
+      if (this.#busy.size + wanted >= size) break
+      const { reserve, holder } = waiter
+      const isFurther = holder !== undefined && holders.has(holder)
+      if (this.#busy.size + wanted < Math.max(1, size - reserve - Number(isFurther))) admit(waiter)
+    }
+    const stuck = this.#findStuck()
+    if (stuck !== undefined) admit(stuck)
     while (this.#opening < wanted) void this.#open()
+  }
+
+  /** If the user of each connection waits for a further one, returns the most deeply nested waiter. */
+  #findStuck(): Waiter<T> | undefined {
+    const { size } = this.#options
+    const isShrunk = performance.now() < this.#limit.until
+    if (isShrunk || this.#busy.size < size || this.#busy.size >= size + maxExtra) return undefined
+    const nested = [...this.#waiters].filter(({ outer }) => outer !== undefined)
+    const blocked = new Set([...nested, ...this.#busy.values()].map(({ outer }) => outer))
+    if (![...this.#busy.keys()].every((connection) => blocked.has(connection))) return undefined
+    // A connection that was given back and lent again can close a circle, so the chain is bounded.
+    const depthOf = (user: User<T> | undefined, depth = 0): number =>
+      user?.outer === undefined || depth > this.#busy.size
+        ? depth
+        : depthOf(this.#busy.get(user.outer), depth + 1)
+    return nested.toSorted((a, b) => depthOf(b) - depthOf(a))[0]
   }
 
   async #open(): Promise<void> {
@@ -176,7 +208,7 @@ export class Pool<T extends Pooled> {
   /** It compares times instead of relying on the timer, which fires too late in a process that was frozen. */
   #retireIdle(idleMs = this.#options.idleMs): void {
     const oldest = this.#closing === undefined ? performance.now() - idleMs : Infinity
-    const surplus = this.count - this.#size
+    const surplus = this.count - (this.#findStuck() === undefined ? this.#size : this.#busy.size + 1)
     for (const [index, entry] of this.#idle.splice(0).entries()) {
       const { driver } = entry.connection
       if (isClosed(driver)) continue

@@ -23,18 +23,6 @@ export async function sessionOf(run: Run): Promise<Session> {
 }
 
 /**
- * Ends the session in which `run` runs if its server is read-only, and returns whether it has. Unlike closing the socket,
- * this works with every driver.
- */
-export async function leaveIfReadOnly(run: Run): Promise<boolean> {
-  const [row] = (await run(`SELECT CAST(@@read_only AS BINARY) IN ('0', 'OFF') AS is_writable LIMIT 1`)).rows
-  if (integer(row?.is_writable) === 1) return false
-  // The server answers with an error, or not at all.
-  await run('KILL CONNECTION_ID()').catch(() => undefined)
-  return true
-}
-
-/**
  * Ends a session and rolls its transaction back, if it still exists. A user may do this to its own sessions.
  *
  * If `mayCommit` is set, a session that is still running its statement is left alone, and the result is false. A commit

@@ -23,6 +23,7 @@ import { binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
 import type { Transactions } from '../transaction/transactions.ts'
+import { emptyUpdate } from '../transaction/writable.ts'
 
 export type Completing<TTransaction> = Required<
   Pick<MessageLeaser<TTransaction>, 'completeInTransaction' | 'completeBatchInTransaction' | 'completeIn'>
@@ -59,6 +60,7 @@ export function createCompleting<TTransaction>(
 ): Completing<TTransaction> {
   const { axis, t, database } = context
   const doing = `complete a message of the ${axis}`
+  const probe = emptyUpdate(t.queue, 'attempts')
 
   /** Returns false if a lease is lost. The caller then has to roll back, unless there was only one. */
   async function markEnded(run: Run, leases: readonly Lease[]): Promise<boolean> {
@@ -122,7 +124,7 @@ export function createCompleting<TTransaction>(
             })
         await work(handle, beforeNext)
       },
-      { doing, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
+      { doing, probe, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
     )
   return {
     completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),

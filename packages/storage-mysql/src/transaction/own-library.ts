@@ -1,7 +1,7 @@
 /* The transactions of a storage without an ORM: they run on connections that the storage has opened itself. */
 import type { Connection } from 'mysql2/promise'
 import { isReadOnly } from '../errors/server-errors.ts'
-import { runOn, type Connections } from '../pool/connections.ts'
+import { runOn, type Connections, type OwnConnection } from '../pool/connections.ts'
 import { isClosed } from '../pool/driver.ts'
 import { entryFor } from './entry-points.ts'
 import { invoke, memberOf } from './hooks.ts'
@@ -20,6 +20,7 @@ const reserves: Readonly<Record<Purpose, number>> = { handler: 1, request: 0, ne
 
 export function ownLibrary(connections: Connections, limitMs: number): Library<MysqlTransaction> {
   const pool = connections.lent
+  const byGate = new WeakMap<object, OwnConnection>()
   return {
     expected: 'the transaction of bus.transaction or of a handler',
     sources: new WeakSet([pool]),
@@ -28,9 +29,13 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
         ? handle
         : undefined,
     send: (handle, sql) => invoke(handle, 'query', sql),
-    async transaction(work, purpose, owner = '') {
-      const connection = await pool.acquire(reserves[purpose], purpose === 'nested' ? undefined : owner)
+    // The isolation level is a setting of these connections.
+    async transaction(work, { purpose, owner = '', outer }) {
+      const holder = purpose === 'nested' ? undefined : owner
+      const connection = await pool.acquire(reserves[purpose], holder, outer && byGate.get(outer))
       const handle = checkOut(connection.driver, pool).promise() as MysqlTransaction
+      const gate = gateOf(connection.driver)
+      if (gate !== undefined) byGate.set(gate, connection)
       const send = (sql: string, doing: string): Promise<unknown> =>
         connections.within(runOn(connection, sql), [pool, connection], {
           doing: `${doing} a transaction`,
@@ -40,7 +45,7 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
       let isClean = true
       try {
         await send('BEGIN', 'begin')
-        gateOf(connection.driver)?.noteBegin()
+        gate?.noteBegin()
         await work(handle)
         await send('COMMIT AND NO CHAIN', 'commit')
       } catch (error) {

@@ -1,18 +1,22 @@
 /* The transactions of the application: those that it passes to a call, and those that LiteBus opens and lends to it. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { InvalidOperationError, isLiteBusError, StoreUnavailableError, systemClock } from '@litebus/core'
-import { errorType, isTransactionEnded, NestedTransactions, untilAborted } from '@litebus/core/adapter'
+import { isLiteBusError, StoreUnavailableError, systemClock } from '@litebus/core'
+import {
+  errorType,
+  isTransactionEnded,
+  NestedTransactions,
+  untilAborted,
+  withTimeoutOr,
+} from '@litebus/core/adapter'
+import { callingGroup } from '@litebus/core/internal'
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
-import type { Connections } from '../pool/connections.ts'
 import { connectionLost } from '../pool/driver.ts'
-import { leaveIfReadOnly, type Session } from '../pool/sessions.ts'
 import type { Run } from '../sql/rows.ts'
-import { startCall, type Write } from './calls.ts'
+import { asStore, createJoin, type Join } from './join.ts'
 import type { JoinedTransaction } from './joined-transaction.ts'
-import { entryFor, handOver } from './entry-points.ts'
 import type { Library, Purpose } from './library.ts'
-import { inScope } from './scopes.ts'
+import { createOpener, type Opened, type StorageParts } from './opener.ts'
 
 /** The terms of a lent transaction. */
 interface Lending {
@@ -20,6 +24,8 @@ interface Lending {
   readonly doing: string
   /** Runs directly before the commit. If it returns false, the transaction is rolled back. */
   readonly complete: (run: Run) => Promise<boolean>
+  /** An `emptyUpdate` of the table that `complete` writes. It shows before the work whether the server is writable. */
+  readonly probe?: string
   /** The owner of the lease, unless the transaction is that of a request. */
   readonly owner?: string | undefined
   /** Gives the work up: the transaction is rolled back at once, unless it is committing. */
@@ -28,13 +34,7 @@ interface Lending {
 
 /** The transactions of one library. */
 export interface Transactions<TTransaction> {
-  /**
-   * Performs a write in the application's transaction. The call is bound to that transaction before this method returns.
-   * If the write throws, its statements are undone, except after a duplicate: it then has to undo them itself.
-   *
-   * @throws InvalidOperationError if the handle is no open transaction of the library.
-   */
-  join<T>(doing: string, handle: TTransaction, write: Write<T> | Promise<Write<T>>): Promise<T>
+  readonly join: Join<TTransaction>
   /** Runs the work of a handler, and commits it together with its completion. Rethrows what the work throws. */
   completeWith(
     work: (handle: TTransaction) => Promise<void>,
@@ -48,12 +48,12 @@ export interface Transactions<TTransaction> {
   isLost(handle: TTransaction): Promise<boolean>
   /** Implements `MessageStore.ownsTransaction`. */
   readonly owns: (handle: object) => boolean
+  /** Implements `BusStorage.checkTransactions`. */
+  readonly check: (terms: { readonly isNeeded: boolean }) => Promise<void>
 }
 
 /** A transaction that is lent to the application. */
-interface Lent {
-  readonly joined: JoinedTransaction
-  readonly session: Session
+interface Lent extends Opened {
   /** Present from its first savepoint on. */
   nested?: NestedTransactions
 }
@@ -64,64 +64,47 @@ class LeaseLost extends Error {}
 /** The lent transaction in whose work the calling code was started. */
 const surrounding = new AsyncLocalStorage<JoinedTransaction>()
 
+/** The open transaction in whose work the calling code was started. */
+function outerTransaction(): JoinedTransaction | undefined {
+  const outer = surrounding.getStore()
+  return outer?.endedAs === undefined ? outer : undefined
+}
+
+/** How long a check waits for its transaction. A busy pool must not delay the start, or fail a health check. */
+const checkMs = 1000
+
+const nothingToComplete: Lending = { doing: 'run a transaction', complete: () => Promise.resolve(true) }
+
 export function createTransactions<TTransaction extends object>(
   library: Library<TTransaction>,
-  connections: Connections,
+  parts: StorageParts,
 ): Transactions<TTransaction> {
+  const { connections, options, logger } = parts
   const lent = new WeakMap<object, Lent>()
-  /** Runs the store's own statements on a connection of the application. Their errors are those of the store. */
-  const asStore =
-    (doing: string, run: Run): Run =>
-    (sql) =>
-      run(connections.forApplication(sql)).catch((error: unknown) =>
-        Promise.reject(translateError(doing, error)),
-      )
-  const untracked = (): Error =>
-    new InvalidOperationError(
-      `expected a transaction of the database that the storage was given, found one of another pool or database object: ${handOver(library.entry ?? 'mysql2')}. Nothing was written`,
-    )
+  const join = createJoin(library, parts, (handle) => lent.has(handle))
+  const opener = createOpener(library, join, parts)
+  const checks: { running?: Promise<unknown> | undefined; isBlocked?: true; hasLogged?: true } = {}
 
-  const join: Transactions<TTransaction>['join'] = (doing, handle, write) => {
-    const ready = Promise.resolve(write).then((given): Awaited<typeof write> => ({
-      isSingle: given.isSingle,
-      perform: (run, joined) => given.perform(asStore(doing, run), joined),
-    }))
-    const key = Object(handle) === handle ? library.keyOf(handle) : undefined
-    if (typeof key !== 'object' || key === null) {
-      ready.catch(() => undefined)
-      const entry = entryFor(handle)
-      const advice = entry === undefined ? '' : `. If it is a transaction, ${handOver(entry)}`
-      const text = `expected an open transaction: ${library.expected}; found another value${advice}. Nothing was written`
-      return Promise.reject(new InvalidOperationError(text))
+  /** Like `lend`, for a handler. A transaction that is opened within another one may use the reserve of the pool. */
+  async function lendInTurn(...[work, lending, purpose]: Parameters<typeof lend>): ReturnType<typeof lend> {
+    const endTurn = outerTransaction() === undefined ? await opener.awaitTurn(lending.signal) : undefined
+    try {
+      return await lend(work, lending, purpose)
+    } finally {
+      endTurn?.()
+      if (purpose === 'handler' && opener.verdict instanceof Error) checks.isBlocked = true
     }
-    const send = (sql: string): PromiseLike<unknown> => inScope(key, () => library.send(handle, sql))
-    return startCall({ send, sources: library.sources, untracked }, ready)
   }
-
-  const reserve = (doing: string, handle: TTransaction): Promise<Lent> =>
-    join(doing, handle, {
-      isSingle: true,
-      async perform(run, joined) {
-        joined.isLent = true
-        const session = await joined.gate.watch.session(run)
-        // After a failover, the application's pool keeps its connections to the former source, where all work would fail.
-        if (!connections.isCurrent(session) && (await leaveIfReadOnly(run)))
-          throw new StoreUnavailableError(
-            `expected to ${doing}, found that the pool has lent a connection to another server, which is read-only: that connection was closed. If this goes on, connect the pool to the source`,
-          )
-        return { joined, session }
-      },
-    })
 
   async function lend(
     work: (handle: TTransaction) => Promise<void>,
-    { doing, complete, owner, signal }: Lending,
+    { doing, complete, probe, owner, signal }: Lending,
     purpose: Purpose,
   ): Promise<'applied' | 'leaseLost'> {
     signal?.throwIfAborted()
     const state: { lent?: Lent; thrown?: { readonly error: unknown } } = {}
     const inTransaction = async (handle: TTransaction): Promise<void> => {
-      const own = await reserve(doing, handle)
+      const own: Lent = await opener.accept(doing, handle, probe)
       const { joined } = (state.lent = own)
       lent.set(handle, own)
       try {
@@ -137,11 +120,12 @@ export function createTransactions<TTransaction extends object>(
         joined.admit = undefined
       }
       joined.completion = async (run) => {
-        if (!(await complete(asStore(doing, run)))) throw new LeaseLost()
+        if (!(await complete(asStore(connections, doing, run)))) throw new LeaseLost()
       }
     }
+    const opening = { purpose, owner, isolation: options.isolation, outer: outerTransaction()?.gate }
     const failure = await untilAborted(
-      Promise.resolve(library.transaction(inTransaction, purpose, owner)),
+      Promise.resolve(library.transaction(inTransaction, opening)),
       signal,
     ).then(
       () => undefined,
@@ -158,6 +142,7 @@ export function createTransactions<TTransaction extends object>(
     if (state.lent === undefined) throw notBegun(doing, failure)
     const { joined } = state.lent
     joined.gate.close(joined)
+    opener.noteEnd(state.lent)
     // The gate's word counts, not the library's: Knex resolves after a rollback, and a hook can throw after a commit.
     const isTimedOut = isLiteBusError(failure, 'STORE_UNAVAILABLE') && state.thrown === undefined
     const outcome = joined.endedAs ?? (isTimedOut ? 'unknown' : await joined.outcome)
@@ -166,10 +151,16 @@ export function createTransactions<TTransaction extends object>(
     if (joined.failure instanceof LeaseLost) return 'leaseLost'
     // Without a completion, the outcome is unknown only if a procedure has committed. A retry could repeat its writes.
     if (outcome === 'unknown' && joined.completion === undefined) throw joined.failure ?? failure
-    // A send on a broken connection only knows that its transaction has ended. The caller needs to know that it can try again.
-    const hasOwnError = state.thrown !== undefined && !isTransactionEnded(state.thrown.error)
-    if (purpose !== 'handler' && joined.isCutOff && outcome === 'rolledBack' && !hasOwnError)
-      throw translateError(doing, connectionLost())
+    if (joined.isCutOff && outcome === 'rolledBack') {
+      const { expiredSetting } = joined.gate.watch
+      if (expiredSetting !== undefined && purpose === 'handler') throw leftIdle(expiredSetting)
+      // A send on a broken connection only knows that its transaction has ended. The caller needs to know that it can try again.
+      if (state.thrown === undefined || isTransactionEnded(state.thrown.error))
+        throw translateError(
+          doing,
+          expiredSetting === undefined ? connectionLost() : leftIdle(expiredSetting),
+        )
+    }
     if (state.thrown !== undefined) throw state.thrown.error
     if (outcome === 'unknown' || isTimedOut) throw commitUnknown(doing, failure)
     // If the library has rolled back by itself, as after a failed flush, its error says why.
@@ -198,14 +189,14 @@ export function createTransactions<TTransaction extends object>(
 
   return {
     join,
-    completeWith: (work, lending) => lend(work, lending, 'handler'),
+    completeWith: (work, lending) => lendInTurn(work, lending, 'handler'),
     async transaction<T>(work: (handle: TTransaction) => Promise<T>) {
-      const outer = surrounding.getStore()
       let result: T | undefined
-      await lend(
+      // A handler that opens its own transaction must leave the reserve of the pool too.
+      await (callingGroup.getStore() === undefined ? lend : lendInTurn)(
         async (handle) => void (result = await work(handle)),
-        { doing: 'run a transaction', complete: () => Promise.resolve(true) },
-        outer !== undefined && outer.endedAs === undefined ? 'nested' : 'request',
+        nothingToComplete,
+        outerTransaction() === undefined ? 'request' : 'nested',
       )
       return result as T
     },
@@ -224,6 +215,19 @@ export function createTransactions<TTransaction extends object>(
       const own = lent.get(handle)
       return own !== undefined && own.joined.endedAs !== 'committed'
     },
+    async check({ isNeeded }) {
+      if (library.pool === undefined || opener.verdict === 'usable' || !(isNeeded || checks.isBlocked)) return
+      checks.running ??= lend(() => Promise.resolve(), nothingToComplete, 'request')
+        .catch(() => undefined)
+        .finally(() => {
+          checks.running = undefined
+          if (!(opener.verdict instanceof Error) || checks.hasLogged) return
+          checks.hasLogged = true
+          logger.error(`no transactional handler or step can run: ${opener.verdict.message}`)
+        })
+      await withTimeoutOr(checks.running, { clock: systemClock, limitMs: checkMs }, undefined)
+      if (opener.verdict instanceof Error) throw opener.verdict
+    },
   }
 }
 
@@ -235,6 +239,12 @@ function notBegun(doing: string, cause: unknown): Error {
     `expected to ${doing}, found that no transaction could be opened (${found}): check the connection and the pool size of the application`,
     { cause },
   )
+}
+
+/** The bus recognizes this code, so that a step uses up an attempt, and is not repeated as after an outage. */
+function leftIdle(setting: string): Error {
+  const text = `expected a statement within ${setting}, found the transaction idle until the server ended it; move slow calls out of the transaction, or raise that setting`
+  return Object.assign(new Error(text), { code: 'TRANSACTION_LEFT_IDLE' })
 }
 
 function commitUnknown(doing: string, cause: unknown): Error {
