@@ -12,6 +12,7 @@ import { assertFits } from '../append/write-batch.ts'
 import { binary, jsonLiteral, literal, nameOf, randomKey } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
+import { emptyUpdate } from '../transaction/writable.ts'
 import { afterStep, type SavedStep } from './families.ts'
 import { homeOf, readRows, readSteps } from './job-rows.ts'
 import { createWorkflowStore } from './workflow-store.ts'
@@ -92,6 +93,7 @@ export function createStepStore<TTransaction>(
       }
       const result = await transactions.completeWith(inTransaction, {
         doing,
+        probe: emptyUpdate(t.step, 'ended'),
         owner: lease.owner,
         signal,
         async complete(run) {
