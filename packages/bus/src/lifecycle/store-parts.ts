@@ -109,10 +109,22 @@ export function createStoreParts<TTransaction>(
       return part.stop?.({ ...budget, graceMs: budget.graceMs - limitMs })
     },
   })
-  const probe = (): Promise<'degraded' | undefined> => {
+  let needsTransactions = false
+  const checkTransactions = async (): Promise<void> =>
+    storage.given.checkTransactions?.({ isNeeded: needsTransactions })
+  /** The start goes on if the check fails, since other handlers may work. The health check reports the fault. */
+  const transactions: HostedPart = {
+    name: 'transactions',
+    start() {
+      needsTransactions = plan.groups.some(({ handlers }) => handlers.some((one) => one.transactional))
+      return checkTransactions().catch(() => undefined)
+    },
+  }
+  const probe = async (): Promise<'degraded' | undefined> => {
     // The database of a partition answers even if it is the wrong one.
     if (plan.partition !== undefined) schema?.probe()
-    return probeStorage(storage)
+    const [result] = await Promise.all([probeStorage(storage), checkTransactions()])
+    return result
   }
   const onStorage = { after: ready, shutdownBudgetMs, logger, clock }
   // Retention must not delete from a database that may be the wrong one.
@@ -134,7 +146,12 @@ export function createStoreParts<TTransaction>(
           stop: (budget) => scheduler.stop(budget),
         }),
     ].filter((part) => part !== undefined),
-    handling: enginePart('worker', workers, onStorage),
+    handling: [
+      ...(workers.length > 0 && storage.given.checkTransactions
+        ? [deferredPart(onStorage, transactions)]
+        : []),
+      ...enginePart('worker', workers, onStorage),
+    ],
   })
   return { runtime, service, schema, ready, tasks, left: () => left, stages }
 }

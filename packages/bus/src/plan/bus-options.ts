@@ -81,6 +81,12 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    */
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /**
+   * Rejects if the storage is set up in such a way that it cannot open any transaction for a handler. An outage is no such
+   * fault. A bus calls this method when its workers start, and in each health check. `isNeeded` is false unless it runs
+   * transactional handlers; the storage then rejects only if it has already had to refuse a step.
+   */
+  checkTransactions?(terms: { readonly isNeeded: boolean }): Promise<void>
+  /**
    * Receives the logger of the bus when the bus is created, unless that is the default logger. A storage that has no logger
    * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
    */
