@@ -31,7 +31,8 @@
  * | refusing | `#refusal`        | is refused, unless it is a ROLLBACK.             | at the next checkout, or see below.  |
  *
  * A transaction is lent if LiteBus has opened it, for a handler or for `bus.transaction`. A procedure can commit and begin
- * again without a sign in the status, so in a lent transaction, the gate sets a savepoint before each CALL and checks it afterwards.
+ * again without a sign in the status. So in a lent transaction, the gate sets a savepoint before each CALL, and checks
+ * afterwards that it still exists.
  *
  * A joined or lent gate is in doubt after an answer without a status, which is what every error is. An inert statement,
  * such as SHOW WARNINGS, passes without the question, because `DO 0` would erase what it asks for.
@@ -300,10 +301,11 @@ export class Gate implements JoinedGate {
     this.#isCommitting = kind === 'commit' || kind === 'begin' || kind === 'other'
     const { error, status } = await new Promise<Reply>((resolve) => {
       const onAnswer = this.notice(statement.sql, kind)
-      this.watch.noteRequest()
+      // The driver answers a prepare from its cache if it can, which says nothing about the connection.
+      const isSent = kind !== 'inert' || statement.sql !== ''
+      if (isSent) this.watch.noteRequest()
       statement.send((reply) => {
-        // The driver answers some inert commands from its cache, which says nothing about the connection.
-        if (kind !== 'inert' || reply.error !== undefined) this.watch.noteReply(reply)
+        if (isSent || reply.error !== undefined) this.watch.noteReply(reply)
         onAnswer?.()
         resolve(reply)
       })

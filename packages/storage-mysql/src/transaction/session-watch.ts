@@ -99,8 +99,11 @@ export class SessionWatch {
     }
     this.#answeredAt = performance.now()
     this.#askedAt = undefined
-    if (status !== undefined) this.hasEscapes = (status & noBackslashEscapes) === 0
     this.isReadOnly ||= isReadOnly(error)
+    if (status === undefined) return
+    this.hasEscapes = (status & noBackslashEscapes) === 0
+    // The server has answered, whatever the driver has said of an earlier error.
+    this.loss = undefined
   }
 
   async #settingsOf(run: Run): Promise<Settings> {
