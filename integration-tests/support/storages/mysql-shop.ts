@@ -22,7 +22,8 @@ export function mysqlShop(options: MysqlStorageOptions, { ship, ...ofBus }: Shop
       shipped.push(id)
     },
   })
-  const bus = createBus({ service: 'shop', storage: mysqlStorage(options), handlers: [handler], ...ofBus })
+  const storage = mysqlStorage({ isolation: 'read committed', ...options })
+  const bus = createBus({ service: 'shop', storage, handlers: [handler], ...ofBus })
   return {
     bus,
     shipped,

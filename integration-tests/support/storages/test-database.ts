@@ -132,7 +132,7 @@ async function onMysql(
     url,
     flags: ['--database', url, '--table-prefix', tablePrefix],
     table: (name) => `${tablePrefix}${name}`,
-    open: (options) => mysqlStorage({ connection: url, ...options }),
+    open: (options) => mysqlStorage({ connection: url, isolation: 'read committed', ...options }),
     openTables: () => scope.use(mysqlStorage({ connection: url, tablePrefix, logger: silentLogger })),
     query: (statement, values) => queryMysql(url, ...forMysql(statement, values)),
     async queryIn(transaction, statement, values) {

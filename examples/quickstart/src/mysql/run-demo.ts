@@ -30,7 +30,7 @@ export async function runDemo(
   const shop = resources.use(
     createBus({
       service: 'orders',
-      storage: mysqlStorage({ connection, tablePrefix: `${prefix}orders_` }),
+      storage: mysqlStorage({ connection, tablePrefix: `${prefix}orders_`, isolation: 'read committed' }),
       transport: publishTwice(memoryTransport({ broker }), (count) => (published += count)),
       publishes: [orderPlaced],
       requireTransaction: true,

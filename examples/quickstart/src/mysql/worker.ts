@@ -6,7 +6,7 @@ import { orderPlaced } from '../demo-settings.ts'
 import { runWorker, tell } from '../worker-news.ts'
 
 const { MYSQL_URL: connection, PREFIX: prefix = '', HANG_ON: hangOn, KNOWS_CURRENCY: known } = process.env
-const storage = mysqlStorage({ connection, tablePrefix: `${prefix}billing_` })
+const storage = mysqlStorage({ connection, tablePrefix: `${prefix}billing_`, isolation: 'read committed' })
 
 const issueInvoice = handlersFor(storage).defineTransactionalHandler({
   contract: orderPlaced,
