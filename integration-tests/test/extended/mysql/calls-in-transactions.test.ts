@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal, type LiteBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
@@ -8,13 +9,25 @@ import { mysql2Storage } from '@litebus/storage-mysql/mysql2'
 import { createPool, type Pool, type PoolConnection, type RowDataPacket } from 'mysql2/promise'
 import { until } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
+import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 
 const hour = 3_600_000
 const note = defineContract<string>({ name: 'note', version: 1 })
 const noted = defineContract<string>({ name: 'noted', version: 1 })
 const paid = defineContract<string>({ name: 'paid', version: 1 })
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
+const task = defineContract<string>({ name: 'task', version: 1 })
+
+/** The running handlers of tasks, by their payloads. They return when the tests are over. */
+const tasks = new Map<string, (transaction: PoolConnection) => Promise<void>>()
 const handlers = [
+  defineHandler<string, PoolConnection>({
+    contract: task,
+    async handle(key, { completeIn, stopping }) {
+      tasks.set(key, completeIn)
+      await once(stopping, 'abort')
+    },
+  }),
   ...[note, noted].map((contract) => defineHandler({ contract, handle: () => undefined })),
   defineWorkflow({
     contract: checkout,
@@ -52,6 +65,12 @@ const recur: Call = ({ bus, ...rest }) =>
   outcomeOf(bus.scheduleRecurring(note, '', { ...rest, everyMs: hour }))
 const cancel: Call = ({ bus, ...rest }) => bus.cancel(note, rest)
 const startJob: Call = ({ bus, key, ...rest }) => bus.send(checkout, '', { ...rest, messageId: key })
+const startTask: Call = ({ bus, key }) => bus.send(task, key).then(() => until(() => tasks.has(key)))
+const complete: Call = async ({ key, transaction }) =>
+  transaction &&
+  tasks
+    .get(key)?.(transaction)
+    .then(() => 'completed')
 const signal: Call = ({ bus, key, ...rest }) => sendSignal(bus, paid, '', { ...rest, job: checkout, id: key })
 
 /** What is called, its answer, and an earlier call with the same key: committed, in the same transaction, or in an open one. */
@@ -88,6 +107,7 @@ const cases: readonly (readonly [
   ['a cancel of a timer', cancel, 'cancelled', { committed: setTimer }],
   ['a cancel of a committed debounce', cancel, 'cancelled', { committed: debounce }],
   ['a cancel of its own unique job', cancel, 'cancelled', { own: sendUnique }],
+  ['a completion', complete, 'completed', { committed: startTask }],
   ['a signal', signal, 'sent', { committed: startJob }],
   ['a signal to its own job', signal, 'sent', { own: startJob }],
   ['a signal to no job', signal, 'notFound', {}],
@@ -102,9 +122,10 @@ await describeMysql('a call in a transaction of the application', (server, flavo
   const log: string[] = []
   let bus: Caller['bus']
   let pool: Pool
+  let url: string
   const rowsOf = async (on: Pool | PoolConnection, sql: string) => (await on.query<RowDataPacket[]>(sql))[0]
   beforeAll(async () => {
-    const { url } = scope.use(await server.migratedDatabase())
+    url = scope.use(await server.migratedDatabase()).url
     pool = scope.adopt(createPool(url), (one) => one.end())
     await pool.query('CREATE TABLE seat (id INT PRIMARY KEY AUTO_INCREMENT)')
     const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
@@ -210,6 +231,27 @@ await describeMysql('a call in a transaction of the application', (server, flavo
     await first.transaction.rollback()
     await expect(Promise.all(others)).resolves.toHaveLength(2)
   })
+
+  it.each(['known', 'hidden'])(
+    'works under sql_safe_updates if innodb_snapshot_isolation is %s',
+    async (state) => {
+      const { hostname: host, port } = new URL(url)
+      // The proxy passes on the bytes that it has shown, so a change of them reaches the server.
+      const hide = (bytes: Buffer): void => {
+        const at = state === 'hidden' ? bytes.indexOf('innodb_snapshot_isolation') : -1
+        if (at !== -1) bytes.write('absent', at)
+      }
+      await using proxy = await startTcpProxy({ host, port: Number(port), tap: () => hide })
+      const storage = mysql2Storage(mysqlStorage({ connection: proxy.through(url) }), pool)
+      await using sender = createBus({ storage, sends: [note], sendOnly: true, logger: silentLogger })
+      await sender.start()
+      await using caller = await begin()
+      const { transaction } = caller
+      await transaction.query('SET sql_safe_updates = 1')
+      const setting = setTimer({ bus: sender, key: randomUUID(), transaction })
+      expect(await setting.finally(() => transaction.query('SET sql_safe_updates = 0'))).toBe('scheduled')
+    },
+  )
 
   it('warns once if a rollback to a savepoint leaves gap locks', async () => {
     const warnings = () => log.filter((text) => text.includes('gap locks'))

@@ -105,8 +105,10 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
       it('commits nothing if its connection is killed', async () => {
         const { kill, run } = shop()
         const result = await handle((tx) => kill((sql) => run(tx, sql)))
-        expect(result).toMatchObject(neither)
-        expect(result.state).not.toBe('succeeded')
+        expect(result).toMatchObject({
+          ...retried,
+          failures: [{ category: 'DEPENDENCY', code: 'COMMIT_FAILED' }],
+        })
       })
 
       it('is retried if its connection is killed before a send', async () => {
@@ -188,6 +190,23 @@ await describeMysql('a transaction that LiteBus opens', (server) => {
     })
 
     describe('for bus.transaction', () => {
+      it('does not count a completion that a nested one has undone', async () => {
+        const { bus } = shop()
+        const result = await runTask(
+          shop(),
+          (_, { completeIn }) =>
+            bus
+              .transaction(() =>
+                bus
+                  .transaction((tx) => Promise.resolve(completeIn?.(tx)).then(fail), { independent: false })
+                  .catch(ignore),
+              )
+              .catch(ignore),
+          plainTask,
+        )
+        expect(result).toMatchObject(retried)
+      })
+
       it('commits if the work returns, and rolls back if it throws', async () => {
         const { bus, place, stored } = shop()
         const [kept, dropped] = [newName(), newName()]
