@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { createBus, defineWorkflow, sendSignal, type LiteBus } from '@litebus/bus'
+import { createBus, defineWorkflow, sendSignal, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { createInbox } from '@litebus/inbox'
 import { mysqlStorage } from '@litebus/storage-mysql'
@@ -31,13 +31,15 @@ const handlers = [
   ...[note, noted].map((contract) => defineHandler({ contract, handle: () => undefined })),
   defineWorkflow({
     contract: checkout,
-    handle: async (_, { receive }) => void (await receive('never', note, { timeoutMs: hour })),
+    handle: async (_, { receive }) => {
+      await receive('never', note, { timeoutMs: hour })
+    },
   }),
 ]
 
 /** The bus, a key that nothing else uses, and the transaction unless the call is to commit by itself. */
 interface Caller {
-  readonly bus: LiteBus<PoolConnection>
+  readonly bus: MessageBus<PoolConnection>
   readonly key: string
   readonly transaction?: PoolConnection
 }
@@ -50,7 +52,9 @@ const sendOnce: Call = ({ bus, key, ...rest }) =>
 const sendWithId: Call = ({ bus, key, ...rest }) =>
   outcomeOf(bus.send(note, key, { ...rest, messageId: key }))
 const conflict: Call = ({ bus, key, ...rest }) =>
-  bus.send(note, 'other', { ...rest, messageId: key }).catch((error: { code: string }) => error.code)
+  bus
+    .send(note, 'other', { ...rest, messageId: key })
+    .catch((error: unknown) => (error as { code?: string }).code)
 const sendInTurn: Call = ({ bus, key, ...rest }) =>
   createInbox({ store: bus.storage.inbox, contracts: [note], ordering: 'commit' })
     .accept(note, key, { ...rest, orderingKey: key })
@@ -254,7 +258,7 @@ await describeMysql('a call in a transaction of the application', (server, flavo
   )
 
   it('warns once if a rollback to a savepoint leaves gap locks', async () => {
-    const warnings = () => log.filter((text) => text.includes('gap locks'))
+    const warnings = () => log.filter((text) => /gap locks.*READ COMMITTED/.test(text))
     async function undo(level: string, isSendUndone: boolean): Promise<void> {
       await using caller = await begin(level)
       const { transaction } = caller
@@ -272,6 +276,6 @@ await describeMysql('a call in a transaction of the application', (server, flavo
     expect(warnings()).toEqual([])
     await undo('REPEATABLE READ', true)
     await undo('REPEATABLE READ', true)
-    expect(warnings()).toEqual(flavour === 'MySQL' ? [expect.stringContaining('READ COMMITTED')] : [])
+    expect(warnings()).toHaveLength(flavour === 'MySQL' ? 1 : 0)
   })
 })

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { createBus, type LiteBus } from '@litebus/bus'
+import { createBus, type MessageBus } from '@litebus/bus'
 import { silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { mysql2Storage } from '@litebus/storage-mysql/mysql2'
@@ -30,7 +30,7 @@ await describeMysql('the statements of the application', (server) => {
   const database = useShopDatabase(server)
   const scope = new AsyncDisposableStack()
   let [plain, pool] = [] as unknown as [Pool, Pool]
-  let bus: LiteBus<PoolConnection>
+  let bus: MessageBus<PoolConnection>
   beforeAll(async () => {
     const { url } = database()
     // With room for one prepared statement, each further one also closes the previous one.
@@ -60,7 +60,7 @@ await describeMysql('the statements of the application', (server) => {
           answers.push(
             await (method === 'query' ? connection.query(sql) : connection.execute(sql)).then(
               ([result]) => (Array.isArray(result) ? result : 'done'),
-              (error: { readonly code: string }) => error.code,
+              (error: unknown) => (error as { code?: string }).code,
             ),
           )
         return answers

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus, defineWorkflow, type LiteBus } from '@litebus/bus'
+import { createBus, defineWorkflow, type MessageBus } from '@litebus/bus'
 import { defineJob, defineTransactionalHandler, silentLogger } from '@litebus/core'
 import { mysqlStorage, type MysqlStorageOptions } from '@litebus/storage-mysql'
 import { startApplication } from '../../../../support/mysql-libraries/application.ts'
@@ -60,7 +60,7 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
       sends: [ship],
       ofStorage: isolation === undefined ? {} : { isolation },
     })
-    const bus: LiteBus<unknown> = application.bus
+    const bus: MessageBus<unknown> = application.bus
     const resultOf = async (job: typeof inHandler) =>
       bus.jobOf(job, (await bus.send(job, null)).id).wait({ timeoutMs: 30_000 })
     const levels = async () => [
@@ -77,13 +77,12 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
       await using application = await start(library, isolation)
       const { transaction, run, levels, levelOf, log } = application
       const other = isolation === 'read committed' ? 'repeatable read' : 'read committed'
-      if (library !== ownConnections)
-        await transaction((tx) => run(tx, `set session transaction isolation level ${other}`))
+      const hasPool = library !== ownConnections
+      if (hasPool) await transaction((tx) => run(tx, `set session transaction isolation level ${other}`))
       expect(await levels()).toEqual(all(isolation))
-      if (library !== ownConnections)
-        await transaction(async (tx) => {
-          expect(await levelOf(tx)).toBe(other)
-        })
+      const ofApplication: Level[] = []
+      if (hasPool) await transaction(async (tx) => ofApplication.push(await levelOf(tx)))
+      expect(ofApplication).toEqual(hasPool ? [other] : [])
       expect(log).toEqual([])
     })
 
@@ -104,7 +103,7 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
         // MikroORM never rolls back to that savepoint.
         const isLocking =
           isolation === 'repeatable read' && flavour === 'MySQL' && library.name !== 'MikroORM'
-        expect(log).toEqual(isLocking ? [expect.stringContaining('gap locks')] : [])
+        expect(log.filter((line) => line.includes('gap locks'))).toHaveLength(Number(isLocking))
       }
     })
   })

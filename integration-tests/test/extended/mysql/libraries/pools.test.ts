@@ -117,6 +117,7 @@ await describeMysql('the pool of an application', (server) => {
         Array.from({ length: 3 }, () => ({ message: null })),
       )
       await until(async () => (await database().stored(name)).orders === 3)
+      expect(application.log).toEqual([])
     })
   })
 
