@@ -301,8 +301,8 @@ export class Gate implements JoinedGate {
     this.#isCommitting = kind === 'commit' || kind === 'begin' || kind === 'other'
     const { error, status } = await new Promise<Reply>((resolve) => {
       const onAnswer = this.notice(statement.sql, kind)
-      // The driver answers a prepare from its cache if it can, which says nothing about the connection.
-      const isSent = kind !== 'inert' || statement.sql !== ''
+      // A command without SQL can succeed without the server, as a cached prepare or the release of a broken connection does.
+      const isSent = statement.sql !== ''
       if (isSent) this.watch.noteRequest()
       statement.send((reply) => {
         if (isSent || reply.error !== undefined) this.watch.noteReply(reply)
