@@ -26,7 +26,7 @@ export interface Opened {
 
 export interface Opener<TTransaction> {
   /** Waits until a handler may take a connection of the application's pool. Returns the function that ends its turn. */
-  awaitTurn(signal: AbortSignal | undefined): Promise<(() => void) | undefined>
+  awaitTurn(worker: string | undefined, signal: AbortSignal | undefined): Promise<(() => void) | undefined>
   /**
    * Takes charge of a transaction that the library has just begun. `probe` is an `emptyUpdate` of a table that its
    * completion is going to write.
@@ -72,7 +72,7 @@ export function createOpener<TTransaction extends object>(
     get verdict() {
       return verdict
     },
-    async awaitTurn(signal) {
+    async awaitTurn(worker, signal) {
       if (library.pool === undefined) return undefined
       const size = options.poolSize ?? (await sizeOfPool(signal))
       if (typeof size !== 'number' || !(size >= 1)) {
@@ -88,7 +88,10 @@ export function createOpener<TTransaction extends object>(
           { poolSize: size },
         )
       }
-      return reserveOf(library.pool).take({ size, patienceMs: options.connectTimeoutMs, onLast }, signal)
+      return reserveOf(library.pool).take(
+        { size, patienceMs: options.connectTimeoutMs, worker, onLast },
+        signal,
+      )
     },
     accept: (doing, handle, probe) =>
       join(doing, handle, {

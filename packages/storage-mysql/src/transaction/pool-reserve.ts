@@ -4,9 +4,10 @@
  * Without that connection, requests would wait for the handlers. And if each handler also read something outside its
  * transaction, all of them would wait for the pool for ever. A pool of one connection has no reserve.
  *
- * The reserve must not cause a deadlock of its own. For example, the pool has two connections, and a transactional handler
- * waits for the result of a job whose handler is transactional too. So if all running handlers have had their connections
- * for longer than `connectTimeoutMs`, the next one gets the last connection after all.
+ * The reserve must not cause a deadlock of its own. For example, the handlers of one group have all other connections, and
+ * wait for the results of jobs whose handlers, in another group, are transactional too. So if all running handlers have had
+ * their connections for longer than `connectTimeoutMs`, a group that has none gets the last connection after all. In a pool
+ * of two connections, any group does. A burst of slow handlers thus leaves the reserve of a larger pool alone.
  */
 import type { ApplicationPool } from './library.ts'
 
@@ -15,6 +16,8 @@ export interface Terms {
   /** The most connections that the pool opens. */
   readonly size: number
   readonly patienceMs: number
+  /** The same for all handlers of a group. */
+  readonly worker: string | undefined
   /** Called if the handler gets the last connection. */
   readonly onLast: () => void
 }
@@ -26,7 +29,7 @@ interface Waiter extends Terms {
 /** The turns of the handlers on one pool. */
 export class PoolReserve {
   /** The times at which the running handlers got their turns. */
-  readonly #running = new Set<{ readonly since: number }>()
+  readonly #running = new Set<{ readonly since: number; readonly worker: string | undefined }>()
   readonly #waiters = new Set<Waiter>()
   #timer: NodeJS.Timeout | undefined
 
@@ -48,9 +51,10 @@ export class PoolReserve {
   #serve(): void {
     clearTimeout(this.#timer)
     for (const waiter of this.#waiters) {
-      const { size, patienceMs } = waiter
+      const { size, patienceMs, worker } = waiter
       if (this.#running.size >= size) return
       if (this.#running.size >= Math.max(1, size - 1)) {
+        if (size > 2 && [...this.#running].some((turn) => turn.worker === worker)) continue
         const latest = Math.max(...[...this.#running].map(({ since }) => since))
         const leftMs = latest + patienceMs - performance.now()
         if (leftMs > 0) {
@@ -59,7 +63,7 @@ export class PoolReserve {
         }
         waiter.onLast()
       }
-      const turn = { since: performance.now() }
+      const turn = { since: performance.now(), worker }
       this.#waiters.delete(waiter)
       this.#running.add(turn)
       waiter.admit(() => {
