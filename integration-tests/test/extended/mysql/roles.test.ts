@@ -7,6 +7,7 @@ import { mysqlStorage } from '@litebus/storage-mysql'
 import { createAccount } from '../../../../packages/storage-mysql/test/accounts.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
 import { until } from '../../../support/services/index.ts'
+import { until } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
 
@@ -112,6 +113,8 @@ await describeMysql('the users of the manual', (server) => {
     await correct?.()
     await redrive?.()
     await operator.operations.resume(by)
+    // The worker learns of the end of the pause at its next poll.
+    await until(() => handled.length >= 2)
     await bus.drain()
     expect(handled).toEqual(['corrected', 'second'])
     expect(await operator.operations.replay(by)).toMatchObject({ isFinished: true })
