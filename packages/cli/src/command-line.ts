@@ -23,7 +23,12 @@ export function commandLine(name: string, argument: string | undefined, flags: F
 
 /** A command that only prints the plan of a change. Without its `--dry-run`, it makes that change. */
 export function planLine(name: string, argument: string | undefined, flags: Flags, scope: Flags): string {
-  return commandLine(name, argument, { ...flags, reason: 'TEXT', ...scope, 'dry-run': true })
+  return commandLine(name, argument, {
+    ...flags,
+    reason: flags['reason'] ?? 'TEXT',
+    ...scope,
+    'dry-run': true,
+  })
 }
 
 function optionsOf(flags: Flags): string[] {

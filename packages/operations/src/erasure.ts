@@ -22,7 +22,12 @@ export interface ErasureResult {
   readonly published?: readonly string[]
   /** The child jobs that are cancelled with their parents, but not erased; absent if there are none. */
   readonly relatives?: number
-  /** Where content may remain without being counted, and what follows for parents and child jobs. */
+  /**
+   * The ids of up to 1000 unfinished workflows of the selection that have not been cancelled; absent if there are none. An erasure
+   * runs no cleanup, so cancel these first, and erase when they have ended.
+   */
+  readonly workflowsToCancel?: readonly string[]
+  /** Where content may remain without being counted, which steps nothing will undo, and what follows for parents and child jobs. */
   readonly warnings?: readonly string[]
 }
 
@@ -42,6 +47,8 @@ export interface ErasureOperations {
 /** The ids of a trail are held in memory. */
 const maxTrailIds = 250_000
 const maxNamedSagas = 20
+/** As many as one action takes. */
+const maxNamedWorkflows = 1000
 
 /** Creates the erasure. */
 export function createErasure(
@@ -84,13 +91,12 @@ export function createErasure(
         ...(before?.published ?? []),
         ...(after?.published.filter((id) => before?.ids.has(id) !== true) ?? []),
       ]
+      const left = await erasedFamilies(context, erasure, after?.ids)
       return resultOf(work, erasure, before && after && { ...after, published }, {
         erased,
-        left: withCopies(
-          withoutRemnants(selected),
-          (await erasedFamilies(context, erasure, after?.ids)).copies,
-        ),
+        left: withCopies(withoutRemnants(selected), left.copies),
         ...families,
+        workflowsToCancel: left.workflowsToCancel,
         followUps,
       })
     },
@@ -204,8 +210,9 @@ async function resultOf(
     left,
     followUps,
     relatives,
+    workflowsToCancel,
     warnings: ofFamilies,
-  }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Pick<ErasedFamilies, 'relatives' | 'warnings'>,
+  }: Record<'erased' | 'left' | 'followUps', ErasureCounts> & Omit<ErasedFamilies, 'children' | 'copies'>,
 ): Promise<ErasureResult> {
   const remaining = sum(left, followUps)
   const sampled = await work.sampledColumns()
@@ -226,6 +233,7 @@ async function resultOf(
     ...(!isEmpty(followUps) && { followUps }),
     ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
     ...(relatives > 0 && { relatives }),
+    ...(workflowsToCancel.length > 0 && { workflowsToCancel: workflowsToCancel.slice(0, maxNamedWorkflows) }),
     ...(warnings.length > 0 && { warnings }),
   }
 }

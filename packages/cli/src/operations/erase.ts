@@ -1,7 +1,7 @@
 import { definedOptions } from '@litebus/core/adapter'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
 import { flagOf, sessionOf } from '../catalog.ts'
-import { commandLine, quoted, type Flags } from '../command-line.ts'
+import { planLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
 import { json as toJson, plain, table } from '../terminal.ts'
@@ -73,14 +73,15 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   return dryRun || result.isComplete
 }
 
-function commandFor(erasure: Erasure, { reason = 'TEXT', approver }: Options, scope: Flags): string {
+/** Only a plan is suggested, since a wider selection can have workflows whose warnings the operator has not seen. */
+function commandFor(erasure: Erasure, { reason, approver }: Options, scope: Flags): string {
   const { correlationId, followUps, cancelUnfinished } = erasure
   const flags = {
     'correlation-id': correlationId,
     'follow-ups': followUps,
     'cancel-unfinished': cancelUnfinished,
   }
-  return commandLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason, ...scope })
+  return planLine('erase', undefined, { ...flagsOf(erasure), ...flags, approver, reason }, scope)
 }
 
 function tellWarnings({ terminal }: Invocation<Options>, { warnings = [] }: ErasureResult): void {
@@ -92,21 +93,37 @@ function tellRest(
   erasure: Erasure,
   result: ErasureResult,
 ): void {
-  const { remaining, followUps } = result
+  const { remaining, followUps, workflowsToCancel } = result
   if (followUps !== undefined)
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
-  if (Object.keys(remaining).length > 0) {
-    const isUnfinished =
-      (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
-    const rest = {
-      ...erasure,
-      ...(followUps && { followUps: true }),
-      ...(isUnfinished && { cancelUnfinished: true }),
-    }
+  // Without its key, a workflow cannot run its cleanup.
+  const cancelsFirst = workflowsToCancel !== undefined && erasure.encryptionKey === undefined
+  if (cancelsFirst) {
+    const { reason, approver } = options
+    // An erasure covers all partitions.
+    const everywhere = { ...scope, partition: undefined }
     terminal.err(
-      `Content remains. ${isUnfinished ? 'Erase again when its work has finished, or cancel it' : remaining.copiedResults === undefined ? 'To erase it' : 'Erase again when the parents have finished'}:\n  ${commandFor(rest, options, scope)}`,
+      `Cancel the unfinished workflows first, so that they can clean up:\n  ${planLine('cancel', undefined, { message: workflowsToCancel, approver, reason }, everywhere)}`,
     )
   }
+  if (Object.keys(remaining).length === 0) return
+  const isUnfinished =
+    (remaining.unfinishedMessages ?? remaining.timers ?? remaining.unfinishedSagas) !== undefined
+  const rest = {
+    ...erasure,
+    ...(followUps && { followUps: true }),
+    ...(isUnfinished && !cancelsFirst && { cancelUnfinished: true }),
+  }
+  const when = cancelsFirst
+    ? 'Erase again after their cleanup'
+    : isUnfinished
+      ? 'Erase again when its work has finished, or end that work without any cleanup'
+      : remaining.copiedResults === undefined
+        ? 'To erase it'
+        : 'Erase again when the parents have finished'
+  terminal.err(
+    `Content remains. ${when}. Read this plan, and then repeat it without --dry-run:\n  ${commandFor(rest, options, scope)}`,
+  )
 }
 
 async function tellReceivers(
@@ -116,7 +133,7 @@ async function tellReceivers(
 ): Promise<void> {
   if (published.length > 0)
     terminal.err(
-      'Other services may have follow-ups that this selection does not find. Run the following command for each receiver, including receivers that are not listed here:',
+      'Other services may have follow-ups that this selection does not find. Read the following plan for each receiver, including receivers that are not listed here, and then repeat it without --dry-run:',
     )
   for (let start = 0; start < published.length; start += mostIds) {
     const sent = {

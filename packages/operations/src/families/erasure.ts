@@ -2,6 +2,7 @@
 import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
 import { isSelected, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
+import { openJobsOf, openWorkOf, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'
 import { endsWithParent, idsOf, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
 import { noteOn } from './notes.ts'
@@ -19,6 +20,7 @@ export interface ErasedFamilies {
   readonly children: ReadonlySet<string>
   readonly copies: readonly Copies[]
   readonly relatives: number
+  readonly workflowsToCancel: readonly string[]
   readonly warnings: readonly string[]
 }
 
@@ -28,7 +30,7 @@ const canRun = (member: FamilyMember): boolean => isQueued(member) || isDead(mem
 export async function erasedFamilies(
   context: Context,
   erasure: Erasure,
-  trail: Iterable<string> = [],
+  trail: ReadonlySet<string> = new Set(),
 ): Promise<ErasedFamilies> {
   const {
     tenant,
@@ -56,8 +58,13 @@ export async function erasedFamilies(
       ({ parent, step }) => step.endedAt === undefined && isQueued(parent),
     )
     const isOtherParent = (parent: FamilyMember): boolean => isOther(parent) && isOfTenant(parent)
+    const open = await openWorkOf(
+      family,
+      trail.size === 0 ? await family.read(await openJobsOf(own, family, erasure)) : [...all],
+    )
     return {
       children,
+      open,
       ended: ended.filter((one) => isOther(one) || !isErasable(one)),
       parents: waiting.map(({ parent }) => parent).filter(isOther),
       copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), isOtherParent),
@@ -68,7 +75,12 @@ export async function erasedFamilies(
     children: new Set(found.flatMap(({ children }) => children)),
     copies,
     relatives: found.flatMap(({ ended }) => ended).length,
+    workflowsToCancel: found.flatMap(({ open }) => open.toCancel),
     warnings: [
+      ...warnOfOpenWork(
+        found.flatMap(({ open }) => open.members),
+        cancelUnfinished,
+      ),
       ...endNotes(
         found.flatMap(({ ended }) => ended),
         found.flatMap(({ parents }) => parents),
@@ -76,7 +88,7 @@ export async function erasedFamilies(
       ...noteOn(
         'Unfinished parents that keep the result of an erased child',
         copies.map(({ parent }) => parent).filter(canRun),
-        'Erase again when they have finished, or erase them too with cancelUnfinished.',
+        'Erase again when they have finished. To end them earlier, cancel them, so that they can clean up.',
       ),
     ],
   }

@@ -8,7 +8,7 @@ import { noteOn, noteOnDenial, noteOnSteps } from './notes.ts'
 import { mayHaveHadEffect } from './uncertain-steps.ts'
 
 /** They are held in memory with their steps. */
-const maxMembers = 100_000
+export const maxMembers = 100_000
 
 interface Fallout {
   /** The descendants that end with each message, unless they are selected themselves. */
@@ -121,7 +121,7 @@ export function relativesOf(lists: readonly (readonly string[])[]): { readonly r
 }
 
 /** The steps that may have had an effect. */
-function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
+export function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
   return members
     .flatMap(({ steps }) => steps)
     .filter(
@@ -133,7 +133,7 @@ function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
 }
 
 /** The stored steps of a job that are wanted, and the step that is running. A step is not stored during its first attempt. */
-function stepsInProgress(
+export function stepsInProgress(
   { steps, runningStep }: FamilyMember,
   isWanted: (step: StepOutline) => boolean,
 ): { readonly name: string }[] {
