@@ -138,7 +138,7 @@ await describeWithServices(
       for (const line of steps) {
         const { code, err } = await site.run(line)
         expect({ line, code, err }).toMatchObject({ code: 0 })
-        const [forReceiver] = /litebus erase --message .*/u.exec(err) ?? []
+        const [forReceiver] = /litebus erase --message .*(?= --dry-run)/u.exec(err) ?? []
         if (forReceiver !== undefined && !line.includes('--dry-run')) steps.push(forReceiver)
       }
 

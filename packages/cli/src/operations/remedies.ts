@@ -30,7 +30,8 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
   if (reason.hold === 'backlog') return [command('groups'), command('workers')]
   if (reason.hold === 'openSender') return [command('workers')]
   if (reason.hold === 'noSteps') return [command('workers'), plan('cancel', id)]
-  if (reason.hold === 'changedWorkflow') return [command('workers'), rerunFromChosenStep(id, scope)]
+  // Only a deployment helps. A rerun would run a renamed step under a new id, which is what the hold prevents.
+  if (reason.hold === 'changedWorkflow') return [command('workers')]
   switch (kindOf(reason)) {
     case 'deadLettered':
     case 'blocked': {

@@ -38,7 +38,7 @@ export function warnOfRepeatedEffects(repeated: readonly StepOutline[], asNew: b
     `${
       asNew
         ? 'If such a step calls a provider, that sees a new request, and acts a second time: a customer is charged again, unless you refund the first charge.'
-        : 'If such a step calls a provider that remembers this id, it corrects nothing: the provider returns its first answer, or refuses changed data, which fails the step and starts any cleanup. A provider that has forgotten or ignores the id acts a second time.'
+        : 'If such a step calls a provider that remembers this id, it corrects nothing: the provider returns its first answer, or refuses changed data, which fails the step and starts any cleanup. A provider that has forgotten or ignores the id acts a second time. So does the provider of a step that a release has renamed since, because that step gets a new id.'
     } Try one workflow first, as in "Correct a wrong amount" of the manual.`,
   )
 }

@@ -46,6 +46,11 @@ export function describe(
     ),
     sent,
     notes: [
+      ...noteOn(
+        'Warning: jobs that are held because their workflow has changed',
+        rewinds.flatMap(({ isHeldByChange, rewind }) => (isHeldByChange ? rewind.source : [])),
+        'A step that the release has renamed or added gets a new stepId, whatever this plan says of the stored steps. Its provider sees a new request, and acts a second time: a customer is charged again. Instead of this rerun, deploy a function that keeps the former path for their context.revision, or roll the release back.',
+      ),
       ...(rewinds.length > 0 ? ofSends : []),
       ...noteOnSteps(
         `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,

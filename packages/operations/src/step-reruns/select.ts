@@ -1,5 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
 import type { FamilyMember, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
+import { readSituation, reasonOf } from '@litebus/core/internal'
 import { Family, idsOf, isQueued, portionsOf } from '../families/family.ts'
 import type { Context } from '../options.ts'
 import { select, type Selected } from '../selection/select-messages.ts'
@@ -33,7 +34,7 @@ type Omission = keyof typeof omissions
 /** The plan for one store. */
 export interface StorePlan {
   readonly store: Family['store']
-  readonly rewinds: (PlannedRewind & { readonly isOvertaken: boolean })[]
+  readonly rewinds: (PlannedRewind & { readonly isOvertaken: boolean; readonly isHeldByChange: boolean })[]
   readonly omitted: Omission[]
   readonly sent: WorkCount[]
   /** The parents that will not see the new outcomes by themselves. */
@@ -98,6 +99,7 @@ async function addWorkflows(
   const family = new Family(plan.store)
   const members = await family.read(ids)
   const finished = new Map((await reruns.examine(ids)).map((one) => [one.id, one]))
+  const held = await heldByChange(context, members)
   const added: FamilyMember[] = []
   for (const member of members) {
     const candidate = finished.get(member.id)
@@ -111,7 +113,12 @@ async function addWorkflows(
     else if (late.length > 0 && request.newSignals !== true) plan.omitted.push('lateSignal')
     else {
       const rewind = { ...planned.rewind, usedSignals: [...planned.rewind.usedSignals, ...late] }
-      plan.rewinds.push({ ...planned, rewind, isOvertaken: candidate?.lastOfKey !== undefined })
+      plan.rewinds.push({
+        ...planned,
+        rewind,
+        isOvertaken: candidate?.lastOfKey !== undefined,
+        isHeldByChange: held.has(member.id),
+      })
       added.push(member)
     }
   }
@@ -120,6 +127,18 @@ async function addWorkflows(
     if (!isQueued(parent) || step.endedAt !== undefined || child.state === 'succeeded')
       plan.parents.push(parent)
   return added.reduce((sum, { steps }) => sum + steps.length, 0)
+}
+
+/** The ids of the jobs that wait because the deployed function no longer calls one of their stored steps. */
+async function heldByChange(context: Context, members: readonly FamilyMember[]): Promise<Set<string>> {
+  const ids = members.filter(isQueued).map(({ id }) => id)
+  const held = new Set<string>()
+  if (ids.length === 0) return held
+  // A pause, which often precedes a rerun, would be given as the reason instead.
+  const situation = { ...(await readSituation(context)), pauses: [] }
+  for (const { item } of (await context.store.work?.browse('inbox', { ids }, { limit: ids.length })) ?? [])
+    if ((await reasonOf(item, situation))?.hold === 'changedWorkflow') held.add(item.message.id)
+  return held
 }
 
 /** The positions of the signals that a repeated wait would get, although they came too late for it. */

@@ -114,7 +114,7 @@ export function createObstacles<TTransaction>({
           kind: 'changedWorkflow',
           text: `Its workflow has changed: it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}.`,
           remedy:
-            'Deploy a function that keeps its former path for this context.revision, or rerun the job from a step.',
+            'Deploy a function that keeps its former path for this context.revision, or roll the release back.',
         }),
       warnOfChange({ step, instead }) {
         isolateLogger(logger).warn(
