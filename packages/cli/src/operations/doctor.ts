@@ -5,6 +5,7 @@ import { commandLine } from '../command-line.ts'
 import { json as toJson, plain } from '../terminal.ts'
 import { withoutKnownTransport } from '../transport-location.ts'
 import { alarmCommands, findSenders } from './alarms.ts'
+import { describeFailingStep, findFailingSteps } from './failing-steps.ts'
 import type { Invocation, Service } from './invocation.ts'
 import { commandsFor } from './remedies.ts'
 
@@ -40,11 +41,19 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
       .map((line) => plain(line))
       .join('\n  '),
   )
+  // These are no findings, since scripts rely on the exit code 0 of a service that retries. A finding names a store that cannot be read.
+  const failingSteps = await findFailingSteps(invocation).catch(() => [])
+  paragraphs.push(...failingSteps.map((one) => describeFailingStep(one, invocation.scope)))
   const enqueueCallers = await callersOfEnqueue(invocation)
   const recentDeadLetters = await countRecentDeadLetters(invocation)
   terminal.out(
     json
-      ? toJson({ findings: advised, enqueueCallers, recentDeadLetters })
+      ? toJson({
+          findings: advised,
+          enqueueCallers,
+          recentDeadLetters,
+          ...(failingSteps.length > 0 && { failingSteps }),
+        })
       : paragraphs.join('\n\n') || 'No problems found.',
   )
   if (!json && recentDeadLetters !== undefined)
