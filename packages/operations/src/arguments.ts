@@ -99,6 +99,11 @@ const signal = {
   body: 'any?',
   keepIfFailed: 'boolean?',
 }
+const stepNames = optional.where(
+  optional.kind('list?', undefined),
+  (names: readonly unknown[]) => names.length <= 1000 && names.every(isStorable),
+  'to list at most 1000 names of steps',
+)
 const rerun = {
   ...inInbox,
   sends: optional.where(
@@ -179,11 +184,8 @@ const shapes: Readonly<
   stepRerun: {
     ...rerun,
     fromStep: text,
-    keepSteps: optional.where(
-      optional.kind('list?', undefined),
-      (names: readonly unknown[]) => names.length <= 1000 && names.every(isStorable),
-      'to list at most 1000 names of steps',
-    ),
+    keepSteps: stepNames,
+    keepIds: stepNames,
     alone: 'boolean?',
     newSignals: 'boolean?',
   },

@@ -65,6 +65,7 @@ function summaryOf(
 ): StepSummary {
   const { name, kind, startedAt, endedAt } = step
   const [state, text] = endOf(step, children) ?? openStateOf(step, message, children)
+  const isFirstSuccess = step.attemptLog?.[0]?.isCommitted === true
   return definedOptions<StepSummary>({
     name,
     kind: kind as StepSummary['kind'],
@@ -76,7 +77,7 @@ function summaryOf(
     waitsFor: children?.unfinished[0],
     children: children?.listed,
     signals: state === 'waiting' ? step.signals : undefined,
-    attempts: step.attemptLog?.map(({ failureCode, ...times }) => ({
+    attempts: (isFirstSuccess ? undefined : step.attemptLog)?.map(({ failureCode, ...times }) => ({
       startedAt: new Date(times.startedAt),
       endedAt: new Date(times.endedAt ?? endedAt ?? times.startedAt),
       failureCode,

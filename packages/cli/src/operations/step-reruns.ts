@@ -15,6 +15,7 @@ export interface StepOptions extends Pick<
   readonly fromStep?: string
   readonly alone?: boolean
   readonly keepStep?: readonly string[]
+  readonly keepId?: readonly string[]
   readonly send?: readonly string[]
   readonly sendNothing?: boolean
 }
@@ -25,6 +26,12 @@ export function fromStep(command: Command): Command {
     .option('--from-step <name>', 'run a workflow again from this step, and keep the earlier ones')
     .addOption(
       several('--keep-step <name>', 'with --from-step: a later step that stays as it is; may be repeated'),
+    )
+    .addOption(
+      several(
+        '--keep-id <name>',
+        'with --from-step and --as-new: a step that keeps its stepId; may be repeated',
+      ),
     )
     .option('--alone', 'with --from-step: repeat only that step, and keep all later ones')
     .option('--new-signals', 'with --from-step: repeated steps wait for new signals')
@@ -43,11 +50,12 @@ export function rerunChoicesOf({
 
 /** Undefined without `--from-step`. */
 export function stepRequestOf(options: StepOptions): StepRerunRequest | undefined {
-  const { fromStep: name, keepStep: keepSteps, alone, newSignals } = options
-  if (name !== undefined) return { fromStep: name, keepSteps, alone, newSignals, ...rerunChoicesOf(options) }
-  if ((keepSteps ?? alone ?? newSignals) === undefined) return undefined
+  const { fromStep: name, keepStep: keepSteps, keepId: keepIds, alone, newSignals } = options
+  if (name !== undefined)
+    return { fromStep: name, keepSteps, keepIds, alone, newSignals, ...rerunChoicesOf(options) }
+  if ((keepSteps ?? keepIds ?? alone ?? newSignals) === undefined) return undefined
   throw new UsageError(
-    'expected --from-step with --keep-step, --alone or --new-signals, found none: name the first step to repeat',
+    'expected --from-step with --keep-step, --keep-id, --alone or --new-signals, found none: name the first step to repeat',
   )
 }
 

@@ -35,7 +35,7 @@ export interface StepRecord {
   readonly signals?: readonly string[] | undefined
   /** The position of the signal that it has received. */
   readonly received?: number | undefined
-  /** The last attempts of its work, unless the first has succeeded. */
+  /** The last attempts of its work, unless the first has succeeded outside a transaction. */
   readonly attemptLog?: readonly StepAttempt[] | undefined
   /** For children: whether they continue while their parent cleans up after a cancellation. */
   readonly mustFinish?: boolean | undefined
@@ -65,6 +65,8 @@ export interface StepAttempt {
   readonly failureCode?: string | undefined
   /** Set if it ran in a transaction that was rolled back. Packages from before release 1.4 do not record this. */
   readonly isRolledBack?: boolean | undefined
+  /** Set if it has finished a transactional step. Packages from before release 1.6 do not record this. */
+  readonly isCommitted?: boolean | undefined
 }
 
 /** Where a message with steps stands. Of parallel steps, this is the one that began last. */

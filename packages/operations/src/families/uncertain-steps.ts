@@ -27,14 +27,25 @@ function hasFinishedWork(step: StepOutline): boolean {
   return step.kind === 'step' && step.endedAt !== undefined && !isAbortedStep(step)
 }
 
-/**
- * The warning of a rerun that repeats finished steps. The store does not record what a step has done, nor whether it ran in a
- * transaction, so each is named. Even a transactional step writes a second time.
- */
+/** Whether a step is known to have finished in a transaction. */
+function hasCommitted({ attemptLog }: StepOutline): boolean {
+  return attemptLog?.at(-1)?.isCommitted === true
+}
+
+/** The note of a rerun that repeats finished transactional steps. */
+export function noteOnRepeatedWrites(repeated: readonly StepOutline[]): string[] {
+  return noteOnSteps(
+    'Transactional steps that write a second time',
+    repeated.filter(hasCommitted),
+    'Their earlier writes stay.',
+  )
+}
+
+/** The warning of a rerun that repeats other finished steps. The store does not record what a step has done, so each is named. */
 export function warnOfRepeatedEffects(repeated: readonly StepOutline[], asNew: boolean): string[] {
   return noteOnSteps(
     `Warning: finished steps that can repeat an effect, with ${asNew ? 'a new' : 'the same'} stepId`,
-    repeated.filter(hasFinishedWork),
+    repeated.filter((step) => hasFinishedWork(step) && !hasCommitted(step)),
     `${
       asNew
         ? 'If such a step calls a provider, that sees a new request, and acts a second time: a customer is charged again, unless you refund the first charge.'

@@ -1,11 +1,15 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '../families/family.ts'
 import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
-import { warnOfRenewedFailures, warnOfRepeatedEffects } from '../families/uncertain-steps.ts'
+import {
+  noteOnRepeatedWrites,
+  warnOfRenewedFailures,
+  warnOfRepeatedEffects,
+} from '../families/uncertain-steps.ts'
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
-import { limitOfSends } from './rewind.ts'
+import { getsNewId, limitOfSends } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
 
@@ -14,7 +18,7 @@ export function describe(
   plans: readonly StorePlan[],
   request: StepRerunRequest,
 ): Pick<StepRerunPlan, 'steps' | 'sent' | 'notes'> {
-  const { newSignals = false, asNew = false } = request
+  const { newSignals = false } = request
   const sends = limitOfSends(request)
   const rewinds = plans.flatMap((plan) => plan.rewinds)
   const sources = rewinds.map(({ rewind }) => rewind.source)
@@ -28,6 +32,8 @@ export function describe(
   )
   const having = (fate: PlannedStep['fate'], kind?: PlannedStep['kind']) =>
     steps.filter((one) => one.fate === fate && one.kind === (kind ?? one.kind))
+  const withId = <T extends { readonly name: string }>(isNew: boolean, some: readonly T[]): T[] =>
+    some.filter(({ name }) => getsNewId(request, name) === isNew)
   const omitted = Map.groupBy(
     plans.flatMap((plan) => plan.omitted),
     (name) => name,
@@ -52,12 +58,15 @@ export function describe(
         'A step that the release has renamed or added gets a new stepId, whatever this plan says of the stored steps. Its provider sees a new request, and acts a second time: a customer is charged again. Instead of this rerun, deploy a function that keeps the former path for their context.revision, or roll the release back.',
       ),
       ...(rewinds.length > 0 ? ofSends : []),
-      ...noteOnSteps(
-        `Steps that run again, with ${asNew ? 'a new' : 'the same'} stepId`,
-        having('repeats', 'step'),
-      ),
-      ...warnOfRepeatedEffects(removed, asNew),
-      ...(asNew ? warnOfRenewedFailures(removed) : []),
+      ...[true, false].flatMap((isNew) => [
+        ...noteOnSteps(
+          `Steps that run again, with ${isNew ? 'a new' : 'the same'} stepId`,
+          withId(isNew, having('repeats', 'step')),
+        ),
+        ...warnOfRepeatedEffects(withId(isNew, removed), isNew),
+      ]),
+      ...noteOnRepeatedWrites(removed),
+      ...warnOfRenewedFailures(withId(true, removed)),
       ...noteOnSteps(
         'Warning: steps that an earlier rerun has deleted, and that get a new stepId too',
         rewinds.flatMap(({ renewedAgain }) => renewedAgain),

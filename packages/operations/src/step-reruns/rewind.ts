@@ -92,7 +92,7 @@ export async function planRewind(
       (step) => fates.has(step) && step.endedAt !== undefined,
     ),
     removed: [...removed],
-    renewedAgain: request.asNew === true ? deletedBefore(source) : [],
+    renewedAgain: deletedBefore(source).filter(({ name }) => getsNewId(request, name)),
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
     keepsDeadline: [...fates].some(
@@ -165,6 +165,11 @@ export function limitOfSends({ sends, asNew = false }: StepRerunRequest): readon
   return sends ?? (asNew ? undefined : [])
 }
 
+/** Whether a repeated step gets a new `stepId`. */
+export function getsNewId({ asNew = false, keepIds = [] }: StepRerunRequest, name: string): boolean {
+  return asNew && !keepIds.includes(name)
+}
+
 function repeatedSteps(
   source: FamilyMember,
   steps: Iterable<StepOutline>,
@@ -179,7 +184,7 @@ function repeatedSteps(
       name,
       rerunId,
       sends: hasFinished || former?.sends !== undefined ? limitOfSends(request) : undefined,
-      renewedBy: request.asNew === true ? rerunId : former?.renewedBy,
+      renewedBy: getsNewId(request, name) ? rerunId : former?.renewedBy,
     })
   }
   // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.

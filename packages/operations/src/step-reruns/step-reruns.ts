@@ -33,8 +33,12 @@ function stepRerunsOf(context: Context, guard: () => Promise<string | undefined>
     const planOf = (one: Context) => planIn(one, request, rerunId, countedAt)
     const plans = (await stores?.all(planOf)) ?? [await planOf(context)]
     const described = describe(plans, request)
-    const refusal = (await guard()) ?? (await refusalOfSends(context)) ?? missingChoice(described.steps)
     const rewinds = plans.flatMap(({ store, rewinds: all }) => all.map(({ rewind }) => ({ store, rewind })))
+    const refusal =
+      (await guard()) ??
+      (await refusalOfSends(context)) ??
+      missingChoice(described.steps) ??
+      unmatchedId(request, rewinds)
     const hasCopies = rewinds.some(({ rewind }) => rewind.source.state === 'succeeded')
     const notes = [
       ...described.notes,
@@ -103,6 +107,18 @@ function missingChoice(steps: readonly PlannedStep[]): string | undefined {
     step &&
     `expected a choice for the child jobs of the step ${JSON.stringify(step.name)}, found none: keep the step (--keep-step), or name their contract (--send) to run new ones`
   )
+}
+
+/** After a typing error, the step that was meant would get a new id, and repeat its effect. */
+function unmatchedId(
+  { keepIds = [] }: StepRerunRequest,
+  rewinds: readonly { readonly rewind: Rewind }[],
+): string | undefined {
+  const repeated = new Set(rewinds.flatMap(({ rewind }) => rewind.repeated.map(({ name }) => name)))
+  const name = rewinds.length === 0 ? undefined : keepIds.find((one) => !repeated.has(one))
+  return name === undefined
+    ? undefined
+    : `expected a repeated step ${JSON.stringify(name)} that keeps its stepId, found none: check the name (--keep-id)`
 }
 
 /** It may be a typing error, but the selected workflows may also not have got that far. */

@@ -15,6 +15,11 @@ export interface StepRerunRequest extends MessageSelection {
   readonly newSignals?: boolean | undefined
   /** Gives the repeated steps a new `stepId`. Without `sends`, all their follow-ups are then sent again. @defaultValue false */
   readonly asNew?: boolean | undefined
+  /**
+   * With `asNew`: the repeated steps that keep their `stepId`, such as a charge that a provider may have booked. The rerun is refused
+   * if it repeats no step with such a name. @defaultValue none
+   */
+  readonly keepIds?: readonly string[] | undefined
   /** Includes the workflows in which an earlier rerun has repeated the step. @defaultValue false */
   readonly again?: boolean | undefined
   /** Leaves out a finished workflow if its group and ordering key have a newer message. @defaultValue false */

@@ -74,7 +74,12 @@ export async function runAttempts<TTransaction>(
     const { startedAt = clock.now() } = lost ?? {}
     const earlier = (lost ? step.attemptLog?.slice(0, -1) : step.attemptLog)?.slice(1 - loggedAttempts)
     const begun = { ...step, attempts: attempt, attemptLog: earlier && [...earlier, { startedAt }] }
-    const tryOnce = (onStart?: () => void) => tryAttempt(parts, begun, { ...given, call, timeoutMs, onStart })
+    // The record of a transactional step is written in its transaction, so it exists only if that has committed.
+    const finished = given.isTransactional
+      ? { ...begun, attemptLog: [...(earlier ?? []), { startedAt, isCommitted: true }] }
+      : begun
+    const tryOnce = (onStart?: () => void) =>
+      tryAttempt(parts, finished, { ...given, call, timeoutMs, onStart })
     const outcome = await judge(parts, { ...policy, step: step.name, attempt }, call, async () => {
       if (lost) return { error: interruption(step.name) }
       if (!storeAttemptFirst) return tryOnce()
