@@ -16,6 +16,7 @@ export interface ActionOptions {
   readonly reason?: string
   readonly confirm?: number
   readonly upTo?: number
+  readonly again?: boolean
 }
 
 /** Adds the options of a change that needs a reason and a confirmed count. */
@@ -102,8 +103,17 @@ export async function performWith(
   })
   const result = await act({ actor, reason, limit, storedBy: countedAt })
   print(result, `${counted(result.count)} ${participle}.${also(result)}`)
-  if (result.count < count) terminal.err(`${counted(count - result.count)} no longer matched`)
+  if (result.count < count)
+    terminal.err(`${counted(count - result.count)} no longer matched. ${adviceOnMissed(name, options)}`)
   return { count: result.count, isComplete: count === plan.count }
+}
+
+/** What to do about the selected messages that have moved on between the plan and the change. */
+function adviceOnMissed(name: keyof typeof effects, { again = false }: ActionOptions): string {
+  // These two could reach a message for a second time.
+  return again || name === 'signal'
+    ? 'Repeat the command only for those that it has missed; litebus audit --ids lists the others.'
+    : 'Repeat the command for those that have moved on meanwhile.'
 }
 
 /** Who approves a change, and why. */

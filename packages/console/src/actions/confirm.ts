@@ -80,7 +80,13 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
       : visit.reruns.act(rerunOf(query), approval))
   if (count === 0 && catalog[name].appliesTo !== undefined)
     throw new HttpError(409, 'The action no longer applies to any of these messages. Nothing was changed.')
-  const result = { done: name, changed: String(count), 'cleaning-up': cleaningUp?.toString() }
+  const missed = (approval.limit ?? count) - count
+  const result = {
+    done: name,
+    changed: String(count),
+    'cleaning-up': cleaningUp?.toString(),
+    missed: missed > 0 ? String(missed) : undefined,
+  }
   return ids?.length === 1 && name !== 'purge'
     ? urlOf('message', { axis, id: ids[0], ...result })
     : urlOf('audit', result)

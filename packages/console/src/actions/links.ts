@@ -206,8 +206,14 @@ export function resultNotice({ query }: Visit): Content {
   const { noun, effect } = name === 'signal' ? { noun: 'signal', effect: 'sent' } : catalog[name]
   const cleaningUp = Number(query.get('cleaning-up'))
   const more = cleaningUp > 0 ? ` Workflows among them that now clean up: ${String(cleaningUp)}.` : ''
+  const missed = Number(query.get('missed'))
   return notice(
-    'good',
+    missed > 0 ? 'warning' : 'good',
     tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.${more}`),
+    missed > 0 &&
+      tag(
+        'p',
+        `${counted(missed, noun)} no longer matched. Repeat the action only for those that it has missed.`,
+      ),
   )
 }

@@ -65,7 +65,7 @@ export interface StepAttempt {
   readonly failureCode?: string | undefined
   /** Set if it ran in a transaction that was rolled back. Packages from before release 1.4 do not record this. */
   readonly isRolledBack?: boolean | undefined
-  /** Set if it has finished a transactional step. Packages from before release 1.6 do not record this. */
+  /** Set if it has finished a transactional step. Packages up to release 1.5 do not record this. */
   readonly isCommitted?: boolean | undefined
 }
 

@@ -36,7 +36,7 @@ function hasCommitted({ attemptLog }: StepOutline): boolean {
 export function noteOnRepeatedWrites(repeated: readonly StepOutline[]): string[] {
   return noteOnSteps(
     'Transactional steps that write a second time',
-    repeated.filter(hasCommitted),
+    repeated.filter((step) => hasFinishedWork(step) && hasCommitted(step)),
     'Their earlier writes stay.',
   )
 }
