@@ -2,7 +2,7 @@ import { isLiteBusError } from '@litebus/core'
 import { paceDefaults, requestDefaults } from '@litebus/redrive'
 import { Command, CommanderError } from 'commander'
 import { withBrokerOptions } from './broker-options.ts'
-import { otherInstallations, unselectedInstallations } from './catalog.ts'
+import { unselectedInstallations } from './catalog.ts'
 import { inScope } from './command-line.ts'
 import { addCheckWorkflowsCommand } from './commands/check-workflows.ts'
 import { addConsoleCommand } from './commands/console.ts'
@@ -16,6 +16,7 @@ import { purge, redrive } from './dead-letters/change.ts'
 import { groups, list, show, type ShowOptions } from './dead-letters/inspect.ts'
 import { withIds, type ActOptions, type LetterOptions } from './dead-letters/options.ts'
 import { addExamples } from './examples.ts'
+import { explainFailure } from './failures.ts'
 import { Locator } from './locator.ts'
 import { addOperationsCommands } from './operations/commands.ts'
 import { confirmed } from './operations/perform.ts'
@@ -77,16 +78,19 @@ export async function run(args: readonly string[], given: Terminal): Promise<num
   })
   addContractsCommand(program, terminal, () => (code = exitCodes.incomplete))
   addCheckWorkflowsCommand(program, terminal, () => (code = exitCodes.incomplete))
+  let command: Command | undefined
+  program.hook('preAction', (_, chosen) => {
+    command = chosen
+  })
   try {
     await program.parseAsync(args, { from: 'user' })
     return code
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.done : exitCodes.usage
-    const text = plain(error instanceof Error ? error.message : String(error))
-    terminal.err(masked(text))
+    const text = error instanceof Error ? error.message : String(error)
     const isUsage = error instanceof UsageError || (isLiteBusError(error) && usageCodes.has(error.code))
-    const hint = isUsage ? undefined : await otherInstallations(located)
-    if (hint !== undefined) terminal.err(plain(`${hint.problem} ${hint.remedy}`))
+    for (const line of isUsage ? [text] : await explainFailure(error, text, { command, settings: located }))
+      terminal.err(masked(plain(line)))
     return isUsage ? exitCodes.usage : exitCodes.failed
   }
 }

@@ -12,9 +12,11 @@ import {
   cancelledByOperator,
   defaultGroup,
   describeDeadLetter,
+  isAbortedStep,
   keyOfGroupCopy,
   readSituation,
   reasonOf,
+  repairOf,
   streamTopic,
 } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
@@ -165,7 +167,7 @@ async function unroutedWarning(
   )
 }
 
-/** Explains a dead letter whose failed step a redrive would not repeat. */
+/** Explains a dead letter whose failed step or expired wait a redrive would not repeat. */
 function explainFinalFailure(
   steps: readonly StepRecord[],
   message: MessageSummary,
@@ -179,6 +181,21 @@ function explainFinalFailure(
       isFinalFailure({ ...step, hasValue: step.value !== undefined }, true) &&
       (current?.activity !== 'failed' || current.name === step.name),
   )
-  if (final === undefined || steps.some(({ hasFailures }) => hasFailures)) return {}
-  return { reason: { ...reason, text: describeDeadLetter(message, final.name) }, rerunFrom: final.name }
+  if (steps.some(({ hasFailures }) => hasFailures)) return {}
+  if (final !== undefined)
+    return { reason: { ...reason, text: describeDeadLetter(message, final.name) }, rerunFrom: final.name }
+  const wait =
+    current?.activity === 'failed' || repairOf(message) !== 'redrive' ? undefined : lastTimeout(steps)
+  if (wait === undefined) return {}
+  const text = `Its step "${wait.name}" has timed out without its signal, and the workflow has then failed. A redrive keeps that timeout, so it helps only if the failure had another cause. If the work is still wanted, choose the step from which to rerun it: a later step may have undone an earlier one.`
+  return { reason: { ...reason, text }, rerunFrom: wait.name }
+}
+
+/** The wait that has ended last, if it has ended without its signal. A `receive` with `timeoutMs: 0` does not wait. */
+function lastTimeout(steps: readonly StepRecord[]): StepRecord | undefined {
+  const wait = steps.findLast(
+    ({ kind, endedAt }) => kind !== 'step' && kind !== 'correction' && endedAt !== undefined,
+  )
+  if (wait?.signals === undefined || wait.received !== undefined || isAbortedStep(wait)) return undefined
+  return wait.dueAt === wait.startedAt ? undefined : wait
 }

@@ -141,7 +141,7 @@ export interface MessageDetails {
   readonly isWorkflow?: boolean
   /** Present if it is an unfinished workflow whose cancellation is stored. */
   readonly isCleaningUp?: boolean
-  /** For a dead letter: a failed step that only a rerun from it repeats. */
+  /** For a dead letter: a failed step, or a wait that has timed out, that only a rerun from it repeats. */
   readonly rerunFrom?: string
 }
 

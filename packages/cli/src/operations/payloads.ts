@@ -5,8 +5,9 @@ import { isEncrypted, repairOf } from '@litebus/core/internal'
 import { createServiceOperations, type MessageDetails } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
+import { tellRefused } from '../dead-letters/plans.ts'
 import { credentialsOf, withoutBrokers } from '../settings.ts'
-import { escaped, json as toJson } from '../terminal.ts'
+import { escaped, json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { lossOf } from './audit.ts'
 import type { Invocation } from './invocation.ts'
@@ -98,10 +99,16 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
       'expected --from-step with --send or --as-new, found none: name the first step to repeat',
     )
   const rerun = ofStep && (await planAfterCorrection(invocation, id, ofStep))
+  const redrives = options.redrive === true && state === 'parked' && rerun === undefined
+  // One confirmation covers both changes, so the warnings of the redrive have to precede it.
+  if (redrives) {
+    const plan = await operations.deadLetters.plan({ filter: { places: [axis], messageIds: [id] } })
+    for (const note of plan.notes) terminal.err(plain(note))
+    tellRefused(plan, terminal)
+  }
   const { count } = await perform({ ...invocation, operations }, { action: 'correct', axis, id, body })
   if (count > 0 && rerun && options.dryRun !== true) return rerun()
-  if (count === 0 || options.redrive !== true || options.dryRun === true || state !== 'parked')
-    return count > 0
+  if (count === 0 || !redrives || options.dryRun === true) return count > 0
   // With `--json`, the output stays one document.
   const output = json ? { ...terminal, out: terminal.err } : terminal
   const request = { ...options, json, place: [axis], message: [id], confirm: 1 }

@@ -8,11 +8,12 @@
  */
 import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
-import { repairOf, stepWaitOf } from '@litebus/core/internal'
+import { hasCondition, repairOf, stepWaitOf } from '@litebus/core/internal'
 import { commandLine, planLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
 import { kindOf } from './message-columns.ts'
+import { stepPlaceholder } from './step-reruns.ts'
 
 type Subject = ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>
 
@@ -110,7 +111,7 @@ function repairsOf(letter: Subject, scope: Flags): string[] {
 }
 
 function rerunFromChosenStep(id: string, scope: Flags): string {
-  return commandLine('rerun', id, { 'from-step': 'STEP', reason: 'TEXT', ...scope })
+  return commandLine('rerun', id, { 'from-step': stepPlaceholder, reason: 'TEXT', ...scope })
 }
 
 /** A `receive` keeps a signal that does not fit, so each further attempt fails again. */
@@ -121,6 +122,14 @@ function newSignalFor({ message: { id, failures, step }, steps = [] }: Subject, 
   return hasUnfitSignal
     ? [planLine('rerun', id, { 'from-step': step?.name, 'new-signals': true }, scope)]
     : []
+}
+
+/** A role that may list messages need not be allowed to read the steps of a workflow. */
+function detailsOf({ operations, storage }: Service, item: ExplainedMessage): Promise<Subject | undefined> {
+  return operations.message('inbox', item.message.id).catch((error: unknown) => {
+    if (hasCondition(storage.inbox, error, 'denied')) return item
+    throw error
+  })
 }
 
 /** Explains each kind of reason in a list by one message, a stalled one if possible, with its remedy and commands. */
@@ -135,8 +144,11 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
   ).values()) {
     let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
     // Only its steps tell whether a redrive would help.
-    if (item?.message.step?.activity === 'failed')
-      item = await service.operations.message('inbox', item.message.id)
+    if (
+      item?.message.step?.activity === 'failed' ||
+      (item?.message.axis === 'inbox' && item.message.state === 'parked')
+    )
+      item = await detailsOf(service, item)
     if (item?.reason === undefined) continue
     const { text, remedy = '' } = item.reason
     const commands = await commandsFor(service, item)

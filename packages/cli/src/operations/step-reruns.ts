@@ -7,6 +7,9 @@ import type { Invocation } from './invocation.ts'
 import { operationsOptionsOf } from './options.ts'
 import { approvalOf, performWith, type ActionOptions } from './perform.ts'
 
+/** Stands in a suggested command for the step that the operator has to choose. */
+export const stepPlaceholder = 'STEP'
+
 /** The options of a rerun from a step. */
 export interface StepOptions extends Pick<
   StepRerunRequest,
@@ -66,6 +69,10 @@ export async function rerunFromStep(
 ): Promise<boolean> {
   const reruns = createStepReruns(await operationsOptionsOf(invocation))
   const plan = await reruns.preview(request)
+  if (request.fromStep === stepPlaceholder && plan.count === 0)
+    throw new UsageError(
+      `expected --from-step with the name of a step, found the placeholder ${stepPlaceholder}: choose one of the steps that litebus show lists`,
+    )
   const { count } = await performWith(invocation, 'stepRerun', Promise.resolve(plan), (approval) =>
     reruns.act(request, approval),
   )
