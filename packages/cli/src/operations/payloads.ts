@@ -102,7 +102,7 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
   const redrives = options.redrive === true && state === 'parked' && rerun === undefined
   // One confirmation covers both changes, so the warnings of the redrive have to precede it.
   if (redrives) {
-    const plan = await operations.deadLetters.plan({ filter: { places: [axis], messageIds: [id] } })
+    const plan = await operations.deadLetters.plan({ places: [axis], messageIds: [id] })
     for (const note of plan.notes) terminal.err(plain(note))
     tellRefused(plan, terminal)
   }

@@ -16,7 +16,7 @@ export interface ActionOptions {
   readonly reason?: string
   readonly confirm?: number
   readonly upTo?: number
-  readonly again?: boolean
+  readonly again?: boolean | undefined
 }
 
 /** Adds the options of a change that needs a reason and a confirmed count. */
