@@ -5,10 +5,9 @@
 import type { Erasure, FamilyMember } from '@litebus/core/adapter'
 import type { Context } from '../options.ts'
 import { select } from '../selection/select-messages.ts'
-import { finishedSteps, maxMembers, stepsInProgress } from './fallout.ts'
+import { maxMembers, noteOnLostSteps } from './fallout.ts'
 import { isDead, isQueued, isWorkflow, portionsOf, type Family } from './family.ts'
-import { noteOn, noteOnSteps } from './notes.ts'
-import { mayHaveHadEffect } from './uncertain-steps.ts'
+import { noteOn } from './notes.ts'
 
 /** The jobs that an erasure selects, and that may have begun work without completing it. */
 export interface OpenWork {
@@ -56,7 +55,6 @@ export async function openWorkOf(family: Family, selected: readonly FamilyMember
 /** The warnings of an erasure about that work. */
 export function warnOfOpenWork(members: readonly FamilyMember[], cancelsUnfinished: boolean): string[] {
   const [unfinished, dead] = [members.filter(isQueued), members.filter(isDead)]
-  const abandoned = cancelsUnfinished ? members : dead
   return [
     ...(cancelsUnfinished
       ? noteOn(
@@ -74,14 +72,6 @@ export function warnOfOpenWork(members: readonly FamilyMember[], cancelsUnfinish
       dead,
       'First complete or undo their work, for example by a refund.',
     ),
-    ...noteOnSteps(
-      'Finished steps that nothing will undo',
-      finishedSteps(abandoned),
-      'Their effects stay, and the erasure deletes their values.',
-    ),
-    ...noteOnSteps(
-      'Unfinished steps that may have had an effect, which nothing will undo',
-      abandoned.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
-    ),
+    ...noteOnLostSteps(cancelsUnfinished ? members : dead),
   ]
 }

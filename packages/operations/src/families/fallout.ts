@@ -72,10 +72,19 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
     if (action === 'cancel') cleaningUp += roots.filter(cleansUp).length
     const cleaning = [...(action === 'cancel' ? roots : []), ...ended].filter(cleansUp)
     const stopped = action === 'cancel' ? [...roots, ...ended].filter((one) => !cleansUp(one)) : []
+    const deleted = action === 'purge' ? [...roots, ...[...ended].filter((one) => !cleansUp(one))] : []
     const final = await family.descendants(cleaning, ({ child }) => ended.has(child))
     for (const one of cleaning) ended.delete(one)
     if (action === 'cancel') for (const one of final) ended.delete(one)
-    return { cleaning, stopped, ended: [...ended], parents, failed, isCutOff: ids.size === maxMembers }
+    return {
+      cleaning,
+      stopped,
+      deleted,
+      ended: [...ended],
+      parents,
+      failed,
+      isCutOff: ids.size === maxMembers,
+    }
   }
   const notes = await askFamilies(context, examine).then(
     (found) => {
@@ -99,6 +108,7 @@ export async function falloutOf(context: Context, all: readonly MessageChange[])
           stopped.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
           'They get no further attempt. But an attempt that is running, or whose answer was lost, may have its effect, and nothing undoes that.',
         ),
+        ...noteOnLostSteps(found.flatMap(({ deleted }) => deleted)).map((note) => `Warning: ${note}`),
         ...(action === 'cancel' ? cancellationNotes(ended, parents) : endNotes(ended, parents)),
         ...noteOn(
           'Child jobs that have failed, and stay dead letters',
@@ -120,8 +130,23 @@ export function relativesOf(lists: readonly (readonly string[])[]): { readonly r
   return size === 0 ? {} : { relatives: size }
 }
 
+/** Names the effects of jobs that a purge or an erasure ends, after which neither a cleanup nor a repair can run. */
+export function noteOnLostSteps(members: readonly FamilyMember[]): string[] {
+  return [
+    ...noteOnSteps(
+      'Finished steps that nothing will undo',
+      finishedSteps(members),
+      'Their effects stay, and no catch or finally runs.',
+    ),
+    ...noteOnSteps(
+      'Unfinished steps that may have had an effect, which nothing will undo',
+      members.flatMap((one) => stepsInProgress(one, mayHaveHadEffect)),
+    ),
+  ]
+}
+
 /** The steps that may have had an effect. */
-export function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
+function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
   return members
     .flatMap(({ steps }) => steps)
     .filter(
@@ -133,7 +158,7 @@ export function finishedSteps(members: readonly FamilyMember[]): StepOutline[] {
 }
 
 /** The stored steps of a job that are wanted, and the step that is running. A step is not stored during its first attempt. */
-export function stepsInProgress(
+function stepsInProgress(
   { steps, runningStep }: FamilyMember,
   isWanted: (step: StepOutline) => boolean,
 ): { readonly name: string }[] {
