@@ -35,6 +35,7 @@ import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts, StepRules, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
+import { timeOutsideSteps } from './run-timeout.ts'
 import { WorkflowRun } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { createStepTelemetry } from './step-telemetry.ts'
@@ -156,7 +157,9 @@ export function createSteps<TTransaction>(
         withdraw: withdraw.bind(undefined, context.contract.name, lease.id),
         hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
       },
-      onBusy: (isBusy) => attempts?.setTimed(!isBusy),
+      onBusy: attempts
+        ? timeOutsideSteps(attempts, { clock, signal: context.signal, warn: obstacles.warn })
+        : () => undefined,
     })
     const log = new StepLog(
       {

@@ -1,0 +1,44 @@
+import { expect, it } from '@jest/globals'
+import { createBus, defineWorkflow } from '@litebus/bus'
+import { defineJob, silentLogger } from '@litebus/core'
+import { eventually } from '../../../support/services/index.ts'
+import { storageKind, testStorage } from '../../../support/storages/tested-storages.ts'
+
+const welcome = defineJob<null>({ name: 'welcome', version: 1 })
+const noSlot = () => new Promise<void>(() => undefined)
+
+it.each([
+  ['outside', 1],
+  ['inside', 0],
+])(
+  'a workflow that waits %s a step until its timeout logs %d warnings of a shared limiter',
+  async (place, count) => {
+    await using storage = await testStorage(storageKind)
+    const warnings: string[] = []
+    const workflow = defineWorkflow({
+      contract: welcome,
+      timeoutMs: 200,
+      maxAttempts: 1,
+      async handle(_, { step, signal }) {
+        if (place === 'inside') await step('mail', noSlot, { maxAttempts: 1 })
+        else
+          await new Promise((_, reject) =>
+            signal.addEventListener('abort', () => reject(new Error('no slot'))),
+          )
+      },
+    })
+    const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) }
+    await using bus = createBus({ storage: storage.open(), handlers: [workflow], logger })
+    await bus.start()
+    const { id } = await bus.send(welcome, null)
+    await eventually(
+      async () => {
+        expect((await bus.storage.inbox.get(id))?.failures).not.toHaveLength(0)
+      },
+      { expectation: 'the timeout' },
+    )
+    expect(warnings.filter((text) => text.includes('limiter that is shared around steps'))).toHaveLength(
+      count,
+    )
+  },
+)
