@@ -37,6 +37,8 @@ export async function startPaymentProvider(onChange: 'refuses' | 'returns its fi
       const charge = charges.get(key)
       if (charge !== undefined) charge.isRefunded = true
     },
+    /** Includes the charges that were refunded. */
+    keysOf: (order: string) => [...charges].flatMap(([key, one]) => (one.order === order ? key : [])),
     chargesOf: (order: string) => standing(order).length,
     ledgerOf: (order: string) => standing(order).map(([key, { cents }]) => ({ key, cents })),
     [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),

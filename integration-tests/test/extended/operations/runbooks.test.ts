@@ -142,8 +142,8 @@ async function openShop() {
 test("the runbook for a provider's outage charges each wanted order once, also if an answer was lost", async () => {
   await using shop = await openShop()
   const { provider, place, pay, reach, run, prints } = shop
-  const [errors, pause, dead, purge, reserveAgain, chargeAgain, rerun, runNow, resume, charged] =
-    runbook('A provider is down')
+  const [runNow, dead, rerun, charged, remaining, ...more] = runbook('A provider is down')
+  expect(more).toEqual([])
   const failing = ['late', 'late-lost', 'late-withdrawn', 'late-lost-withdrawn']
   const trying = ['trying', 'trying-lost', 'trying-cancelled']
   for (const kind of ['early', 'unpaid', ...failing, ...trying]) await place(kind, 2)
@@ -165,34 +165,39 @@ test("the runbook for a provider's outage charges each wanted order once, also i
   )
   await reach('step charge: waits', ...trying)
 
-  expect(await run(errors)).toMatch(/(?:step charge: waits.*the provider has answered 50[34].*){6}/su)
-  expect(await run(pause)).toContain('exit 0')
+  shop.warehouse.isUp = false
+  const [stuck = ''] = await place('late-lost-stuck')
+  await pay('late-lost-stuck')
+  await reach('step release: dead letter', 'late-lost-stuck')
+
+  expect(await run('litebus doctor --service shop')).toMatch(
+    /"charge" keeps failing: 6 .*has answered 50[34]/su,
+  )
   await shop.send('unstarted')
-  provider.isUp = true
-  const sorted = { withdrawn: [] as string[], booked: [] as string[], refused: [] as string[] }
-  for (const { id, order, line } of rowsOf(await run(dead))) {
-    const key = line.slice(-36)
-    const isWithdrawn = order.includes('withdrawn') || line.includes('failed after cancel')
-    if (isWithdrawn) provider.refund(key)
-    sorted[isWithdrawn ? 'withdrawn' : provider.hasBooked(key) ? 'booked' : 'refused'].push(id)
-  }
-  expect(Object.values(sorted).map(({ length }) => length)).toEqual([5, 2, 2])
-  await shop.write('withdrawn.txt', sorted.withdrawn)
-  await shop.write('booked.txt', sorted.booked)
-  expect(await run(purge, '5')).toContain('exit 0\n5 messages')
-  for (const line of [reserveAgain, chargeAgain]) {
-    const output = await run(line, '2')
-    expect(output).toContain('exit 0\n2 workflows')
-    expect(output).not.toContain('get a new stepId')
-  }
-  expect(await run(rerun, '2')).toMatch(/^exit 0\n2 workflows.*^Warning: [^\n]*new stepId: "charge" \(2\)/msu)
+  provider.isUp = shop.warehouse.isUp = true
   expect(await run(runNow, '6')).toContain('exit 0\n6 messages')
-  expect(await run(resume)).toContain('exit 0')
+  const wanted: string[] = []
+  const unwanted: string[] = []
+  for (const { id, order, line } of rowsOf(await run(dead)))
+    if (order.includes('withdrawn') || line.includes('failed after cancel')) {
+      provider.refund(line.slice(-36))
+      unwanted.push(order)
+    } else wanted.push(id)
+  await shop.write('wanted.txt', wanted)
+  const plan = await run(rerun, '4')
+  expect(plan).toMatch(/^exit 0\n4 workflows.*with the same stepId: "charge" \(4\)/su)
+  expect(plan).not.toContain('get a new stepId')
 
   await reach('succeeded', 'late', 'late-lost', ...trying)
   await prints(charged, /(?:succeeded after cancel.*){2}/su)
   expect(ordersIn(await run(charged))).toEqual(['trying-cancelled#0', 'trying-cancelled#1'])
+  expect(ordersIn(await run(remaining))).toEqual([...unwanted, 'late-lost-stuck#0'].sort())
+  await run(`litebus redrive --service shop ${stuck} --reason 'release the stock'`, '1')
+  await reach('step charge: dead letter', 'late-lost-stuck')
+  await shop.write('wanted.txt', [stuck])
+  expect(await run(rerun, '1')).toContain('exit 0\n1 workflow')
   await shop.hasOrders(
+    '1 late-lost-stuck: reserved 1, charged 1',
     ...['early', 'late', 'late-lost', ...trying].map((kind) => `2 ${kind}: reserved 1, charged 1`),
     '2 late-withdrawn: reserved 0, charged 0',
     '2 late-lost-withdrawn: reserved 0, charged 0',

@@ -1,6 +1,9 @@
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
+import { programCommands } from '../../../../packages/cli/test/program-commands.ts'
 import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
+import { openPaidOrders, orders, type Order } from '../../../support/operations/paid-orders.ts'
 import { openShop } from '../../../support/operations/shop.ts'
+import { typedCommands } from '../../../support/operations/typed-commands.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
 const waiting = 'step packing: waits for a signal'
@@ -8,6 +11,77 @@ const waiting = 'step packing: waits for a signal'
 /** The commands that an output suggests, on lines of their own or at the end of a sentence. */
 const commandsIn = (output: string) =>
   [...output.matchAll(/(?:^ +|: )(litebus .*)$/gmu)].map(([, line = '']) => line)
+
+describe('every command, with a paid order in every state', () => {
+  type Shop = Awaited<ReturnType<typeof openPaidOrders>>
+  const linesOf = (kind: 'reads' | 'changes' | 'unrelated') =>
+    Object.entries(typedCommands).flatMap(([name, typed]) =>
+      (typed[kind] ?? []).map((rest) => ({ name, line: `litebus ${name} ${rest}`.trim() })),
+    )
+  const ordersFor = (line: string) => (line.includes('$') ? orders : [undefined])
+  /** An operator who reads one of these in a plan does not make the change. Any other change has to be harmless. */
+  const warnsOfHarm = /nothing will undo|charged again|a second time\. Before|may have compensated/u
+
+  async function type(shop: Shop, line: string, order?: Order) {
+    const output = await shop.run(line, order)
+    expect(`${line}\n${output}`).not.toContain('See litebus help')
+    return output
+  }
+
+  /** Runs what the outputs print, unchanged, and what that prints in turn. Then makes the changes whose plans were printed. */
+  async function follow(shop: Shop, outputs: readonly string[]) {
+    const printed = new Set(outputs.flatMap(commandsIn))
+    for (const command of printed) {
+      const output = await type(shop, command)
+      expect(`${command}\n${output}`).toMatch(
+        / (?:FILE|STEP)\b/u.test(command) ? /^exit 2$/mu : /^exit [03]$/mu,
+      )
+      for (const next of commandsIn(output)) printed.add(next)
+    }
+    for (const plan of [...printed].filter((command) => command.endsWith(' --dry-run'))) {
+      await shop.settle()
+      if (!warnsOfHarm.test(await type(shop, plan))) await type(shop, plan.replace(' --dry-run', ''))
+    }
+  }
+
+  test('has an entry', async () => {
+    expect(Object.keys(typedCommands).sort()).toEqual([...(await programCommands()).keys()].sort())
+    for (const typed of Object.values(typedCommands)) expect(Object.values(typed).flat()).not.toEqual([])
+  })
+
+  test('that changes no order prints only commands that harm no customer', async () => {
+    await using shop = await openPaidOrders(databaseKind)
+    const outputs: string[] = []
+    for (const kind of ['reads', 'unrelated'] as const)
+      for (const { line } of linesOf(kind)) {
+        const own: string[] = []
+        for (const order of ordersFor(line)) own.push(await type(shop, line, order))
+        if (kind === 'reads') expect(`${line}\n${own.join('\n')}`).toMatch(/^exit [03]$/mu)
+        outputs.push(...own)
+      }
+    expect(await shop.booksOf('failed')).toMatchObject({ shipments: 0 })
+    await follow(shop, outputs)
+    expect(await shop.findHarm()).toEqual([])
+    expect(await shop.booksOf('failed')).toMatchObject({ shipments: 1 })
+  }, 300_000)
+
+  test.each(linesOf('changes'))(
+    '$line harms no customer without a warning, nor does what it prints',
+    async ({ name, line }) => {
+      await using shop = await openPaidOrders(databaseKind)
+      const hasPlan = (await programCommands()).get(name)?.includes('dry-run') === true
+      const outputs: string[] = []
+      for (const order of ordersFor(line)) {
+        const plan = hasPlan ? await type(shop, `${line} --reason asked --dry-run`, order) : ''
+        outputs.push(plan, warnsOfHarm.test(plan) ? '' : await type(shop, `${line} --reason asked`, order))
+      }
+      expect(outputs.join('\n')).toMatch(/^exit [03]$/mu)
+      await follow(shop, outputs)
+      expect(await shop.findHarm()).toEqual([])
+    },
+    300_000,
+  )
+})
 
 test('each command that is printed for failed, compensated and cancelled workflows can be run unchanged', async () => {
   await using shop = await openShop(databaseKind)
@@ -66,10 +140,10 @@ test('each command that is printed for failed, compensated and cancelled workflo
     ],
   ])
     for (const command of commandsIn(await run(`litebus ${line}`))) printed.add(command)
-  // The command that sends a signal is refused until its placeholder names a file.
+  // A command with a placeholder is refused until the operator has replaced that.
   for (const command of printed)
     expect(`${command}\n${await run(command)}`).toMatch(
-      command.includes('--file FILE') ? /^exit [12]$/mu : /^exit [03]$/mu,
+      /--file FILE|--from-step STEP/u.test(command) ? /^exit [12]$/mu : /^exit [03]$/mu,
     )
 
   await shop.hasBooks({ ...before, plain: 'reserve 100' })
@@ -127,4 +201,29 @@ test('doctor without --service names the service, before and after a migration o
   expect(first).not.toContain('migrate')
   await withoutService('migrate')
   expect(await withoutService('doctor')).toMatch(/^exit 0\n.*--service shop/su)
+})
+
+test('status without --service names the service, and advises no migration', async () => {
+  await using shop = await openShop(databaseKind)
+  const { code, err } = await litebus(['status', '--database', shop.url])
+  expect([code, err]).toEqual([1, expect.stringContaining('--service shop')])
+  expect(err).not.toContain('migrate')
+  expect((await litebus(['status', '--database', shop.url, '--service', 'new'])).err).toContain('migrate')
+})
+
+test('doctor names a step that keeps failing in many workflows, and keeps its exit code', async () => {
+  await using shop = await openShop(databaseKind)
+  shop.provider.isUp = false
+  for (const order of ['patient-1', 'patient-2']) await shop.place(order, 'step charge: waits')
+  expect(await shop.run('litebus doctor')).toMatch(/^exit 0\nNo problems found/u)
+  await shop.place('patient-3', 'step charge: waits')
+  const output = await shop.run('litebus doctor')
+  expect(output).toMatch(
+    /^exit 0\nThe step "charge" keeps failing: 3 workflows.*\n.*the provider has answered 503/u,
+  )
+  expect(output).not.toContain('No problems')
+  expect(await shop.run(commandsIn(output)[0])).toContain(shop.idOf('patient-3'))
+  expect(await shop.run('litebus doctor --json')).toMatch(
+    /"findings":\[\].*"failingSteps":\[\{"step":"charge","count":3/u,
+  )
 })
