@@ -17,7 +17,7 @@ it.each([
     const warnings: string[] = []
     const workflow = defineWorkflow({
       contract: welcome,
-      timeoutMs: 200,
+      timeoutMs: 600,
       maxAttempts: 1,
       async handle(_, { step, signal }) {
         if (place === 'inside') await step('mail', noSlot, { maxAttempts: 1 })

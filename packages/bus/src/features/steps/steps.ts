@@ -31,11 +31,11 @@ import { createChangeReports, type ChangeReports } from './change-reports.ts'
 import { namedCalls, runFunction } from './methods.ts'
 import { createObstacles, type Obstacles } from './obstacles.ts'
 import { decryptSteps, expectedSteps, openJob, type Job } from './open-job.ts'
+import { watchOutsideSteps, type OutsideWatch } from './outside-steps.ts'
 import { receiveMethod } from './receive.ts'
 import { closeSends, limitSends } from './reruns.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts, StepRules, Steps, WorkflowCall, WorkflowParts } from './run-parts.ts'
-import { timeOutsideSteps } from './run-timeout.ts'
 import { WorkflowRun } from './run.ts'
 import { StepLog } from './step-log.ts'
 import { createStepTelemetry } from './step-telemetry.ts'
@@ -100,7 +100,8 @@ export function createSteps<TTransaction>(
       const parts = partsOf(leased, job, workflow, 'resumable')
       return runFunction(parts, earlierRules(parts), handle)
     }
-    const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow'), leased, workflow)
+    const outside = watchOutsideSteps(clock, leased.host?.attempts?.timeoutMs ?? Infinity, obstacles.warn)
+    const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow', outside), leased, workflow)
     const rules = rulesOf(parts)
     if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
     const stopWatching =
@@ -112,7 +113,10 @@ export function createSteps<TTransaction>(
       revision: job.revision,
       ...latestProgress(parts),
     }
-    return runFunction(parts, rules, handle, methods).finally(stopWatching)
+    return runFunction(parts, rules, handle, methods).finally(() => {
+      outside.stop()
+      stopWatching?.()
+    })
   }
 
   function leasedOf(given: HandlerContext): Leased<TTransaction> {
@@ -139,6 +143,7 @@ export function createSteps<TTransaction>(
     job: Job,
     { open, hasBusSends = false, terms }: WorkflowCall<TTransaction>,
     writer: 'workflow' | 'resumable',
+    outside?: OutsideWatch,
   ): RunParts<TTransaction> {
     const { unavailable, grace, onLate, reach } = obstacles
     const attempts = writer === 'workflow' ? host?.attempts : undefined
@@ -157,9 +162,10 @@ export function createSteps<TTransaction>(
         withdraw: withdraw.bind(undefined, context.contract.name, lease.id),
         hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
       },
-      onBusy: attempts
-        ? timeOutsideSteps(attempts, { clock, signal: context.signal, warn: obstacles.warn })
-        : () => undefined,
+      onBusy(isBusy) {
+        attempts?.setTimed(!isBusy)
+        outside?.onBusy(isBusy)
+      },
     })
     const log = new StepLog(
       {
