@@ -19,6 +19,6 @@ it("does not suggest the sender's database for a receiver that is elsewhere", as
     service.url,
   )
   expect(err).toMatch(
-    new RegExp(`--message ${followUp} .* --database RECEIVER_URL --service RECEIVER$`, 'mu'),
+    new RegExp(`--message ${followUp} .* --database RECEIVER_URL --service RECEIVER --dry-run$`, 'mu'),
   )
 })

@@ -8,7 +8,7 @@
  */
 import { sqlRequests } from '@litebus/core/adapter'
 import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
-import { hasCondition, repairOf, stepWaitOf } from '@litebus/core/internal'
+import { repairOf, stepWaitOf } from '@litebus/core/internal'
 import { commandLine, planLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'
@@ -124,14 +124,6 @@ function newSignalFor({ message: { id, failures, step }, steps = [] }: Subject, 
     : []
 }
 
-/** A role that may list messages need not be allowed to read the steps of a workflow. */
-function detailsOf({ operations, storage }: Service, item: ExplainedMessage): Promise<Subject | undefined> {
-  return operations.message('inbox', item.message.id).catch((error: unknown) => {
-    if (hasCondition(storage.inbox, error, 'denied')) return item
-    throw error
-  })
-}
-
 /** Explains each kind of reason in a list by one message, a stalled one if possible, with its remedy and commands. */
 export async function adviceOn(service: Service, items: readonly ExplainedMessage[]): Promise<string> {
   const lines: string[] = []
@@ -142,13 +134,12 @@ export async function adviceOn(service: Service, items: readonly ExplainedMessag
     ({ message, reason }) =>
       reason && `${reason.hold ?? kindOf(reason)} ${message.state === 'parked' ? repairOf(message) : ''}`,
   ).values()) {
-    let item = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
-    // Only its steps tell whether a redrive would help.
-    if (
-      item?.message.step?.activity === 'failed' ||
-      (item?.message.axis === 'inbox' && item.message.state === 'parked')
-    )
-      item = await detailsOf(service, item)
+    const first = alike.find(({ reason }) => reason?.remedy !== undefined) ?? alike[0]
+    // Only its steps tell whether a redrive would help, but a role that may list messages need not be allowed to read them.
+    const item =
+      first?.message.axis === 'inbox' && first.message.state === 'parked'
+        ? await service.operations.message('inbox', first.message.id).catch(() => first)
+        : first
     if (item?.reason === undefined) continue
     const { text, remedy = '' } = item.reason
     const commands = await commandsFor(service, item)

@@ -2,6 +2,7 @@ import { expect, it } from '@jest/globals'
 import { reject } from '@litebus/core'
 import {
   child,
+  hour,
   open,
   succeeded,
   workflow,
@@ -59,4 +60,19 @@ it('redrives a compensated child only after that choice', async () => {
   service.fails.clear()
   await service.bus.runUntilIdle()
   await shows(progress, '1 of 1 message succeeded')
+})
+
+it('says to repeat a rerun that has missed a workflow', async () => {
+  await using service = await open(
+    storageKind,
+    workflow(({ step, sleep }) => step('charge', () => 1).then(() => sleep('packing', hour))),
+  )
+  const [stays, leaves] = [await service.start(), await service.start(2)]
+  const { html, action, post } = openConsole({ storage: service.bus.storage })
+  const target = await action(`?page=rerun&id=${stays.id}&id=${leaves.id}&from-step=charge&send=`)
+  await post(await action(`?page=purge&axis=inbox&id=${leaves.id}`), { reason: 'meanwhile', count: '1' })
+  const response = await post(target, { reason: 'repair', count: '2' })
+  expect(await html(String(response.headers.get('location')))).toMatch(
+    /1 message no longer matched\. Repeat/u,
+  )
 })
