@@ -12,6 +12,7 @@ import { filtersOf, listsOnlyQueued } from './selection/select-messages.ts'
 import { readRequest } from './arguments.ts'
 import type { Action, ServiceOperations } from './service-types.ts'
 import { subjectOf } from './subject.ts'
+import { heldByChange, warnOfHeldJobs } from './workflows/changed-workflows.ts'
 
 /** The permission that a user interface must require for each action. None of them implies another. */
 export const actionPermissions: Readonly<Record<Action['action'], 'act' | 'edit' | 'purge'>> = Object.freeze({
@@ -182,6 +183,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
       const [found] = await context.work.browse(axis, { ids: [id] }, { limit: 1 })
       const keepsSteps = isWorkflow({ steps, isWorkflow: found?.item.workflow && true })
       const renewed = keepsSteps ? [] : steps.map((step) => ({ ...step, hasValue: step.value !== undefined }))
+      const held = await heldByChange(context, keepsSteps ? [id] : [])
       const repeats = keepsSteps
         ? `Finished steps that stay as they are: ${String(length)}. Their effects, values and signals are based on the payload before the correction. Only a rerun from a step (--from-step) repeats them.`
         : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
@@ -189,6 +191,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
         note,
         warnings: [
+          ...warnOfHeldJobs(found !== undefined && held.has(id) ? [found.item.message] : []),
           ...(length > 0 ? [repeats, ...noteOnSteps('Those steps', finished)] : []),
           ...warnOfRenewedFailures(renewed),
         ],

@@ -10,7 +10,9 @@ const waiting = 'step packing: waits for a signal'
 
 /** The commands that an output suggests, on lines of their own or at the end of a sentence. */
 const commandsIn = (output: string) =>
-  [...output.matchAll(/(?:^ +|: )(litebus .*)$/gmu)].map(([, line = '']) => line)
+  [...output.matchAll(/(?:^ +|(?<!^Usage): )(litebus (?!\S+ (?:lists|shows) ).*)$/gmu)].map(
+    ([, line = '']) => line,
+  )
 
 describe('every command, with a paid order in every state', () => {
   type Shop = Awaited<ReturnType<typeof openPaidOrders>>

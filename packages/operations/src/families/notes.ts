@@ -14,7 +14,11 @@ export function tally(names: readonly string[]): string {
 }
 
 /** A note that counts messages by contract, unless there are none. */
-export function noteOn(subject: string, given: readonly FamilyMember[], advice = ''): string[] {
+export function noteOn(
+  subject: string,
+  given: readonly Pick<FamilyMember, 'id' | 'contractName'>[],
+  advice = '',
+): string[] {
   const members = [...new Set(given)]
   if (members[0] === undefined) return []
   const example = `${members.length > 1 ? 'such as' : 'id'} ${members[0].id}`

@@ -9,6 +9,7 @@ import {
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
+import { warnOfHeldJobs } from '../workflows/changed-workflows.ts'
 import { getsNewId, limitOfSends } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
@@ -52,10 +53,8 @@ export function describe(
     ),
     sent,
     notes: [
-      ...noteOn(
-        'Warning: jobs that are held because their workflow has changed',
+      ...warnOfHeldJobs(
         rewinds.flatMap(({ isHeldByChange, rewind }) => (isHeldByChange ? rewind.source : [])),
-        'A step that the release has renamed or added gets a new stepId, whatever this plan says of the stored steps. Its provider sees a new request, and acts a second time: a customer is charged again. Instead of this rerun, deploy a function that keeps the former path for their context.revision, or roll the release back.',
       ),
       ...(rewinds.length > 0 ? ofSends : []),
       ...[true, false].flatMap((isNew) => [

@@ -1,9 +1,9 @@
 import { InvalidOperationError } from '@litebus/core'
 import type { FamilyMember, RerunCandidate, RerunStore, WorkCount } from '@litebus/core/adapter'
-import { readSituation, reasonOf } from '@litebus/core/internal'
 import { Family, idsOf, isQueued, portionsOf } from '../families/family.ts'
 import type { Context } from '../options.ts'
 import { select, type Selected } from '../selection/select-messages.ts'
+import { heldByChange } from '../workflows/changed-workflows.ts'
 import { planRewind, reconciled, repeatedBefore, type PlannedRewind, type Target } from './rewind.ts'
 import type { StepRerunRequest } from './types.ts'
 
@@ -99,7 +99,10 @@ async function addWorkflows(
   const family = new Family(plan.store)
   const members = await family.read(ids)
   const finished = new Map((await reruns.examine(ids)).map((one) => [one.id, one]))
-  const held = await heldByChange(context, members)
+  const held = await heldByChange(
+    context,
+    members.filter(isQueued).map(({ id }) => id),
+  )
   const added: FamilyMember[] = []
   for (const member of members) {
     const candidate = finished.get(member.id)
@@ -127,18 +130,6 @@ async function addWorkflows(
     if (!isQueued(parent) || step.endedAt !== undefined || child.state === 'succeeded')
       plan.parents.push(parent)
   return added.reduce((sum, { steps }) => sum + steps.length, 0)
-}
-
-/** The ids of the jobs that wait because the deployed function no longer calls one of their stored steps. */
-async function heldByChange(context: Context, members: readonly FamilyMember[]): Promise<Set<string>> {
-  const ids = members.filter(isQueued).map(({ id }) => id)
-  const held = new Set<string>()
-  if (ids.length === 0) return held
-  // A pause, which often precedes a rerun, would be given as the reason instead.
-  const situation = { ...(await readSituation(context)), pauses: [] }
-  for (const { item } of (await context.store.work?.browse('inbox', { ids }, { limit: ids.length })) ?? [])
-    if ((await reasonOf(item, situation))?.hold === 'changedWorkflow') held.add(item.message.id)
-  return held
 }
 
 /** The positions of the signals that a repeated wait would get, although they came too late for it. */
