@@ -58,7 +58,7 @@ describe('every command, with a paid order in every state', () => {
       for (const { line } of linesOf(kind)) {
         const own: string[] = []
         for (const order of ordersFor(line)) own.push(await type(shop, line, order))
-        if (kind === 'reads') expect(`${line}\n${own.join('\n')}`).toMatch(/^exit [03]$/mu)
+        expect(`${line}\n${own.join('\n')}`).toMatch(kind === 'reads' ? /^exit [03]$/mu : /^exit [0-3]$/mu)
         outputs.push(...own)
       }
     expect(await shop.booksOf('failed')).toMatchObject({ shipments: 0 })

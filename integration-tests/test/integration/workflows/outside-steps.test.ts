@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineJob, silentLogger } from '@litebus/core'
@@ -21,10 +22,7 @@ it.each([
       maxAttempts: 1,
       async handle(_, { step, signal }) {
         if (place === 'inside') await step('mail', noSlot, { maxAttempts: 1 })
-        else
-          await new Promise((_, reject) =>
-            signal.addEventListener('abort', () => reject(new Error('no slot'))),
-          )
+        else await once(signal, 'abort').then(() => Promise.reject(new Error('no slot')))
       },
     })
     const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) }
