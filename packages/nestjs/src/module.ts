@@ -1,4 +1,4 @@
-import { checkWorkflowsKey } from '@litebus/core/internal'
+import { checkWorkflowsKey, sendDraftsKey } from '@litebus/core/internal'
 /* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
 import { createBus } from '@litebus/bus'
 import { OptionsError } from '@litebus/core'
@@ -47,6 +47,8 @@ export class LiteBusModule {
           useFactory: (runtime: BusRuntime) =>
             Object.assign(new MessageBusService(() => runtime.bus()), {
               [checkWorkflowsKey]: runtime.checkWorkflows.bind(runtime),
+              [sendDraftsKey]: async () =>
+                ((await runtime.preview()) as { [sendDraftsKey]?: () => unknown })[sendDraftsKey]?.(),
             }),
         },
         { provide: MessageBusService, useExisting: LiteBusService },

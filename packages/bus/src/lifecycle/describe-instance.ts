@@ -5,6 +5,7 @@ import { definedOptions, isolateLogger, type Finding, type ServiceInstance } fro
 import type { HostedPart } from '@litebus/host'
 import { valuesOf, type BusPlan } from '../plan/plan.ts'
 import type { Runtime } from '../runtime/runtime.ts'
+import { describeSends } from '../send/drafts.ts'
 import { subscriptionsOf } from '../subscriptions/subscriptions.ts'
 import type { Monitor } from './monitor.ts'
 
@@ -18,7 +19,7 @@ const noNotifications: Finding = {
 
 /** Returns a function that describes a bus in its current state, for the other instances and for operators. */
 export function describeInstance<TTransaction>(
-  { plan, features, workers, relays, ingresses }: Runtime<TTransaction>,
+  { plan, subscriptions, features, workers, relays, ingresses }: Runtime<TTransaction>,
   monitor: Monitor,
   id: string,
 ): () => ServiceInstance {
@@ -56,6 +57,7 @@ export function describeInstance<TTransaction>(
   })
   const current = (): ServiceInstance => ({
     ...profile,
+    localSends: describeSends(plan, subscriptions),
     downParts: monitor.downParts(),
     processors: [...workers, ...relays].flatMap(({ engine }) => engine.report?.() ?? []),
     pausedGroups: workers

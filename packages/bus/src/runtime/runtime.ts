@@ -1,7 +1,7 @@
 /* The composition that the real bus and the test bus share. Features are attached here; `partition-runtimes.ts` joins those of several stores. */
 import type { Logger } from '@litebus/core'
 import { isolateLogger, type ServiceInstance, type WriterOptions } from '@litebus/core/adapter'
-import { busEncryption, checkWorkflowsKey } from '@litebus/core/internal'
+import { busEncryption, checkWorkflowsKey, sendDraftsKey } from '@litebus/core/internal'
 import type { Ingress } from '@litebus/ingress'
 import { planKey } from '../asyncapi/async-api-of.ts'
 import type { ResolvedBusOptions } from '../plan/bus-options.ts'
@@ -41,6 +41,7 @@ import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handl
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { warnOfRepeatedSingleAttempts } from '../plan/single-attempts.ts'
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
+import { createSendDrafts } from '../send/drafts.ts'
 import { createSenders, type Senders } from '../send/methods.ts'
 import { createRoute } from '../send/route.ts'
 import { createSend, type Destination, type Intercept, type SetPartition } from '../send/send.ts'
@@ -221,6 +222,7 @@ export function createRuntime<TTransaction>(
     [jobKey]: jobOf,
     [planKey]: () => plan,
     [checkWorkflowsKey]: checkMethodOf(() => siblings?.all().map((runtime) => runtime.plan) ?? [plan]),
+    [sendDraftsKey]: () => Promise.resolve(createSendDrafts(plan)),
     [busEncryption]: options.encryption,
   }
   const engines = { relays, ingresses, workers, scheduler, watch }

@@ -85,6 +85,20 @@ export interface ServiceInstance {
   readonly withholdsSends?: boolean
   /** Whether it knows the cancellations, aborts and revisions of workflows. @defaultValue false */
   readonly keepsWorkflowLifetime?: boolean
+  /** How its `send` writes to the inbox, so that `litebus send` can write the same rows. @defaultValue unknown */
+  readonly localSends?: {
+    readonly encrypts: boolean
+    /** 0 means no limit. */
+    readonly maxMessageBytes: number
+    readonly contracts: readonly {
+      readonly name: string
+      readonly version: number
+      /** The lineage of each handler group that gets a row. */
+      readonly lineages: Readonly<Record<string, string>>
+      /** Set if the rows depend on send middleware, a serializer or the key of a saga. */
+      readonly needsCode?: boolean
+    }[]
+  }
   /** The sources that it consumes, as `Transport.readerOf` names them. */
   readonly sources: readonly string[]
   /** Names of the contracts that it handles. */

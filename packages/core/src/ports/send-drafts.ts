@@ -1,0 +1,23 @@
+/* How the tools of an operator learn which rows `bus.send` would write. */
+import type { NewMessage } from '../api/messages/new-message.ts'
+import type { SendOptions } from '../api/handlers/message-sender.ts'
+import type { EncryptionOptions } from '../engine-kit/encryption/encryption-options.ts'
+import type { SubscriptionSnapshot } from './service-store.ts'
+
+/** The key of the method of a bus that resolves to its {@link SendDrafts}. */
+export const sendDraftsKey: unique symbol = Symbol.for('litebus.sendDrafts')
+
+/** Runs the sends of a bus up to their write. It uses neither the storage nor the transport of that bus. */
+export interface SendDrafts {
+  readonly service: string | undefined
+  readonly encryption: EncryptionOptions | undefined
+  /** The contracts that `send` writes to the inbox. */
+  readonly contracts: readonly { readonly name: string; readonly version: number }[]
+  /** The rows of one message, if the storage had these subscriptions. The send middleware of the bus runs. */
+  rowsOf(
+    contract: { readonly name: string; readonly version: number },
+    message: unknown,
+    options: SendOptions<never>,
+    recorded: SubscriptionSnapshot,
+  ): Promise<readonly NewMessage[]>
+}
