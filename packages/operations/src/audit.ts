@@ -2,6 +2,7 @@ import type { Listed, ListRange, RedriveAudit, RedriveSummary } from '@litebus/c
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import type { ReplayEntry } from './replay/types.ts'
+import { sendOf } from './sends/audit.ts'
 import type { AuditEntry } from './types.ts'
 
 /** The lists of the audit, newest first: pauses and resumes, and redrives and purges. */
@@ -16,8 +17,9 @@ export function auditLists({ store, control, audit }: Context): readonly List<Au
       (await (store.redrives?.(range) ?? summarize(audit, range))).map(
         ({ item: { first, settled }, position }) => {
           const { target, at, approver: actor, reason, redriveId } = first
+          const sent = sendOf(first)
           const action = target === undefined ? 'purge' : 'redrive'
-          return { item: { action, at, actor, reason, redriveId, count: settled }, position }
+          return { item: { action, at, actor, reason, redriveId, count: settled, ...sent }, position }
         },
       ),
   ]

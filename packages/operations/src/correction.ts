@@ -103,7 +103,7 @@ function jsonOf(payload: unknown): Uint8Array {
 }
 
 /** The message of the parser is not passed on, since it quotes the payload. */
-function jsonFault(body: Uint8Array): string | undefined {
+export function jsonFault(body: Uint8Array): string | undefined {
   if (!isUtf8(body)) return 'bytes that are not UTF-8'
   const text = new TextDecoder().decode(body)
   if (parseError(text) === undefined) return undefined

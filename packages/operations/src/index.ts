@@ -94,3 +94,12 @@ export {
 export { createStepQueries, type StepQueries } from './workflows/step-queries.ts'
 export { createStepReruns } from './step-reruns/step-reruns.ts'
 export type { PlannedStep, StepRerunPlan, StepRerunRequest, StepReruns } from './step-reruns/types.ts'
+export { createSends } from './sends/sends.ts'
+export type {
+  SendableContract,
+  SendPlan,
+  SendRequest,
+  SendResult,
+  Sends,
+  SendsOptions,
+} from './sends/types.ts'

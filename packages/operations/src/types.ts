@@ -239,6 +239,8 @@ export interface AuditEntry {
   readonly reason: string
   /** The handler group of a pause or resume; absent for the whole service. */
   readonly group?: string
+  /** Present for a job that an operator has sent. Its `action` is `redrive`, and `redriveId` is the id of the job. */
+  readonly sentContract?: string
   /** Id of a redrive or purge. */
   readonly redriveId?: string
   /** Number of dead letters that a redrive or purge has removed from their place. */

@@ -46,8 +46,12 @@ export async function audit(
     else if ('override' in entry)
       items.push({ ...entry, subject: `${entry.group}: ${describeLimits(entry.override)}` })
     else if (entry.action === 'acknowledge') items.push({ ...entry, subject: entry.name })
-    else if (ids && 'redriveId' in entry)
-      items.push({ ...entry, messageIds: await settledBy(invocation, entry.redriveId) })
+    else if ('redriveId' in entry)
+      items.push({
+        ...entry,
+        ...('sentContract' in entry && { action: nameOfAction(entry), subject: entry.sentContract }),
+        ...(ids && { messageIds: await settledBy(invocation, entry.redriveId) }),
+      })
     else items.push(entry)
   }
   printPage(

@@ -22,6 +22,7 @@ import { correct, payload } from './payloads.ts'
 import { confirmed, guarded } from './perform.ts'
 import { endSaga, sagas, showSaga } from './sagas.ts'
 import { selecting, selectingInInbox } from './selection.ts'
+import { send, sending } from './send.ts'
 import { sendSignal } from './signal.ts'
 import { fromStep } from './step-reruns.ts'
 import { trace } from './trace.ts'
@@ -257,6 +258,9 @@ function addActions(add: Add): void {
     .option('--contracts <module>', 'validate it with the contract that this module exports')
     .addOption(atLeast(1, '--signal-version <n>', 'its version, unless --contracts has it'))
     .option('--keep-if-failed', 'let a dead letter keep it for its redrive')
+  sending(
+    guarded(action('send <contract> [payload]', "store a job or command for the service's handlers", send)),
+  )
   onTimer('move-timer <key>', 'change the due time of a pending timer', moveTimer).requiredOption(
     '--to <time>',
     'a time, a delay such as 2h, or "now"',

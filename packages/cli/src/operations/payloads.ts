@@ -127,7 +127,10 @@ export async function readPayloadFiles(
 }
 
 /** The versions of a contract that a module exports, directly or in a list. */
-async function importContracts(path: string, name: string): Promise<readonly MessageContract<unknown>[]> {
+export async function importContracts(
+  path: string,
+  name: string,
+): Promise<readonly MessageContract<unknown>[]> {
   const exported = (await import(pathToFileURL(path).href).catch((error: unknown) => {
     throw new UsageError(`expected --contracts to be a module, found ${String(error)}`)
   })) as Readonly<Record<string, unknown>>

@@ -1,0 +1,124 @@
+import { createReadStream } from 'node:fs'
+import process from 'node:process'
+import { createSends, type SendRequest, type SendsOptions } from '@litebus/operations'
+import type { Command } from 'commander'
+import { sessionOf } from '../catalog.ts'
+import { confirmCount } from '../confirmation.ts'
+import { tellDatabase } from '../dead-letters/plans.ts'
+import { atLeast, seconds } from '../option-parsers.ts'
+import { withSendingBus } from '../sending-bus.ts'
+import { json as toJson, plain } from '../terminal.ts'
+import { UsageError } from '../usage-error.ts'
+import type { Invocation } from './invocation.ts'
+import { awaitJobs, printOutcomes } from './job-outcomes.ts'
+import { operationsOptionsOf } from './options.ts'
+import { importContracts } from './payloads.ts'
+import { approvalOf, type ActionOptions } from './perform.ts'
+
+interface SendOptions extends ActionOptions {
+  readonly file?: string
+  readonly contracts?: string
+  readonly bus?: string
+  readonly contractVersion?: number
+  readonly tenant?: string
+  readonly key?: string
+  /** In seconds, as is `wait`. */
+  readonly delay?: number
+  readonly idempotencyKey?: string
+  readonly wait?: number
+}
+
+/** Bounds the reading of a file. The limit of the service applies to the parsed payload. */
+const maxInputBytes = 64 * 1024 * 1024
+
+/** Adds the options of `send`. */
+export function sending(command: Command): Command {
+  return command
+    .option('--file <path>', 'read the payload from this file, or with - from standard input')
+    .option('--contracts <module>', 'validate it with the contract that this module exports')
+    .option('--bus <module>', 'validate and build it with the bus that this module exports')
+    .addOption(atLeast(1, '--contract-version <n>', 'its version, by default the one that the service sends'))
+    .option('--tenant <id>', 'its tenant')
+    .option('--key <key>', 'its ordering key')
+    .addOption(seconds('--delay <duration>', 'make it due after this time, such as 10m'))
+    .option('--idempotency-key <key>', 'a repeat with this key creates no second job')
+    .addOption(seconds('--wait [duration]', 'print its result, and wait this long for it').preset('1m'))
+}
+
+/** Stores one job. Returns false if `--wait` has not seen it succeed. */
+export async function send(invocation: Invocation<SendOptions>): Promise<boolean> {
+  const { options, args } = invocation
+  const [contract = '', payload] = args
+  const request: SendRequest = {
+    contract,
+    body: await readPayload(payload, options.file),
+    version: options.contractVersion,
+    tenant: options.tenant || undefined,
+    orderingKey: options.key,
+    afterMs: options.delay === undefined ? undefined : options.delay * 1000,
+    idempotencyKey: options.idempotencyKey,
+  }
+  return withSendingBus(options.bus, async (ofBus) => {
+    const contracts =
+      options.contracts === undefined ? [] : await importContracts(options.contracts, contract)
+    return perform(invocation, request, { ...(await operationsOptionsOf(invocation)), ...ofBus, contracts })
+  })
+}
+
+async function perform(
+  invocation: Invocation<SendOptions>,
+  request: SendRequest,
+  { bus, ...ofOperations }: SendsOptions,
+): Promise<boolean> {
+  const { options, settings, terminal, json } = invocation
+  const sends = createSends({ ...ofOperations, bus })
+  const plan = await sends.preview(request)
+  const intent = '1 job would be stored.'
+  if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
+  for (const note of plan.notes) terminal.err(plain(note))
+  if (options.dryRun === true) {
+    terminal.out(json ? toJson(plan) : intent)
+    return true
+  }
+  if (plan.refusal !== undefined) throw new UsageError(`${plan.refusal}. Nothing was changed`)
+  terminal.err(intent)
+  const approval = approvalOf(invocation)
+  await confirmCount(terminal, { count: 1, confirm: options.confirm, purpose: 'confirm' })
+  const result = await sends.act({ ...request, version: plan.version }, approval)
+  for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
+  terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
+  if (options.wait === undefined) {
+    terminal.out(json ? toJson(result) : result.id)
+    return true
+  }
+  // The id is printed first, since the wait may be interrupted.
+  terminal[json ? 'err' : 'out'](result.id)
+  const outcomes = await awaitJobs(ofOperations, result.ids, options.wait * 1000)
+  if (json) terminal.out(toJson({ ...result, outcomes }))
+  else printOutcomes(invocation, outcomes)
+  return outcomes.every(({ state }) => state === 'succeeded')
+}
+
+async function readPayload(argument: string | undefined, file: string | undefined): Promise<Buffer | string> {
+  if (file === undefined && argument !== undefined) return argument
+  if (file === undefined || argument !== undefined)
+    throw new UsageError(
+      `expected the payload as an argument or in --file, found ${file === undefined ? 'neither: for a job without one, pass null' : 'both: keep one'}`,
+    )
+  const chunks: Uint8Array[] = []
+  let size = 0
+  try {
+    for await (const chunk of file === '-' ? process.stdin : createReadStream(file)) {
+      const bytes = Buffer.from(chunk as Uint8Array)
+      size += bytes.byteLength
+      if (size > maxInputBytes) break
+      chunks.push(bytes)
+    }
+  } catch {
+    throw new UsageError(`expected a file at ${file}, found none that can be read`)
+  }
+  if (size <= maxInputBytes) return Buffer.concat(chunks)
+  throw new UsageError(
+    `expected a payload of at most ${String(maxInputBytes)} bytes, found more: send a reference to the data`,
+  )
+}

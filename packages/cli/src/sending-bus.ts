@@ -1,0 +1,25 @@
+import { sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
+import type { SendsOptions } from '@litebus/operations'
+import { divertOutput } from './divert-output.ts'
+import { withIdleBus } from './load-bus.ts'
+
+/** Calls `work` with the idle bus of `--bus` and its encryption, or with neither. What the module prints as it loads goes to standard error. */
+export async function withSendingBus<T>(
+  path: string | undefined,
+  work: (options: Pick<SendsOptions, 'bus' | 'encryption'>) => Promise<T>,
+): Promise<T> {
+  if (path === undefined) return work({})
+  const output = divertOutput()
+  try {
+    return await withIdleBus(path, async (bus) => {
+      const { [sendDraftsKey]: draftsOf } = Object(bus) as {
+        [sendDraftsKey]?: () => Promise<SendDrafts | undefined>
+      }
+      const { encryption } = (await draftsOf?.()) ?? {}
+      output.restore()
+      return work({ bus, ...(encryption && { encryption }) })
+    })
+  } finally {
+    output.restore()
+  }
+}

@@ -1,0 +1,165 @@
+import { ArgumentError, InvalidOperationError, isLiteBusError, type SendOptions } from '@litebus/core'
+import { definedOptions, optional, required, type OptionShape } from '@litebus/core/adapter'
+import { contractOfScope, defaultGroup, describePause, isEncrypted, pauseOf } from '@litebus/core/internal'
+import { readRequest, readShape, textRule } from '../arguments.ts'
+import { createGuardedAction } from '../guarded-action.ts'
+import { readOptions, type Context } from '../options.ts'
+import { auditSend } from './audit.ts'
+import { parsePayload } from './payload.ts'
+import { readSources, type Source } from './sources.ts'
+import { targetOf } from './target.ts'
+import type { SendRequest, Sends, SendsOptions } from './types.ts'
+
+const someText = textRule(optional.any(undefined))
+const shape: OptionShape<SendRequest> = {
+  contract: textRule(required.kind('text')),
+  version: optional.integer(undefined, { min: 1 }),
+  body: 'any?',
+  tenant: someText,
+  orderingKey: someText,
+  afterMs: optional.integer(undefined, { min: 0, max: Number.MAX_SAFE_INTEGER }),
+  idempotencyKey: someText,
+  messageId: someText,
+}
+
+/** An error names at most this many contracts. */
+const maxNames = 100
+
+/**
+ * Creates the sends of one service, which store the rows that its `bus.send` would.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function createSends({ bus, contracts = [], ...options }: SendsOptions): Sends {
+  const code = { bus, contracts }
+  const context = readOptions(options)
+  return {
+    ...createGuardedAction(options, (one, guard) => sendsOf(one, code, guard)),
+    async contracts() {
+      const { partitions, only = partitions?.home } = context.partitioned?.reach ?? {}
+      const [one = context] =
+        (await context.partitioned?.each.within(only).all((own) => Promise.resolve(own))) ?? []
+      return (await readSources(one, code)).map(({ name, versions, groups, isValidated, refusal }) => ({
+        ...{ name, versions, groups, isValidated },
+        ...(refusal !== undefined && { refusal }),
+      }))
+    },
+  }
+}
+
+function sendsOf(
+  context: Context,
+  code: Pick<SendsOptions, 'bus' | 'contracts'>,
+  guard: () => Promise<string | undefined>,
+): Pick<Sends, 'preview' | 'act'> {
+  const prepare = async (given: SendRequest) => {
+    const request = readShape(shape, given)
+    const target = await targetOf(context, request.tenant)
+    const source = chooseSource(await readSources(target.context, code), request.contract)
+    const version = chooseVersion(source, request.version)
+    const rows = await source.rowsOf(version, parsePayload(request.body), optionsOf(request))
+    const [first] = rows
+    if (first === undefined || !rows.every(({ tenantId }) => target.holds(tenantId)))
+      throw new InvalidOperationError(
+        first === undefined
+          ? 'expected a job to store, found that send middleware has dropped it: send it from the application'
+          : `expected a job for partition ${String(target.partition)}, found that send middleware gives it a tenant of another: name that tenant`,
+      )
+    const groups = rows.map(({ group = defaultGroup }) => group)
+    const pauses = await target.context.control.pauses()
+    const holding = new Set([
+      ...groups.flatMap((group) => pauseOf(pauses, group) ?? []),
+      ...pauses.filter(({ group }) => contractOfScope(group) === source.name),
+    ])
+    const notes = [
+      `Handler groups that get ${source.name} in version ${String(version)}: ${groups.join(', ')}.`,
+      target.partition !== undefined && `It is stored in partition ${target.partition}.`,
+      isEncrypted(first.body) && 'Its payload is stored encrypted.',
+      !source.isValidated &&
+        `Only the JSON syntax was checked. The schema of ${source.name} is checked before its handler runs.`,
+      ...[...holding].map((pause) => `It will wait, because ${describePause(pause)}`),
+      (request.idempotencyKey ?? request.messageId) === undefined
+        ? 'Without an idempotency key, a repeat creates another job.'
+        : 'If this job exists already, no second one is created.',
+    ].filter((note) => note !== false)
+    return { target, rows, first, version, groups, notes }
+  }
+  return {
+    async preview(request) {
+      const { target, version, groups, notes } = await prepare(request)
+      const { partition } = target
+      const refusal = await guard()
+      return {
+        ...{ count: 1, version, groups },
+        ...(partition !== undefined && { partition }),
+        ...(refusal !== undefined && { refusal }),
+        notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
+      }
+    },
+    async act(request, approval) {
+      const { actor, reason } = readRequest('approval', approval)
+      const refusal = await guard()
+      if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+      const { target, rows, first, notes } = await prepare(request)
+      const note = { jobId: first.id, contract: first.contractName, actor, reason }
+      const planned = rows.map(({ id }) => id)
+      await auditSend(target.context, note, 'intended', planned)
+      const results = await target.append(rows).catch(explainConflict)
+      const ids = results.map(({ receipt }) => receipt.id)
+      const added = ids.filter((_, index) => results[index]?.status === 'inserted')
+      // An error would make the caller repeat a send that has succeeded.
+      if (added.length > 0)
+        await auditSend(target.context, note, 'settled', added).catch(() =>
+          notes.push('Warning: the job is stored, but its entry in the audit counts no message.'),
+        )
+      const { id = first.id } = results.find(({ status }) => status === 'existing')?.receipt ?? {}
+      return { count: Number(added.length > 0), id, ids, notes }
+    },
+  }
+}
+
+function chooseSource(all: readonly Source[], contract: string): Source {
+  const source = all.find(({ name }) => name === contract)
+  if (source?.refusal !== undefined) throw new InvalidOperationError(source.refusal)
+  if (source !== undefined) return source
+  const names = all.slice(0, maxNames).map(({ name }) => name)
+  throw new ArgumentError(
+    `expected a contract that the service handles, found ${JSON.stringify(contract)}: ${
+      all.length === 0
+        ? 'no handler is known, so check the service, and start it'
+        : `use one of ${names.join(', ')}${all.length > maxNames ? ' and others' : ''}`
+    }`,
+  )
+}
+
+function chooseVersion({ name, versions }: Source, given: number | undefined): number {
+  const version = given ?? (versions.length === 1 ? versions[0] : undefined)
+  if (version !== undefined && versions.includes(version)) return version
+  throw new ArgumentError(
+    `expected version ${versions.join(' or ')} of ${name}, as the service sends it, found ${given === undefined ? 'no choice' : String(given)}: set version (--contract-version), and write the payload for it`,
+  )
+}
+
+function optionsOf({
+  tenant,
+  orderingKey,
+  afterMs,
+  idempotencyKey,
+  messageId,
+}: SendRequest): SendOptions<never> {
+  return definedOptions<SendOptions<never>>({
+    tenantId: tenant,
+    orderingKey,
+    messageId,
+    visibility: afterMs === undefined ? undefined : { afterMs },
+    idempotency: idempotencyKey === undefined ? undefined : { key: idempotencyKey },
+  })
+}
+
+function explainConflict(error: unknown): never {
+  if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT')) throw error
+  throw new InvalidOperationError(
+    'expected a new job or an exact repeat, found another job with its idempotency key or id: use a new one. No job was created',
+    { cause: error },
+  )
+}

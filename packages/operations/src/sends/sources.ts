@@ -1,0 +1,164 @@
+/*
+ * The two ways to get the rows that `bus.send` would write. A bus builds them itself. Without one, they are built from what
+ * the running instances report, which is possible only if those agree, and no code of the application shapes the rows.
+ */
+import { ArgumentError, InvalidOperationError, type MessageContract, type SendOptions } from '@litebus/core'
+import {
+  createMessageWriter,
+  type NewMessage,
+  type ServiceInstance,
+  type SubscriptionSnapshot,
+} from '@litebus/core/adapter'
+import { copyForGroup, sagaPrefix, sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
+import type { Context } from '../options.ts'
+import type { SendableContract, SendsOptions } from './types.ts'
+
+/** A contract, and how its rows are built. */
+export interface Source extends SendableContract {
+  readonly rowsOf: (
+    version: number,
+    payload: unknown,
+    options: SendOptions<never>,
+  ) => Promise<readonly NewMessage[]>
+}
+
+interface Service {
+  readonly instances: readonly ServiceInstance[]
+  readonly recorded: SubscriptionSnapshot
+}
+
+type Way = Omit<Source, 'name' | 'groups'>
+
+const passBus = 'pass bus (--bus MODULE, the module that exports the bus)'
+
+/** The contracts that have a handler according to one store. */
+export async function readSources(
+  context: Context,
+  { bus, contracts = [] }: Pick<SendsOptions, 'bus' | 'contracts'>,
+): Promise<Source[]> {
+  const { subscriptions: store } = context.storage
+  const instances = await context.store.instances()
+  const recorded = (await store?.read?.()) ?? { subscriptions: (await store?.list()) ?? [] }
+  const service = { instances, recorded }
+  const drafts = bus && (await draftsOf(bus, instances))
+  const handlers = [
+    ...recorded.subscriptions,
+    ...instances.flatMap(({ subscriptions = [] }) => subscriptions),
+  ]
+  return [...Map.groupBy(handlers, ({ contract }) => contract)]
+    .filter(([name]) => !name.startsWith('litebus.'))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, own]) => ({
+      name,
+      groups: [...new Set(own.map(({ group }) => group))],
+      ...(drafts ? byBus(name, drafts, service) : byReports(name, context, contracts, service)),
+    }))
+}
+
+async function draftsOf(bus: object, instances: readonly ServiceInstance[]): Promise<SendDrafts> {
+  const drafts = await (bus as { [sendDraftsKey]?: () => Promise<SendDrafts | undefined> })[sendDraftsKey]?.()
+  if (drafts === undefined)
+    throw new ArgumentError(
+      'expected a bus from createBus, or the MessageBusService of NestJS, found another value: if it is one of these, update @litebus/bus or @litebus/nestjs',
+    )
+  const other = instances.find(({ service = drafts.service }) => service !== drafts.service)
+  if (other === undefined) return drafts
+  throw new ArgumentError(
+    `expected the bus of the service ${String(other.service)}, found that of ${drafts.service ?? 'an unnamed one'}: correct the bus or the storage`,
+  )
+}
+
+function byBus(name: string, drafts: SendDrafts, { recorded }: Service): Way {
+  const versions = versionsOf(drafts.contracts.filter((one) => one.name === name))
+  if (versions.length === 0) return refused(notLocal(name))
+  return {
+    versions,
+    isValidated: true,
+    rowsOf: (version, payload, options) => drafts.rowsOf({ name, version }, payload, options, recorded),
+  }
+}
+
+function byReports(
+  name: string,
+  { cipher, logger }: Context,
+  contracts: readonly MessageContract<unknown>[],
+  { instances, recorded }: Service,
+): Way {
+  const reports = instances.flatMap(({ localSends: all }) =>
+    all ? all.contracts.filter((one) => one.name === name).map((one) => ({ ...all, ...one })) : [],
+  )
+  const [first] = reports
+  if (first === undefined)
+    return refused(
+      instances.some(({ localSends, handles }) => localSends !== undefined && handles.includes(name))
+        ? notLocal(name)
+        : `expected a running instance that reports how it sends ${name}, found none, or only earlier releases: ${passBus}`,
+    )
+  const groups = Object.entries(first.lineages)
+  const isSaga = (group: string): boolean =>
+    recorded.subscriptions.some((one) => one.group === group && one.contract.startsWith(sagaPrefix))
+  if (reports.some(({ needsCode }) => needsCode === true) || groups.some(([group]) => isSaga(group)))
+    return refused(
+      `expected rows that need no code of the service, found that send middleware, a serializer or a saga shapes those of ${name}: ${passBus}`,
+    )
+  // A report can be as old as a heartbeat, so it also has to agree with what is recorded now.
+  const lineages = new Map(groups)
+  const isSettled =
+    reports.every((one) => textOf(one.lineages) === textOf(first.lineages)) &&
+    recorded.subscriptions.every(({ contract, group }) => contract !== name || lineages.has(group)) &&
+    (recorded.lineages ?? []).every(
+      ({ contract, group, lineage }) => contract !== name || lineage === (lineages.get(group) ?? lineage),
+    )
+  if (!isSettled)
+    return refused(
+      `expected the instances to agree on the handler groups of ${name}, found a difference, as during a deployment: try again later, or ${passBus}`,
+    )
+  const encrypts = reports.some((one) => one.encrypts)
+  if (encrypts && !cipher.encrypts)
+    return refused(
+      "expected a current encryption key, since the service encrypts, found none: pass encryption (--encryption MODULE, the module that exports the bus's option)",
+    )
+  const known = contracts.filter((one) => one.name === name)
+  const limits = reports.map((one) => one.maxMessageBytes).filter((bytes) => bytes > 0)
+  return {
+    versions: versionsOf(reports),
+    isValidated: known.length > 0,
+    async rowsOf(version, payload, options) {
+      const contract = known.length === 0 ? { name, version } : known.find((one) => one.version === version)
+      if (contract === undefined)
+        throw new ArgumentError(
+          `expected version ${String(version)} of ${name} in contracts, found only ${versionsOf(known).join(', ')}: pass those of the running release`,
+        )
+      const message = await createMessageWriter('inbox', {
+        // The writer only prepares the message.
+        store: { axis: 'inbox', supportsEncryption: true, append: () => Promise.resolve([]) },
+        contracts: [contract],
+        maxMessageBytes: limits.length === 0 ? 0 : Math.min(...limits),
+        logger,
+        ...(encrypts && { encryption: cipher }),
+      }).prepare({ contract, message: payload, options })
+      return groups.map(([group, lineage]) => copyForGroup(message, group, lineage))
+    },
+  }
+}
+
+function notLocal(name: string): string {
+  return `expected a job or command for the service's own handlers, found ${name}, which its bus publishes, receives as an event, or does not send to its inbox: send it from the application`
+}
+
+function refused(refusal: string): Way {
+  return {
+    versions: [],
+    isValidated: false,
+    refusal,
+    rowsOf: () => Promise.reject(new InvalidOperationError(refusal)),
+  }
+}
+
+function versionsOf(contracts: readonly { readonly version: number }[]): number[] {
+  return [...new Set(contracts.map(({ version }) => version))].sort((a, b) => b - a)
+}
+
+function textOf(lineages: Readonly<Record<string, string>>): string {
+  return JSON.stringify(Object.entries(lineages).sort(([a], [b]) => (a < b ? -1 : 1)))
+}

@@ -1,0 +1,83 @@
+import type { ActionApproval, ActionResult, ServiceOperationsOptions } from '../service-types.ts'
+
+/** Options of {@link createSends}. */
+export interface SendsOptions extends ServiceOperationsOptions {
+  /**
+   * The service's bus, or the `MessageBusService` of NestJS. It validates and builds the rows of a new job, which `storage` then
+   * writes. It need not be started. @defaultValue the rows are built from what the running instances report
+   */
+  readonly bus?: { readonly send: unknown } | undefined
+}
+
+/** A job or command for the service's own handlers. */
+export interface SendRequest {
+  /** The name of its contract. */
+  readonly contract: string
+  /** The version of that contract. @defaultValue the one that the service sends */
+  readonly version?: number | undefined
+  /** Its payload as JSON, in UTF-8. A byte order mark is ignored. */
+  readonly body: Uint8Array | string
+  /** Its tenant. @defaultValue none */
+  readonly tenant?: string | undefined
+  /** Its ordering key. @defaultValue none */
+  readonly orderingKey?: string | undefined
+  /** Milliseconds until it is due. @defaultValue it is due at once */
+  readonly afterMs?: number | undefined
+  /** A repeat with this key creates no second job. @defaultValue none */
+  readonly idempotencyKey?: string | undefined
+  /** A UUID, as for `bus.send`. A repeat with this id creates no second job. @defaultValue a new one */
+  readonly messageId?: string | undefined
+}
+
+/** A contract that the service handles itself. */
+export interface SendableContract {
+  /** Its name. */
+  readonly name: string
+  /** The versions that the service sends, highest first. Empty if they are unknown. */
+  readonly versions: readonly number[]
+  /** The handler groups that are subscribed to it. */
+  readonly groups: readonly string[]
+  /** Whether payloads are validated with the contract, and not only as JSON. */
+  readonly isValidated: boolean
+  /** Why it cannot be sent with these options. */
+  readonly refusal?: string
+}
+
+/** What a send would store. */
+export interface SendPlan extends ActionResult {
+  /** The version of the contract. */
+  readonly version: number
+  /** The handler groups, each of which gets one row. */
+  readonly groups: readonly string[]
+  /** With a partitioned storage, the partition of the tenant. */
+  readonly partition?: string
+  /** Why `act` would throw. */
+  readonly refusal?: string
+}
+
+/** What a send has stored. Its `count` is 0 if the job existed already. */
+export interface SendResult extends ActionResult {
+  /** The id that `bus.send` would return. */
+  readonly id: string
+  /** The id of the row of each handler group. */
+  readonly ids: readonly string[]
+}
+
+/** Creates jobs by hand. A user interface must require a permission of its own for this. */
+export interface Sends {
+  /** The contracts that the service handles itself, by name. */
+  contracts(): Promise<readonly SendableContract[]>
+  /**
+   * Validates a job, and describes its rows.
+   *
+   * @throws ArgumentError or PayloadError if the contract is unknown, or the payload or an option is invalid.
+   * @throws InvalidOperationError if the rows might differ from those of `bus.send`.
+   */
+  preview(request: SendRequest): Promise<SendPlan>
+  /**
+   * Audits the job without its payload, and stores it.
+   *
+   * @throws InvalidOperationError also if the redrive guard refuses, or the key or id belongs to another job.
+   */
+  act(request: SendRequest, approval: Pick<ActionApproval, 'actor' | 'reason'>): Promise<SendResult>
+}
