@@ -8,7 +8,7 @@ import { handleNode } from './http/node-adapter.ts'
 import { respond } from './http/respond.ts'
 import { requireSameOrigin } from './http/same-origin.ts'
 import { isPartitioned } from './partitions.ts'
-import { actions, pages } from './routes.ts'
+import { actions, exists, pages } from './routes.ts'
 import { chooseService, openService } from './services.ts'
 import type { ConsoleOptions, OperationsConsole } from './types.ts'
 import { assets } from './ui/assets.ts'
@@ -31,6 +31,9 @@ const shape: OptionShape<ConsoleOptions> = {
   storage: { members: ['inbox', 'outbox'] },
   service: 'text?',
   otherServices: 'any?',
+  allowSend: 'boolean?',
+  links: 'function?',
+  bus: 'any?',
   contracts: 'any?',
   places: 'any?',
   credentials: 'any?',
@@ -70,11 +73,11 @@ export function createConsole<Context = unknown>(
   })
   const faults = [...checks.faults, ...namingFaults(resolved)]
   if (faults.length > 0) throw new OptionsError('console', faults)
-  const { authorize, title, origins = [], service, otherServices = {}, ...own } = resolved
+  const { authorize, title, origins = [], service, otherServices = {}, allowSend, links, ...own } = resolved
   const { clock } = own
   const logger = isolateLogger(own.logger)
   const services = [[service, own] as const, ...Object.entries(otherServices)].map(([name, one]) =>
-    openService(name, one, { clock, logger }),
+    openService(name, one, { clock, logger }, allowSend === true),
   )
   const onLate = (): Error =>
     new Error(
@@ -88,7 +91,7 @@ export function createConsole<Context = unknown>(
     const frame = { ...visit, title, section: name }
     try {
       const page = pages.get(name)
-      if (page === undefined) throw new HttpError(404, 'This page does not exist.')
+      if (page === undefined || !exists(name, visit)) throw new HttpError(404, 'This page does not exist.')
       requirePermissions(visit.access, page.needs)
       const view = await watchPartitions(name === 'services' ? visit.services : [visit], () =>
         page.render(visit),
@@ -104,7 +107,7 @@ export function createConsole<Context = unknown>(
   async function post(name: string, visit: Visit, request: Request): Promise<Response> {
     requireSameOrigin(request, origins)
     const action = actions.get(name)
-    if (action === undefined) throw new HttpError(404, 'This action does not exist.')
+    if (action === undefined || !exists(name, visit)) throw new HttpError(404, 'This action does not exist.')
     requirePermissions(visit.access, action.needs)
     const form = await readForm(request, action.maxBodyBytes)
     const location = inService(await action.perform(visit, form), visit.name)
@@ -120,7 +123,7 @@ export function createConsole<Context = unknown>(
       const access = await authenticate(() => authorize(request, context as Context), logger)
       const query = new URL(request.url).searchParams
       const name = query.get('page') ?? 'overview'
-      const visit = { ...chooseService(services, access, request), read, query, now: clock.now() }
+      const visit = { ...chooseService(services, access, request), read, links, query, now: clock.now() }
       if (query.get('payload')) requirePermissions(visit.access, ['payloads'])
       if (request.method === 'GET') return await get(name, visit)
       if (request.method === 'HEAD') return new Response(null, await get(name, visit))

@@ -5,6 +5,8 @@ export type {
   ConsoleOptions,
   ConsoleService,
   DataPermission,
+  LinkedMessage,
+  MessageLink,
   NodeRequest,
   NodeResponse,
   OperationsConsole,

@@ -1,6 +1,7 @@
 import { actionNames, permissionsFor } from './actions/catalog.ts'
 import { confirmAction, previewPage } from './actions/confirm.ts'
 import { confirmCorrection, correctionPage, maxCorrectionBytes } from './actions/correct.ts'
+import { confirmSend, sendPage } from './actions/send.ts'
 import {
   confirmSignal,
   confirmSignals,
@@ -49,6 +50,11 @@ interface ActionRoute {
 
 const previewed = actionNames.filter((name) => name !== 'correct')
 
+/** Whether this console has a route that is in the lists below. */
+export function exists(name: string, { sends }: Visit): boolean {
+  return name !== 'send' || sends !== undefined
+}
+
 /** GET routes by the `page` parameter. None of them changes anything. */
 export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>([
   ['overview', { needs: ['view'], render: overviewPage }],
@@ -73,6 +79,7 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
   ['saga', { needs: ['view'], render: sagaPage }],
   ['audit', { needs: ['view'], render: auditPage }],
   ['progress', { needs: ['view'], render: progressPage }],
+  ['send', { needs: ['act'], render: sendPage }],
   ['redrive', { needs: ['act'], render: planPage }],
   ['pause', { needs: ['act'], render: (visit) => pausePage('pause', visit) }],
   ['resume', { needs: ['act'], render: (visit) => pausePage('resume', visit) }],
@@ -94,6 +101,7 @@ export const actions: ReadonlyMap<string, ActionRoute> = new Map<string, ActionR
   ['redrive', { needs: ['act'], perform: approveRedrive }],
   ['signal', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignal }],
   ['signals', { needs: signalPermissions, maxBodyBytes: maxCorrectionBytes, perform: confirmSignals }],
+  ['send', { needs: ['act'], maxBodyBytes: maxCorrectionBytes, perform: confirmSend }],
   ['stop', { needs: ['act'], perform: stopRedrive }],
   ['pause', { needs: ['act'], perform: (visit, form) => changePause('pause', visit, form) }],
   ['resume', { needs: ['act'], perform: (visit, form) => changePause('resume', visit, form) }],

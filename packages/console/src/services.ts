@@ -5,6 +5,8 @@ import {
   type Reruns,
   createStepReruns,
   type StepReruns,
+  createSends,
+  type Sends,
   createSignals,
   type BulkSignals,
   createStepQueries,
@@ -37,6 +39,8 @@ export interface Service {
   readonly uncheckedSignals: Pick<BulkSignals, 'preview'>
   /** The latest version of a contract, if the console has it. */
   readonly versionOf: (contract: string) => number | undefined
+  /** Only with the option `allowSend`. */
+  readonly sends: Sends | undefined
   readonly steps: StepQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
@@ -58,9 +62,10 @@ export function openService(
   name: string | undefined,
   given: ConsoleService,
   shared: { readonly clock: Clock; readonly logger: Logger },
+  allowSend: boolean,
 ): OpenService {
   const view = isPartitioned(given) ? watched(given.storage) : undefined
-  const { contracts = [], ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
+  const { contracts = [], bus, ...options } = { ...given, ...shared, ...(view && { storage: view.storage }) }
   const open = (
     hideErrorTexts: boolean,
   ): Pick<
@@ -91,6 +96,7 @@ export function openService(
     versionOf: (contract) =>
       Math.max(0, ...contracts.filter((one) => one.name === contract).map(({ version }) => version)) ||
       undefined,
+    sends: allowSend ? createSends({ ...options, contracts, bus }) : undefined,
     partitions: view?.partitions,
     checked: new Map(),
     runs,

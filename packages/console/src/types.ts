@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { ServiceOperationsOptions } from '@litebus/operations'
+import type { SendsOptions } from '@litebus/operations'
 
 /**
  * What a user may do. `view` opens the pages and is required for everything else, `payloads` shows message bodies,
@@ -30,10 +30,46 @@ export interface Access {
 }
 
 /** One of the `otherServices`. It shares only the logger and the clock of the console. */
-export type ConsoleService = Omit<ServiceOperationsOptions, 'logger' | 'clock' | 'hideErrorTexts'>
+export type ConsoleService = Omit<SendsOptions, 'logger' | 'clock' | 'hideErrorTexts'>
+
+/** What the option `links` knows of a message. Minor releases may add members. */
+export interface LinkedMessage {
+  /** The id of its row. */
+  readonly id: string
+  /** The sender's id, if it is stored under another one. */
+  readonly sourceId?: string
+  /** Its correlation id. */
+  readonly correlationId?: string
+  /** The id of the message that caused it. */
+  readonly causationId?: string
+  /** The name of its contract. */
+  readonly contract: string
+  /** Its handler group, or `default`. */
+  readonly group: string
+  /** Its tenant. */
+  readonly tenantId?: string
+  /** The name of its service, if the console has one. */
+  readonly service?: string
+  /** When it was stored. */
+  readonly createdAt: Date
+  /** When it succeeded or was dead-lettered. */
+  readonly endedAt?: Date
+  /** A minute before it was stored, in milliseconds since the epoch. */
+  readonly fromMs: number
+  /** A minute after its end or, while it is unfinished, a minute from now. */
+  readonly toMs: number
+}
+
+/** A link on the page of a message. */
+export interface MessageLink {
+  /** Its text. */
+  readonly label: string
+  /** An absolute `http` or `https` URL. A link with any other is left out. */
+  readonly url: string
+}
 
 /** Options of {@link createConsole}. */
-export interface ConsoleOptions<Context = unknown> extends Omit<ServiceOperationsOptions, 'hideErrorTexts'> {
+export interface ConsoleOptions<Context = unknown> extends Omit<SendsOptions, 'hideErrorTexts'> {
   /** The name of the service of `storage`. Required with `otherServices`. @defaultValue none */
   readonly service?: string | undefined
   /** More services by name. A search follows messages through all that the user may view. @defaultValue none */
@@ -43,6 +79,10 @@ export interface ConsoleOptions<Context = unknown> extends Omit<ServiceOperation
    * `node`, or the second argument of `fetch`. It must not read the request body.
    */
   readonly authorize: (request: Request, context: Context) => Access | undefined | Promise<Access | undefined>
+  /** Adds the page "New job" for the users who have `act`, in all services. @defaultValue false */
+  readonly allowSend?: boolean | undefined
+  /** Returns up to 20 links for the page of a message, such as to its logs. All who may view it see them. @defaultValue none */
+  readonly links?: ((message: LinkedMessage) => readonly MessageLink[]) | undefined
   /** Shown on every page, such as the service and its environment. @defaultValue none */
   readonly title?: string | undefined
   /**

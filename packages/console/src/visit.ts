@@ -2,6 +2,7 @@ import type { Page } from '@litebus/operations'
 import type { ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import type { Service } from './services.ts'
+import type { ConsoleOptions } from './types.ts'
 import type { Content } from './ui/elements.ts'
 
 /** An authorized request, and what pages and actions need to answer it. */
@@ -11,6 +12,7 @@ export interface Visit extends Service {
   readonly access: ServiceAccess
   readonly query: URLSearchParams
   readonly now: number
+  readonly links: ConsoleOptions['links']
   /** Limits the wait for the storage. */
   readonly read: <T>(work: Promise<T>) => Promise<T>
 }

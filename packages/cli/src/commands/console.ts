@@ -11,6 +11,8 @@ import { credentialsOf, readSettings, secretsOf, type Settings } from '../settin
 import { plain, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { loadEncryption } from '../load-encryption.ts'
+import { linksOf } from '../link-templates.ts'
+import { withSendingBus } from '../sending-bus.ts'
 
 interface ConsoleFlags {
   readonly port?: number
@@ -22,6 +24,9 @@ interface ConsoleFlags {
   readonly allowRerun?: boolean
   readonly allowSignal?: boolean
   readonly allowContractPause?: boolean
+  readonly allowSend?: boolean
+  readonly bus?: string
+  readonly link?: readonly string[]
   readonly withService?: readonly string[]
   readonly withConfig?: readonly string[]
 }
@@ -48,6 +53,7 @@ export function addConsoleCommand(
         'allowRerun',
         'allowSignal',
         'allowContractPause',
+        'allowSend',
       ]),
     )
     .addOption(
@@ -57,6 +63,14 @@ export function addConsoleCommand(
     .option('--allow-rerun', 'allow running succeeded messages again')
     .option('--allow-signal', 'allow sending signals to workflows')
     .option('--allow-contract-pause', 'allow pausing and resuming a contract, and so its publishing')
+    .option('--allow-send', 'allow creating jobs')
+    .option('--bus <module>', 'validate and build new jobs with the bus that this module exports')
+    .addOption(
+      several(
+        '--link <label=url>',
+        'link each message to a URL with placeholders such as {id}; may be repeated',
+      ),
+    )
     .addOption(
       several('--with-service <name>', 'also serve this service of the same database; may be repeated'),
     )
@@ -66,7 +80,7 @@ export function addConsoleCommand(
     )
     .action(({ application, ...flags }: ConsoleFlags & Pick<Settings, 'application'>) =>
       withSettings(application === undefined ? {} : { application }, (settings, json) =>
-        serve(settings, terminal, flags, json),
+        withSendingBus(flags.bus, ({ bus }) => serve(settings, terminal, { ...flags, bus }, json)),
       ),
     )
 }
@@ -74,13 +88,14 @@ export function addConsoleCommand(
 async function serve(
   settings: Settings,
   terminal: Terminal,
-  flags: ConsoleFlags,
+  flags: Omit<ConsoleFlags, 'bus'> & Pick<ConsoleService, 'bus'>,
   json: boolean,
 ): Promise<void> {
   const { port, payloads = false, readOnly = false } = flags
   const actor = flags.approver ?? terminal.env['USER'] ?? (readOnly ? 'viewer' : undefined)
   if (actor === undefined)
     throw new UsageError('expected your name for the audit, found none: pass --approver NAME, or --read-only')
+  const links = flags.link && linksOf(flags.link)
   const permissions: Permission[] = ['view']
   if (payloads) permissions.push('payloads')
   if (!readOnly) permissions.push('act')
@@ -102,6 +117,9 @@ async function serve(
     actor,
     permissions,
     dataPermissions,
+    allowSend: flags.allowSend,
+    bus: flags.bus,
+    links,
     mayRerun: flags.allowRerun,
     maySignal: flags.allowSignal,
     mayPauseContracts: flags.allowContractPause,
@@ -121,7 +139,7 @@ function nameOf(settings: Settings): string {
 /** Opens the other services. One that is unavailable gets a warning, since the console is needed during outages. */
 async function openOthers(
   first: Settings,
-  { withService = [], withConfig = [] }: ConsoleFlags,
+  { withService = [], withConfig = [] }: Pick<ConsoleFlags, 'withService' | 'withConfig'>,
   { err }: Terminal,
 ): Promise<AsyncDisposable & { readonly services: ReadonlyMap<string, ConsoleService> }> {
   const connection: Settings = Object.fromEntries(

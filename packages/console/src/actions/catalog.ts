@@ -72,7 +72,8 @@ export function permissionsFor(name: ActionName): Permissions {
 }
 
 /** The name of an audited action. The console lists erasures, but does not offer them. */
-export function labelOf(action: keyof typeof catalog | 'erase' | 'signal'): string {
+export function labelOf(action: keyof typeof catalog | 'erase' | 'signal' | 'send'): string {
+  if (action === 'send') return 'Send'
   if (action === 'signal') return 'Signal'
   return action === 'erase' ? 'Erase' : catalog[action].label
 }

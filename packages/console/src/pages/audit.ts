@@ -37,7 +37,7 @@ const maxListedIds = 50
 const filters = ['actor', 'action', 'from', 'before'] as const
 const actionChoices = [
   ['', 'any action'] as const,
-  ...[...actionNames, 'erase' as const, 'signal' as const].map(
+  ...[...actionNames, 'erase' as const, 'signal' as const, 'send' as const].map(
     (name) => [name, labelOf(name).toLowerCase()] as const,
   ),
   ...Object.keys(tones)
@@ -73,7 +73,7 @@ export async function auditPage(visit: Visit): Promise<View> {
                     tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
                     labelOf(nameOfAction(entry)).toLowerCase(),
                   )
-                : badge(tones[entry.action], entry.action.replace('Limits', ' limits')),
+                : badge(tones[entry.action], nameOfAction(entry).replace('Limits', ' limits')),
             Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
             Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
             Actor: (entry) => entry.actor,
@@ -92,6 +92,15 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
   if ('override' in entry) return [scopeOf(entry.group), detail(describeLimits(entry.override))]
   if (!('redriveId' in entry)) return scopeOf(entry.group)
   const { action, redriveId, count = 0 } = entry
+  if ('sentContract' in entry)
+    return [
+      entry.sentContract,
+      detail(
+        count === 0
+          ? 'No new job is recorded.'
+          : tag('code', link(urlOf('message', { axis: 'inbox', id: redriveId }), redriveId)),
+      ),
+    ]
   const url = runs.get(redriveId)?.url
   const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
   return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]

@@ -3,6 +3,7 @@ import { storeOf } from '../redrive/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
 import { card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
+import { tag } from '../ui/elements.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
 import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
@@ -31,7 +32,7 @@ export async function historyPage(visit: Visit): Promise<View> {
       card(
         `${group === undefined ? 'All groups' : `Group “${group}”`}: ${formatCount(total('succeeded'))} succeeded, ${counted(total('deadLettered'), 'dead letter')}`,
         activityCharts(points, windowMs),
-        detail('Times are in UTC. The last two minutes may be incomplete.'),
+        detail(tag('span.utc', 'Times are in UTC.'), ' The last two minutes may be incomplete.'),
       ),
       card(
         `Past failures of the ${axis}`,

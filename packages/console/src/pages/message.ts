@@ -2,6 +2,7 @@ import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operat
 import { nameOfAction } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { keptSignalLink, messageActions, offer, readOutcomes, resultNotice } from '../actions/links.ts'
+import { copyLink, repeatNotice } from '../actions/send.ts'
 import { HttpError } from '../http/errors.ts'
 import { storeOf } from '../redrive/selection.ts'
 import {
@@ -23,6 +24,7 @@ import { lastFailure, messageLink, messageTable, searchLink, stateBadge } from '
 import { reworded } from '../ui/wording.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
+import { messageLinks } from './message-links.ts'
 import { stepsSection } from './steps.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
@@ -54,6 +56,8 @@ export async function messagePage(visit: Visit): Promise<View> {
         bytes !== undefined &&
         button(urlOf('payload', { axis, id }), 'Show payload'),
       button(urlOf('search', { q: id }), 'Causes and effects'),
+      messageLinks(visit, message),
+      copyLink(visit, message),
       keptSignalLink(visit, details),
       messageActions(visit, details),
       state !== 'leased' && [
@@ -63,6 +67,7 @@ export async function messagePage(visit: Visit): Promise<View> {
     ],
     content: [
       resultNotice(visit),
+      repeatNotice(visit),
       details.warning && notice('warning', details.warning),
       reason &&
         notice(

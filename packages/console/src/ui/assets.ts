@@ -1,4 +1,5 @@
 import { client } from './client.ts'
+import { localTime } from './local-time.ts'
 import { styles } from './styles.ts'
 
 const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="8" fill="#4558dc"/>
@@ -8,5 +9,5 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect 
 export const assets: ReadonlyMap<string, { readonly type: string; readonly text: string }> = new Map([
   ['icon', { type: 'image/svg+xml', text: icon }],
   ['styles', { type: 'text/css', text: styles }],
-  ['script', { type: 'text/javascript', text: `(${client.toString()})()` }],
+  ['script', { type: 'text/javascript', text: `(${client.toString()})();(${localTime.toString()})()` }],
 ])

@@ -36,7 +36,14 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
   const labels = ['start', 'middle', 'end'].map((anchor, half) => {
     const index = Math.floor((half * (times.length - 1)) / 2)
     const at = times[index]
-    return at && element('text', { x: x(index), y: plot.bottom + 16, 'text-anchor': anchor }, labelOf(at))
+    return (
+      at &&
+      element(
+        'text',
+        { x: x(index), y: plot.bottom + 16, 'text-anchor': anchor, 'data-at': at.toISOString() },
+        labelOf(at),
+      )
+    )
   })
   const curves = series.toReversed().map(({ tone, values }) => {
     const coordinates = values.flatMap((value, index) => [x(index), y(value)])
@@ -58,7 +65,7 @@ export function chart(heading: string, times: readonly Date[], series: readonly 
     element(
       'rect',
       { x: (x(index) - step / 2).toFixed(1), y: plot.top, width: step.toFixed(1), height },
-      tag('title', `${labelOf(at)} UTC · ${valuesAt(index)}`),
+      element('title', { 'data-at': at.toISOString() }, `${labelOf(at)} UTC · ${valuesAt(index)}`),
     ),
   )
   return tag(

@@ -1,4 +1,5 @@
 import { renderToString } from 'preact-render-to-string'
+import { maySend } from '../actions/send.ts'
 import { messageOf, statusOf } from '../http/errors.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { detail, notice, unavailable, urlOf } from './components.ts'
@@ -14,7 +15,13 @@ interface Frame extends Visit {
 /** The sections of the navigation, by their groups. */
 const navigation = {
   Status: { overview: 'Overview', stalls: 'Problems' },
-  Work: { workflows: 'Workflows', messages: 'Messages', sagas: 'Sagas', schedules: 'Schedules' },
+  Work: {
+    workflows: 'Workflows',
+    messages: 'Messages',
+    sagas: 'Sagas',
+    schedules: 'Schedules',
+    send: 'New job',
+  },
   Recovery: { 'dead-letters': 'Dead letters', 'blocked-keys': 'Blocked keys', replays: 'Replays' },
   Capacity: { groups: 'Groups', workers: 'Workers' },
   Records: { history: 'History', audit: 'Audit' },
@@ -25,6 +32,7 @@ const workSections = new Set(['stalls', 'workflows', 'messages', 'groups', 'saga
 
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {
+  const now = new Date(frame.now)
   const head = tag(
     'head',
     element('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
@@ -45,7 +53,7 @@ export function renderDocument(view: View, frame: Frame): string {
         'div.heading',
         tag('h1', view.heading),
         view.status,
-        detail(`as of ${formatTimeOfDay(new Date(frame.now))} UTC`),
+        element('small', { 'data-at': now.toISOString() }, `as of ${formatTimeOfDay(now)} UTC`),
         tag('div.tools', view.tools),
       ),
       view.content,
@@ -64,6 +72,7 @@ function header(view: View, frame: Frame): Content {
       element('small', { 'aria-hidden': 'true' }, group),
       Object.entries(sections)
         .filter(([page]) => work !== undefined || !workSections.has(page))
+        .filter(([page]) => page !== 'send' || maySend(frame))
         .map(([page, label]) =>
           element(
             'a',
@@ -98,6 +107,7 @@ function header(view: View, frame: Frame): Content {
     tag(
       'div.session',
       tag('label.live', element('input', { type: 'checkbox', id: 'live', checked: true }), 'Auto-refresh'),
+      tag('label.zone', element('input', { type: 'checkbox', id: 'local-time' }), 'Local time'),
       detail(access.actor),
     ),
   )

@@ -53,7 +53,8 @@ nav a[aria-current], .tabs .button[aria-current], .chip, .rows tr:has(td :checke
 nav a[aria-current] { color: var(--info); font-weight: 600 }
 .session { display: grid; gap: 4px; margin-top: auto; padding-inline: 10px }
 .search { display: flex; gap: 6px; max-width: 320px }
-.live { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px }
+.live, .zone { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px }
+body:has(#local-time:checked) .utc { display: none }
 body:not(:has([data-refresh-ms])) .live { display: none }
 input { accent-color: var(--info) }
 .heading, .tools { display: flex; flex-wrap: wrap; align-items: center; gap: 6px 12px }
@@ -74,9 +75,10 @@ button.primary { justify-self: start; border-color: var(--info); background: var
 button:disabled { opacity: .5; cursor: progress }
 .action { display: grid; gap: 14px; max-width: 520px }
 .action label { display: grid; gap: 4px; font-weight: 500 }
+.action .fields { display: grid; grid-template-columns: 1fr 1fr; gap: inherit }
 .action:has(textarea) { max-width: 860px }
 .action textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; resize: vertical }
-.action label input, .action textarea { border-color: var(--muted) }
+.action label input, .action .fields select, .action textarea { border-color: var(--muted) }
 summary { cursor: pointer }
 details pre { max-height: 240px; overflow: auto }
 small.bad, small.warning { color: var(--tone) }

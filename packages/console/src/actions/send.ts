@@ -1,0 +1,205 @@
+import { isUtf8 } from 'node:buffer'
+import { uuidV7 } from '@litebus/core'
+import type { MessageSummary, SendableContract, Sends } from '@litebus/operations'
+import { HttpError } from '../http/errors.ts'
+import { reasonOf } from '../http/form.ts'
+import {
+  actionForm,
+  button,
+  card,
+  detail,
+  link,
+  notice,
+  reasonField,
+  table,
+  urlOf,
+} from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
+import { counted } from '../ui/format.ts'
+import { messageLink } from '../ui/messages.ts'
+import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
+import { planCard, planLayout } from '../ui/plan.ts'
+import type { View, Visit } from '../visit.ts'
+
+const heading = 'New job'
+
+/** The message from which the form is filled. */
+interface Original {
+  readonly message: MessageSummary
+  readonly payload: string
+}
+
+/** Whether the console has `allowSend`, and the user may change things. */
+export function maySend({ sends, access }: Visit): boolean {
+  return sends !== undefined && access.permissions.includes('act')
+}
+
+function sendsOf({ sends }: Visit): Sends {
+  if (sends === undefined) throw new HttpError(404, 'This page does not exist.')
+  return sends
+}
+
+/** The button on the page of a message. Its form shows the payload. */
+export function copyLink(visit: Visit, { axis, id, bytes, contractName }: MessageSummary): Content {
+  return (
+    maySend(visit) &&
+    visit.access.permissions.includes('payloads') &&
+    axis === 'inbox' &&
+    bytes !== undefined &&
+    !contractName.startsWith('litebus.') &&
+    button(urlOf('send', { copy: id }), 'Send a copy…')
+  )
+}
+
+/** The list of contracts or, for one of them, the plan and the form of a new job. */
+export async function sendPage(visit: Visit): Promise<View> {
+  const { query, read, operations } = visit
+  const contracts = await read(sendsOf(visit).contracts())
+  const original = await readOriginal(visit)
+  const name = original?.message.contractName ?? query.get('contract')
+  if (name === null) return { heading, content: contractList(contracts) }
+  const contract = contracts.find((one) => one.name === name)
+  if (contract === undefined)
+    return {
+      heading,
+      content: [notice('warning', `This service has no handler for ${name}.`), contractList(contracts)],
+    }
+  const refusal = contract.refusal ?? (await read(operations.redriveRefusal()))
+  if (refusal !== undefined) throw new HttpError(409, `This console may not send ${name}: ${refusal}.`)
+  return {
+    heading,
+    tools: button(urlOf('send'), 'All contracts'),
+    content: planLayout(plan(contract, original), form(visit, contract, original)),
+  }
+}
+
+function contractList(contracts: readonly SendableContract[]): Content {
+  return card(
+    'Choose a contract',
+    table(contracts, 'No handler is known. Start the service.', {
+      Contract: ({ name, refusal }) =>
+        refusal === undefined
+          ? link(urlOf('send', { contract: name }), name)
+          : [name, detail(`It cannot be sent: ${refusal}.`)],
+      Version: ({ versions }) => versions.join(', '),
+      'Handler groups': ({ groups }) => groups.join(', '),
+    }),
+  )
+}
+
+async function readOriginal({ query, access, operations, read }: Visit): Promise<Original | undefined> {
+  const id = query.get('copy')
+  if (id === null) return undefined
+  if (!access.permissions.includes('payloads'))
+    throw new HttpError(403, 'You need the "payloads" permission for this.')
+  const details = await read(operations.message('inbox', id))
+  const stored = details && (await read(operations.payload('inbox', id)))
+  if (details === undefined || stored === undefined)
+    throw new HttpError(404, 'This payload does not exist. Retention or an erasure may have deleted it.')
+  const { body, decryptionError } = stored
+  if (decryptionError !== undefined)
+    throw new HttpError(409, `This payload cannot be decrypted: ${decryptionError}.`)
+  if (body.byteLength > maxPayloadBytes || !isUtf8(body))
+    throw new HttpError(
+      409,
+      `The console copies only text of up to ${counted(maxPayloadBytes, 'byte')}. Use litebus send for this payload.`,
+    )
+  return { message: details.message, payload: formatPayload(body) }
+}
+
+function plan(
+  { name, versions, groups, isValidated }: SendableContract,
+  original: Original | undefined,
+): Content {
+  const version = original?.message.contractVersion
+  return planCard(
+    '1 job would be stored.',
+    {
+      Contract: name,
+      'Handler groups': groups.join(', '),
+      'Copy of': original && messageLink(original.message),
+      Validation: isValidated
+        ? 'The payload is validated with the contract.'
+        : 'Only the JSON syntax is checked here. The schema is checked before the handler runs.',
+    },
+    [
+      'The handlers run as if the application had sent it. This cannot be undone.',
+      original !== undefined &&
+        'Warning: The copy is a new message with a new id. Each handler repeats its effects, such as a charge. Headers and the idempotency key are not copied.',
+      version !== undefined &&
+        !versions.includes(version) &&
+        `Warning: The original has version ${String(version)}. Adapt its payload to the version in the form.`,
+    ].filter((note) => note !== false),
+  )
+}
+
+function form(visit: Visit, { name, versions }: SendableContract, original: Original | undefined): Content {
+  const { tenantId, orderingKey, contractVersion } = original?.message ?? {}
+  const field = (label: string, attributes: Parameters<typeof element>[1]): Content =>
+    tag('label', label, element('input', { autocomplete: 'off', ...attributes }))
+  return actionForm(
+    urlOf('send', { contract: name }),
+    'Send job',
+    // With this id, a second submit finds the job of the first, on any replica.
+    element('input', { type: 'hidden', name: 'id', value: uuidV7() }),
+    tag(
+      'label',
+      'Payload',
+      element(
+        'textarea',
+        { name: 'body', rows: 8, required: true, spellcheck: 'false', autocomplete: 'off' },
+        original?.payload,
+      ),
+      detail('In JSON. For a job without a payload, enter null.'),
+    ),
+    tag(
+      'div.fields',
+      tag(
+        'label',
+        'Version',
+        element(
+          'select',
+          { name: 'version' },
+          versions.map((one) => element('option', { selected: one === contractVersion }, String(one))),
+        ),
+      ),
+      field('Delay in seconds', { name: 'delay', type: 'number', min: 0 }),
+      field('Tenant', { name: 'tenant', value: tenantId }),
+      field('Ordering key', { name: 'key', value: orderingKey }),
+    ),
+    field('Idempotency key', { name: 'idempotency-key' }),
+    reasonField(visit),
+  )
+}
+
+/** Stores the job, and leads to its page. */
+export async function confirmSend(visit: Visit, fields: URLSearchParams): Promise<string> {
+  const sends = sendsOf(visit)
+  const textOf = (name: string): string | undefined => fields.get(name) || undefined
+  const [messageId, version, delay] = ['id', 'version', 'delay'].map(textOf)
+  if (messageId === undefined) throw new HttpError(400, 'Open the form first. Nothing was changed.')
+  if (delay !== undefined && !/^\d{1,9}$/u.test(delay))
+    throw new HttpError(400, 'Give the delay as a whole number of seconds. Nothing was changed.')
+  const { id, count } = await sends.act(
+    {
+      contract: visit.query.get('contract') ?? '',
+      version: version === undefined ? undefined : Number(version),
+      body: fields.get('body') ?? '',
+      tenant: textOf('tenant'),
+      orderingKey: textOf('key'),
+      afterMs: delay === undefined ? undefined : Number(delay) * 1000,
+      idempotencyKey: textOf('idempotency-key'),
+      messageId,
+    },
+    { actor: visit.access.actor, reason: reasonOf(fields) },
+  )
+  return urlOf('message', { axis: 'inbox', id, existed: count === 0 ? '' : undefined })
+}
+
+/** On the page of a message: says that a send has found it instead of creating it. */
+export function repeatNotice({ query }: Visit): Content {
+  return (
+    query.has('existed') &&
+    notice('info', 'This job existed already, and keeps its payload. No second one was created.')
+  )
+}
