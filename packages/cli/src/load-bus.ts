@@ -1,4 +1,4 @@
-/* Loads the module of `check-workflows` so that none of its buses does any work. */
+/* Loads the module of `check-workflows` or `--bus` so that none of its buses does any work. */
 import process from 'node:process'
 import type { MessageBus } from '@litebus/bus'
 import { InvalidOperationError } from '@litebus/core'
@@ -9,8 +9,19 @@ import { UsageError } from './usage-error.ts'
 /** How long a module may take to load: in total, and after it has called `bus.run`. */
 const limitMs = { total: 300_000, afterRun: 10_000 }
 
+/** The words with which errors name the module's path, the command, and its work. */
+const wordings = {
+  check: { argument: 'the argument', command: 'check-workflows', work: 'the check' },
+  send: { argument: '--bus', command: 'this command', work: 'this command' },
+}
+
 /** Calls `work` with the bus that a module exports. Each bus that is created until `work` has ended stays idle. */
-export async function withIdleBus<T>(path: string, work: (bus: MessageBus) => Promise<T>): Promise<T> {
+export async function withIdleBus<T>(
+  path: string,
+  work: (bus: MessageBus) => Promise<T>,
+  purpose: keyof typeof wordings = 'check',
+): Promise<T> {
+  const words = wordings[purpose]
   const stuck = Promise.withResolvers<never>()
   let hasRun = false
   const giveUp = (): void => {
@@ -18,7 +29,7 @@ export async function withIdleBus<T>(path: string, work: (bus: MessageBus) => Pr
       new UsageError(
         hasRun
           ? 'expected the module to finish loading, found that it awaits bus.run(), which ends only with the process: export the bus from a module that does not await that call'
-          : 'expected the module to finish loading, found an await that does not end: no handler runs during the check, so export the bus from a module that does not wait for one',
+          : `expected the module to finish loading, found an await that does not end: no handler runs during ${words.work}, so export the bus from a module that does not wait for one`,
       ),
     )
   }
@@ -30,10 +41,12 @@ export async function withIdleBus<T>(path: string, work: (bus: MessageBus) => Pr
   }
   const former = checkCommand.current
   checkCommand.current = { onRun }
-  const allowStarts = refuseEarlierStarts()
+  const allowStarts = refuseEarlierStarts(words.command)
   process.on('beforeExit', giveUp)
   try {
-    return await work((await Promise.race([loadExport('bus', path), stuck.promise])) as MessageBus)
+    return await work(
+      (await Promise.race([loadExport('bus', path, words.argument), stuck.promise])) as MessageBus,
+    )
   } finally {
     process.off('beforeExit', giveUp)
     for (const timer of timers) clearTimeout(timer)
@@ -47,7 +60,7 @@ export async function withIdleBus<T>(path: string, work: (bus: MessageBus) => Pr
  * flag `isServing` before it does anything else, so an error at that point keeps it from running the new release. If the
  * flag is set already, the command runs inside a service, whose own bus must keep working. Returns the undo.
  */
-function refuseEarlierStarts(): () => void {
+function refuseEarlierStarts(command: string): () => void {
   // The import of `@litebus/bus` has created this value.
   const dryRuns = processWide('dryRuns', () => ({ isServing: true }))
   if (dryRuns.isServing) return () => undefined
@@ -55,7 +68,7 @@ function refuseEarlierStarts(): () => void {
     get: () => false,
     set() {
       throw new InvalidOperationError(
-        'expected a bus that stays idle during check-workflows, found an older one that would run jobs; update its @litebus/bus',
+        `expected a bus that stays idle during ${command}, found an older one that would run jobs; update its @litebus/bus`,
       )
     },
   })

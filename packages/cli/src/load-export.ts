@@ -5,13 +5,13 @@ import { errorType } from '@litebus/core/adapter'
 import { commandLine } from '@litebus/core/internal'
 import { UsageError } from './usage-error.ts'
 
-/** Imports the bus, or one of its options, from a module. For an option, the flag of the same name has given the path. */
+/** Imports the bus, or one of its options, from a module. `argument` says what has given the path. */
 export async function loadExport(
   name: 'bus' | 'encryption' | 'storage' | 'transport',
   path: string,
+  argument = `--${name}`,
 ): Promise<unknown> {
-  const [argument, what] =
-    name === 'bus' ? ['the argument', 'the result of createBus'] : [`--${name}`, 'the option of the bus']
+  const what = name === 'bus' ? 'the result of createBus' : 'the option of the bus'
   // A bus in the module then leaves the log of its storage and its transport on standard error.
   commandLine.isRunning = true
   const exports = (await import(pathToFileURL(path).href).catch((error: unknown) => {

@@ -11,14 +11,18 @@ export async function withSendingBus<T>(
   if (path === undefined) return work({})
   const output = divertOutput()
   try {
-    return await withIdleBus(path, async (bus) => {
-      const { [sendDraftsKey]: draftsOf } = Object(bus) as {
-        [sendDraftsKey]?: () => Promise<SendDrafts | undefined>
-      }
-      const { encryption } = (await draftsOf?.()) ?? {}
-      output.restore()
-      return work({ bus, ...(encryption && { encryption }) })
-    })
+    return await withIdleBus(
+      path,
+      async (bus) => {
+        const { [sendDraftsKey]: draftsOf } = Object(bus) as {
+          [sendDraftsKey]?: () => Promise<SendDrafts | undefined>
+        }
+        const { encryption } = (await draftsOf?.()) ?? {}
+        output.restore()
+        return work({ bus, ...(encryption && { encryption }) })
+      },
+      'send',
+    )
   } finally {
     output.restore()
   }

@@ -305,6 +305,19 @@ describe('createSends', () => {
     expect((await storage.inbox.query({})).records).toEqual([])
   })
 
+  test.each([
+    ['its keys', { ...reporting(1, { a: 'a' }).localSends, encrypts: true }, 'expected a bus that encrypts'],
+    ['its transport', { ...report, contracts: [] }, "service's own handlers"],
+  ])('refuses a bus that lacks %s, unlike the running instances', async (_, localSends, expected) => {
+    const storage = memoryStorage()
+    await storage.instances.announce({ ...instance, localSends, id: '1' }, 600_000)
+    const handlers = [defineHandler({ contract: task, handle: () => undefined })]
+    const bus = createBus({ storage: memoryStorage(), handlers, logger: silentLogger })
+    await expect(createSends({ storage, bus }).preview({ contract: 'task', body: '1' })).rejects.toThrow(
+      expected,
+    )
+  })
+
   test('refuses the bus of another service, and stores no job that it cannot audit', async () => {
     const storage = memoryStorage()
     await storage.instances.announce(

@@ -9,7 +9,7 @@ import {
   type ServiceInstance,
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
-import { copyForGroup, sagaPrefix, sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
+import { cipherOf, copyForGroup, sagaPrefix, sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import type { SendableContract, SendsOptions } from './types.ts'
 
@@ -68,9 +68,17 @@ async function draftsOf(bus: object, instances: readonly ServiceInstance[]): Pro
   )
 }
 
-function byBus(name: string, drafts: SendDrafts, { recorded }: Service): Way {
+function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Service): Way {
   const versions = versionsOf(drafts.contracts.filter((one) => one.name === name))
-  if (versions.length === 0) return refused(notLocal(name))
+  // In an operator's shell, the module may lack the variables from which it creates its transport or its keys.
+  if (versions.length === 0 || isNotLocal(name, instances)) return refused(notLocal(name))
+  if (
+    instances.some(({ localSends }) => localSends?.encrypts === true) &&
+    !cipherOf(drafts.encryption).encrypts
+  )
+    return refused(
+      'expected a bus that encrypts, as the running instances do, found one that does not: give it the encryption of the service',
+    )
   return {
     versions,
     isValidated: true,
@@ -90,7 +98,7 @@ function byReports(
   const [first] = reports
   if (first === undefined)
     return refused(
-      instances.some(({ localSends, handles }) => localSends !== undefined && handles.includes(name))
+      isNotLocal(name, instances)
         ? notLocal(name)
         : `expected a running instance that reports how it sends ${name}, found none, or only earlier releases: ${passBus}`,
     )
@@ -140,6 +148,12 @@ function byReports(
       return groups.map(([group, lineage]) => copyForGroup(message, group, lineage))
     },
   }
+}
+
+/** Whether the instances that handle a contract report that their `send` does not write it to the inbox. */
+function isNotLocal(name: string, instances: readonly ServiceInstance[]): boolean {
+  const reports = instances.flatMap(({ handles, localSends }) => (handles.includes(name) && localSends) || [])
+  return reports.length > 0 && !reports.some(({ contracts }) => contracts.some((one) => one.name === name))
 }
 
 function notLocal(name: string): string {
