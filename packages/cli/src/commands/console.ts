@@ -119,7 +119,8 @@ async function serve(
     dataPermissions,
     allowSend: flags.allowSend,
     bus: flags.bus,
-    links,
+    // The console has no name for its only service.
+    links: links && ((message) => links({ service: nameOf(settings), ...message })),
     mayRerun: flags.allowRerun,
     maySignal: flags.allowSignal,
     mayPauseContracts: flags.allowContractPause,
