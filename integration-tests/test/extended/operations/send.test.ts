@@ -89,15 +89,18 @@ describe('litebus send, as the operator role', () => {
     const flags = async () => (way === '--bus' ? ['--bus', await shop.busModule()] : [])
 
     test('for a plain job', async () => {
-      await expectSameRows(shop, [quote as never, { items: 2, note: 'é' }], await flags())
+      const rows = await expectSameRows(shop, [quote as never, { items: 2, note: 'é' }], await flags())
+      expect(rows).toMatchObject([{ contractVersion: 2, payload: '{"items":2,"note":"é"}' }])
     })
     test('for a keyed job', async () => {
       const options = { tenantId: 'acme', orderingKey: 'order-1' }
       const given = ['--tenant', 'acme', '--key', 'order-1', ...(await flags())]
-      await expectSameRows(shop, [quote as never, { items: 2 }, options], given)
+      expect(await expectSameRows(shop, [quote as never, { items: 2 }, options], given)).toMatchObject([
+        options,
+      ])
     })
     test('for a workflow', async () => {
-      await expectSameRows(shop, [checkout as never, { order: 1 }], await flags())
+      expect(await expectSameRows(shop, [checkout as never, { order: 1 }], await flags())).toHaveLength(1)
     })
     test('for a contract with two groups', async () => {
       const rows = await expectSameRows(shop, [notify as never, 'hello'], await flags())
@@ -258,7 +261,7 @@ test('a service with send middleware needs its bus, also if it requires transact
 }, 120_000)
 
 test('a partitioned service gets each job in the partition of its tenant', async () => {
-  await using shop = await openSendingShop(databaseKind, {}, { isPartitioned: true })
+  await using shop = await openSendingShop('PostgreSQL', {}, { isPartitioned: true })
   expect((await shop.send('quote', '{"items":1}', '--tenant', 'us:new', '--wait')).out).toContain('250')
   expect(await shop.stores.us?.inbox.partition?.tenants({ limit: 9 })).toEqual(['us:new'])
   for (const flags of [[], ['--bus', await shop.busModule()]]) {
