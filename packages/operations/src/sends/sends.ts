@@ -78,9 +78,7 @@ function sendsOf(
       !source.isValidated &&
         `Only the JSON syntax was checked. The schema of ${source.name} is checked before its handler runs.`,
       ...[...holding].map((pause) => `It will wait, because ${describePause(pause)}`),
-      (request.idempotencyKey ?? request.messageId) === undefined
-        ? 'Without an idempotency key, a repeat creates another job.'
-        : 'If this job exists already, no second one is created.',
+      `Warning: if the same work was sent before${request.idempotencyKey === undefined ? '' : ' without this idempotency key'}, its effects are repeated, so a customer can be charged again.`,
     ].filter((note) => note !== false)
     return { target, rows, first, version, groups, notes }
   }
