@@ -10,6 +10,7 @@ const examples: Readonly<Record<string, string>> = {
   erase: "--key customer-42 --follow-ups --reason 'erasure request'",
   correct: "MESSAGE_ID --file order.json --redrive --reason 'city added'",
   signal: "MESSAGE_ID --signal paid --file paid.json --contracts contracts.mjs --reason 'lost webhook'",
+  send: "quote --file quote.json --idempotency-key ticket-481 --reason 'lost request' --wait",
   'move-timer': "order-123 --to 2h --reason 'wrong year'",
   'cancel-timer': "order-123 --reason 'order withdrawn'",
   'end-saga': "order-123 --saga order --reason 'settled by hand'",

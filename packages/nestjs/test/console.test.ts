@@ -1,11 +1,12 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { createConsole } from '@litebus/console'
+import { memoryStorage } from '@litebus/storage-memory'
 import { Inject, SetMetadata, type ExecutionContext } from '@nestjs/common'
 import { APP_GUARD, Reflector } from '@nestjs/core'
 import { ExpressAdapter } from '@nestjs/platform-express'
 import { FastifyAdapter } from '@nestjs/platform-fastify'
 import { LiteBusConsoleModule, LiteBusService } from '../src/index.ts'
-import { builderOf } from './fixture.ts'
+import { builderOf, invoiced, start } from './fixture.ts'
 
 interface UserRequest {
   readonly headers: Partial<Record<string, string>>
@@ -95,4 +96,26 @@ describe.each([
     await app[Symbol.asyncDispose]()
     expect(app.close).toHaveBeenCalledTimes(1)
   })
+})
+
+it('the console builds a new job with the injectable bus and its send middleware', async () => {
+  const storage = memoryStorage()
+  await storage.subscriptions.add([{ contract: invoiced.name, group: 'default' }])
+  await using app = await start(
+    builderOf({}, { sendMiddleware: [(_, next) => next({ headers: { region: 'eu' } })] }),
+  )
+  await using ops = createConsole({
+    ...{ storage, principal: 'operator', credentials: { application: ['app'] } },
+    allowSend: true,
+    bus: app.get(LiteBusService),
+    authorize: () => ({ actor: 'on-call', permissions: ['view', 'act'] }),
+  })
+  await ops.fetch(
+    new Request(`http://app.test/?page=send&contract=${invoiced.name}`, {
+      method: 'POST',
+      headers: { 'sec-fetch-site': 'same-origin' },
+      body: new URLSearchParams({ id: crypto.randomUUID(), body: '{"id":"1"}', reason: 'a trial' }),
+    }),
+  )
+  expect((await storage.inbox.query({})).records).toMatchObject([{ message: { headers: { region: 'eu' } } }])
 })

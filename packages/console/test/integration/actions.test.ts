@@ -138,7 +138,7 @@ it('links to every page within its service, and shows text as text on each', asy
   const { id } = await bus.send(contract, { text }, ids)
   await bus.send(contract, { text }, { ...ids, causationId: id })
   await bus.schedule(contract, {}, { key: text, tenantId: text, afterMs: 3_600_000 })
-  const { crawl, html: read, shows, post, action } = openConsole({ storage, service: text })
+  const { crawl, html: read, shows, post, action } = openConsole({ storage, service: text, allowSend: true })
   await shows('', 'Dead letters 1')
   const form = `?page=correct&axis=inbox&id=${id}`
   await post(await action(form), {

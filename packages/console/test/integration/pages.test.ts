@@ -10,7 +10,11 @@ describe('pages', () => {
     await using service = await startService(storageKind)
     const [id = ''] = await service.park(1, { orderingKey: 'k' })
     const open = jest.fn(() => Promise.reject(new Error('a delivery')))
-    const { get } = openConsole({ storage: service.storage, places: [{ name: 'queue', open }] })
+    const { get } = openConsole({
+      storage: service.storage,
+      places: [{ name: 'queue', open }],
+      allowSend: true,
+    })
     for (const page of pages.keys()) {
       const response = await get(`?page=${page}&axis=inbox&id=${id}&q=k`)
       expect([page, response.status]).toEqual([
