@@ -43,6 +43,7 @@ export const typedCommands: Readonly<Record<string, Typed>> = {
   erase: { changes: ['--key $KEY --follow-ups', '--message $ID --cancel-unfinished', '--tenant acme'] },
   correct: { changes: ['$ID --file $FILE --redrive'] },
   signal: { changes: ['$ID --signal packed --signal-version 1 --file $FILE'] },
+  send: { changes: ['checkout --file $FILE --tenant acme --key $KEY'] },
   'move-timer': { unrelated: ['$KEY --to now --reason asked'] },
   'cancel-timer': { unrelated: ['$KEY --reason asked'] },
   'end-saga': { unrelated: ['$KEY --reason asked'] },
