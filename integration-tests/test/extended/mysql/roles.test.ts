@@ -7,7 +7,6 @@ import { mysqlStorage } from '@litebus/storage-mysql'
 import { createAccount } from '../../../../packages/storage-mysql/test/accounts.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
 import { until } from '../../../support/services/index.ts'
-import { until } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
 
