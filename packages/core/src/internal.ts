@@ -286,4 +286,4 @@ export { createTimeoutBudgets, type TimeoutBudgets } from './engine-kit/policies
 export { isThrottled } from './engine-kit/policies/throttling.ts'
 export { createHttpOutageHint } from './engine-kit/policies/http-outage.ts'
 export { likelyName } from './util/options/likely-name.ts'
-export { sendDraftsKey, type SendDrafts } from './ports/send-drafts.ts'
+export { sendDraftsKey, type SendDrafts } from './api/handlers/send-drafts.ts'

@@ -5,7 +5,7 @@ import { definedOptions, isolateLogger, type Finding, type ServiceInstance } fro
 import type { HostedPart } from '@litebus/host'
 import { valuesOf, type BusPlan } from '../plan/plan.ts'
 import type { Runtime } from '../runtime/runtime.ts'
-import { describeSends } from '../send/drafts.ts'
+import { describeSends } from '../runtime/send-drafts.ts'
 import { subscriptionsOf } from '../subscriptions/subscriptions.ts'
 import type { Monitor } from './monitor.ts'
 

@@ -41,7 +41,7 @@ import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handl
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { warnOfRepeatedSingleAttempts } from '../plan/single-attempts.ts'
 import { createPlan, type BusPlan, type PlanShare } from '../plan/plan.ts'
-import { createSendDrafts } from '../send/drafts.ts'
+import { createSendDrafts } from './send-drafts.ts'
 import { createSenders, type Senders } from '../send/methods.ts'
 import { createRoute } from '../send/route.ts'
 import { createSend, type Destination, type Intercept, type SetPartition } from '../send/send.ts'

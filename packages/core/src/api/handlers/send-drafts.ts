@@ -1,8 +1,8 @@
 /* How the tools of an operator learn which rows `bus.send` would write. */
-import type { NewMessage } from '../api/messages/new-message.ts'
-import type { SendOptions } from '../api/handlers/message-sender.ts'
-import type { EncryptionOptions } from '../engine-kit/encryption/encryption-options.ts'
-import type { SubscriptionSnapshot } from './service-store.ts'
+import type { NewMessage } from '../messages/new-message.ts'
+import type { SendOptions } from './message-sender.ts'
+import type { EncryptionOptions } from '../../engine-kit/encryption/encryption-options.ts'
+import type { SubscriptionSnapshot } from '../../ports/service-store.ts'
 
 /** The key of the method of a bus that resolves to its {@link SendDrafts}. */
 export const sendDraftsKey: unique symbol = Symbol.for('litebus.sendDrafts')

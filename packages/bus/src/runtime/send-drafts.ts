@@ -11,8 +11,8 @@ import {
 import { inboxWithSagaKeys } from '../features/sagas/saga-keys.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { createSubscriptions, type Subscriptions } from '../subscriptions/subscriptions.ts'
-import { createRoute } from './route.ts'
-import { createSend } from './send.ts'
+import { createRoute } from '../send/route.ts'
+import { createSend } from '../send/send.ts'
 
 /** The contracts of the application that `send` writes to the inbox. */
 function ownContracts<TTransaction>({ local, options }: BusPlan<TTransaction>): MessageContract<unknown>[] {
