@@ -44,6 +44,7 @@ export async function redrive(
   // The process may have been killed in its last batch, whose audit is then incomplete.
   if (resume !== undefined && plan.count === 0 && options.dryRun !== true)
     await tool.redrive.execute(plan, { approval: noApproval })
+  if (plan.count === 0) await tool.awaitStandby()
   if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
     return options.dryRun === true || coversAll(plan, terminal)
@@ -156,6 +157,7 @@ export async function purge(
 ): Promise<boolean> {
   await using tool = await openTool(settings, terminal, { changes: options.dryRun !== true })
   const plan = await tool.redrive.plan({ ...(await resolveFilter(options, tool, terminal)), forPurge: true })
+  if (plan.count === 0) await tool.awaitStandby()
   if (!json) tellDatabase(tool, settings, terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
     return options.dryRun === true || coversAll(plan, terminal)

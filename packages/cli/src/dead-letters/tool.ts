@@ -20,6 +20,8 @@ export interface OpenTool extends AsyncDisposable {
   /** What the audit shows of a redrive or purge; undefined if it has not begun. */
   readonly progressOf: (redriveId: string) => Promise<Progress | undefined>
   readonly redrive: Redrive
+  /** To be called after an empty plan. An earlier run may have done the work, without reaching a synchronous standby. */
+  readonly awaitStandby: () => Promise<void>
   /** Undefined without a database. */
   readonly operations: ServiceOperations | undefined
   /** Host, port and name of the database; undefined if it could not be reached. */
@@ -51,8 +53,6 @@ export async function openTool(
     await Promise.all([storage?.close(), ...transports.map((transport) => transport.close())])
   }
   try {
-    // The plan is empty if an earlier run has done the work, which may not have reached a synchronous standby.
-    if (changes) await storage?.operations?.awaitStandby?.()
     const { user = await homeUserOf(settings), address } = (await sessionOf(settings)) ?? {}
     const principal = user === undefined ? {} : { principal: user }
     const places: DeadLetterPlace[] = []
@@ -96,6 +96,9 @@ export async function openTool(
     }
     return {
       redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
+      async awaitStandby() {
+        if (changes) await storage?.operations?.awaitStandby?.()
+      },
       operations,
       address,
       async progressOf(redriveId) {
