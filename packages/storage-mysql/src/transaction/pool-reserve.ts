@@ -9,6 +9,7 @@
  * their connections for longer than `connectTimeoutMs`, a group that has none gets the last connection after all. In a pool
  * of two connections, any group does. A burst of slow handlers thus leaves the reserve of a larger pool alone.
  */
+import { processWide } from '@litebus/core/internal'
 import type { ApplicationPool } from './library.ts'
 
 /** The terms on which a handler asks for its turn. */
@@ -73,7 +74,7 @@ export class PoolReserve {
   }
 }
 
-const reserves = new WeakMap<object, PoolReserve>()
+const reserves = processWide('mysqlPoolReserves', () => new WeakMap<object, PoolReserve>())
 
 /** Several services can share a pool, and then share its reserve. */
 export function reserveOf({ key }: ApplicationPool): PoolReserve {
