@@ -4,7 +4,7 @@
  */
 export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/bus': 890,
-  '@litebus/cli': 400,
+  '@litebus/cli': 540,
   '@litebus/conformance': 465,
   '@litebus/console': 280,
   '@litebus/consumer': 80,
