@@ -9,7 +9,9 @@ export const sendDraftsKey: unique symbol = Symbol.for('litebus.sendDrafts')
 
 /** Runs the sends of a bus up to their write. It uses neither the storage nor the transport of that bus. */
 export interface SendDrafts {
+  /** The option of the bus. */
   readonly service: string | undefined
+  /** The option of the bus. */
   readonly encryption: EncryptionOptions | undefined
   /** The contracts that `send` writes to the inbox. */
   readonly contracts: readonly { readonly name: string; readonly version: number }[]
