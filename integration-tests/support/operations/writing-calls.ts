@@ -33,7 +33,7 @@ const orderWorkflow = defineWorkflow({
 export const handlers = [orderWorkflow, defineHandler({ contract: payout, handle: () => undefined })]
 
 /** What one call works with. Its bus is not started, so nothing else commits. */
-export interface Caller {
+interface Caller {
   readonly bus: MessageBus
   /** A key that no other call uses. */
   readonly key: string

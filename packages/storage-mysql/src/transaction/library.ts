@@ -7,7 +7,7 @@ export type Purpose = 'handler' | 'request' | 'nested'
 export type Isolation = 'read committed' | 'repeatable read'
 
 /** How a transaction is to be opened. */
-export interface Opening {
+interface Opening {
   readonly purpose: Purpose
   /** Undefined leaves the level to the library and the session. */
   readonly isolation: Isolation | undefined

@@ -26,7 +26,7 @@ export interface Opened {
 
 export interface Opener<TTransaction> {
   /** Waits until a handler may take a connection of the application's pool. Returns the function that ends its turn. */
-  awaitTurn(worker: string | undefined, signal: AbortSignal | undefined): Promise<(() => void) | undefined>
+  awaitTurn(signal: AbortSignal | undefined): Promise<(() => void) | undefined>
   /**
    * Takes charge of a transaction that the library has just begun. `probe` is an `emptyUpdate` of a table that its
    * completion is going to write.
@@ -72,7 +72,7 @@ export function createOpener<TTransaction extends object>(
     get verdict() {
       return verdict
     },
-    async awaitTurn(worker, signal) {
+    async awaitTurn(signal) {
       if (library.pool === undefined) return undefined
       const size = options.poolSize ?? (await sizeOfPool(signal))
       if (typeof size !== 'number' || !(size >= 1)) {
@@ -82,16 +82,7 @@ export function createOpener<TTransaction extends object>(
           )
         return undefined
       }
-      const onLast = (): void => {
-        warnOnce(
-          'a handler takes the last connection of the pool, because the others have held theirs for longer than connectTimeoutMs and may be waiting for it: enlarge the pool, or lower the concurrency of transactional handlers',
-          { poolSize: size },
-        )
-      }
-      return reserveOf(library.pool).take(
-        { size, patienceMs: options.connectTimeoutMs, worker, onLast },
-        signal,
-      )
+      return reserveOf(library.pool).take(size, signal)
     },
     accept: (doing, handle, probe) =>
       join(doing, handle, {
@@ -129,4 +120,4 @@ export function createOpener<TTransaction extends object>(
 }
 
 const levelText =
-  "the isolation level of handlers and of bus.transaction depends on whether a pool was handed over, and on its settings: choose it by passing isolation: 'read committed' or 'repeatable read' to mysqlStorage"
+  "the isolation level of handlers and of bus.transaction depends on whether a pool was handed over, and on its settings. At REPEATABLE READ, a handler can miss what was committed while it waited for a lock: choose the level by passing isolation: 'read committed' or 'repeatable read' to mysqlStorage"

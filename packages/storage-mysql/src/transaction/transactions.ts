@@ -87,9 +87,7 @@ export function createTransactions<TTransaction extends object>(
 
   /** Like `lend`, for a handler. A transaction that is opened within another one may use the reserve of the pool. */
   async function lendInTurn(...[work, lending, purpose]: Parameters<typeof lend>): ReturnType<typeof lend> {
-    const worker = lending.owner ?? callingGroup.getStore()?.group
-    const endTurn =
-      outerTransaction() === undefined ? await opener.awaitTurn(worker, lending.signal) : undefined
+    const endTurn = outerTransaction() === undefined ? await opener.awaitTurn(lending.signal) : undefined
     try {
       return await lend(work, lending, purpose)
     } finally {

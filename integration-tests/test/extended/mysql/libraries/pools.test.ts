@@ -37,7 +37,7 @@ await describeMysql('the pool of an application', (server) => {
     }
     await using application = await startApplication(url, library, {
       size,
-      ofStorage: { isolation, connectTimeoutMs: 600_000, ...(poolSize !== undefined && { poolSize }) },
+      ofStorage: { isolation, ...(poolSize !== undefined && { poolSize }) },
       handlers: [
         defineTransactionalHandler({ contract: bill, handle }),
         defineTransactionalHandler({ contract: mail, group: 'mail', handle }),
@@ -70,39 +70,11 @@ await describeMysql('the pool of an application', (server) => {
       expect(await burst(library, size)).toBe(most)
     })
 
-    it.each(['default', 'mail'])(
-      'gives its last connection to a message of the group %s for which a handler waits',
-      async (group) => {
-        const steps: string[] = []
-        const mailed = Promise.withResolvers<void>()
-        await using application = await startApplication(database().url, library, {
-          size: 2,
-          ofStorage: { isolation, connectTimeoutMs: 2000 },
-          handlers: [
-            defineTransactionalHandler({
-              contract: bill,
-              async handle(): Promise<void> {
-                await application.bus.send(mail, null)
-                await mailed.promise
-                steps.push('billed')
-              },
-            }),
-            defineTransactionalHandler({ contract: mail, group, handle: () => void steps.push('mailed') }),
-          ],
-        })
-        await application.bus.send(bill, null)
-        await until(() => steps.length > 0).finally(mailed.resolve)
-        await until(() => steps.length === 2)
-        expect(steps).toEqual(['mailed', 'billed'])
-        expect(application.log).toContainEqual(expect.stringContaining('takes the last connection'))
-      },
-    )
-
     it('gives its last connection at once to an independent transaction of a handler', async () => {
       const name = newName()
       await using application = await startApplication(database().url, library, {
         size: 2,
-        ofStorage: { isolation, connectTimeoutMs: 600_000 },
+        ofStorage: { isolation },
         handlers: [
           defineTransactionalHandler({
             contract: bill,
