@@ -87,6 +87,9 @@ export async function readFound(context: Context, sql: string): Promise<SeenMess
   )
 }
 
+/** A larger page asks for all matches. The attempt to fill it from the next rows would read most of the history. */
+const largestNearPage = 1000
+
 /**
  * Returns the function that finds the sequences of the next page. It first tries the next few thousand rows of the queue,
  * which fill a page if many rows match. Otherwise the matches are rare, and it finds them by their indexes.
@@ -114,7 +117,7 @@ function pagerOf(
   }
   return async (after) => {
     const rest = after === undefined ? undefined : `seq ${beyond} ${literal(after)}`
-    if (selection.ids !== undefined) return readPage(await choose(paths), rest)
+    if (selection.ids !== undefined || pageSize > largestNearPage) return readPage(await choose(paths), rest)
     const [next] = await read(
       `SELECT ${isNewestFirst ? 'MAX' : 'MIN'}(seq) AS seq FROM ${context.t.queue} WHERE ${allOf([rest])}`,
     )
