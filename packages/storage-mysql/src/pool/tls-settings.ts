@@ -44,7 +44,7 @@ export function tlsOf(
   if (ssl === 'Amazon RDS') return { ssl }
   if (ssl?.startsWith('{') === true) return { ssl: jsonOf(ssl) }
   if (ssl !== undefined && !/^(?:true|false|1|0)$/iu.test(ssl))
-    throw new ConnectionStringFault('an unknown value of ssl: use ssl-mode=VERIFY_IDENTITY')
+    throw new ConnectionStringFault('an unknown value of ssl or tls: use ssl-mode=VERIFY_IDENTITY')
   const mode = namedMode(settings) ?? impliedMode(settings, isAsked)
   if (mode === 'disabled') return {}
   // Prisma names the certificate authority `sslcert`. A certificate of the client always comes with a key.
