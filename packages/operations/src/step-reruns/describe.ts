@@ -64,6 +64,11 @@ export function describe(
         ),
         ...warnOfRepeatedEffects(withId(isNew, removed), isNew),
       ]),
+      ...noteOnSteps(
+        'Warning: steps that keep their stepId, although others get a new one',
+        request.asNew === true ? withId(false, having('repeats', 'step')) : [],
+        'A provider returns its first answer, even if a cleanup has undone that since. After a refund, the order would go on unpaid: then omit keepIds (--keep-id).',
+      ),
       ...noteOnRepeatedWrites(removed),
       ...warnOfRenewedFailures(withId(true, removed)),
       ...noteOnSteps(
