@@ -23,8 +23,8 @@ export interface ErasureResult {
   /** The child jobs that are cancelled with their parents, but not erased; absent if there are none. */
   readonly relatives?: number
   /**
-   * The ids of up to 1000 unfinished workflows of the selection that have not been cancelled; absent if there are none. An erasure
-   * runs no cleanup, so cancel these first, and erase when they have ended.
+   * The ids of up to 1000 unfinished workflows of the selection that have not been cancelled. An erasure runs no cleanup, so
+   * cancel these first, and erase when they have ended. The list is empty while all clean up, and absent if none is unfinished.
    */
   readonly workflowsToCancel?: readonly string[]
   /** Where content may remain without being counted, which steps nothing will undo, and what follows for parents and child jobs. */
@@ -233,7 +233,7 @@ async function resultOf(
     ...(!isEmpty(followUps) && { followUps }),
     ...(trail !== undefined && trail.published.length > 0 && { published: trail.published }),
     ...(relatives > 0 && { relatives }),
-    ...(workflowsToCancel.length > 0 && { workflowsToCancel: workflowsToCancel.slice(0, maxNamedWorkflows) }),
+    ...(workflowsToCancel && { workflowsToCancel: workflowsToCancel.slice(0, maxNamedWorkflows) }),
     ...(warnings.length > 0 && { warnings }),
   }
 }

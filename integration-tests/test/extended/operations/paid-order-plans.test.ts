@@ -22,6 +22,12 @@ describe('plans and refusals, which change no order', () => {
     },
   )
 
+  test('erase advises to wait for a workflow that already cleans up', async () => {
+    const advice = await shop.run('litebus erase --key $KEY --dry-run', 'cleaning-up')
+    expect(advice).toContain('Erase again after the cleanup')
+    expect(advice).not.toMatch(/^  litebus (cancel|.*--cancel-unfinished)/mu)
+  })
+
   test('an erasure leaves it to a parent to cancel its child, and cancels no workflow twice', async () => {
     const { workflowsToCancel } = await shop.operations.previewErasure({ tenant: 'acme' })
     const unfinished = [
@@ -71,6 +77,7 @@ describe('plans and refusals, which change no order', () => {
     expect(kept).toContain('Transactional steps that write a second time: "reserve" (1).')
     expect(kept).toContain('Steps that run again, with the same stepId: "charge" (1).')
     expect(kept).not.toContain('charged again')
+    expect(kept).toMatch(/keep their stepId.*"charge" \(1\).*After a refund, the order would go on unpaid/u)
     expect(await plan('--keep-id chrage --reason typo')).toMatch(
       /^exit 2\n.*expected a repeated step "chrage"/su,
     )

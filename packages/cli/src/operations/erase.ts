@@ -98,7 +98,7 @@ function tellRest(
     terminal.err('Copies, follow-ups or timers of the selection have content, which needs --follow-ups.')
   // Without its key, a workflow cannot run its cleanup.
   const cancelsFirst = workflowsToCancel !== undefined && erasure.encryptionKey === undefined
-  if (cancelsFirst) {
+  if (cancelsFirst && workflowsToCancel.length > 0) {
     const { reason, approver } = options
     // An erasure covers all partitions.
     const everywhere = { ...scope, partition: undefined }
@@ -115,7 +115,7 @@ function tellRest(
     ...(isUnfinished && !cancelsFirst && { cancelUnfinished: true }),
   }
   const when = cancelsFirst
-    ? 'Erase again after their cleanup'
+    ? 'Erase again after the cleanup of its workflows; if that does not end, litebus doctor says why'
     : isUnfinished
       ? 'Erase again when its work has finished, or end that work without any cleanup'
       : remaining.copiedResults === undefined

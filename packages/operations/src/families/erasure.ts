@@ -20,7 +20,7 @@ export interface ErasedFamilies {
   readonly children: ReadonlySet<string>
   readonly copies: readonly Copies[]
   readonly relatives: number
-  readonly workflowsToCancel: readonly string[]
+  readonly workflowsToCancel: readonly string[] | undefined
   readonly warnings: readonly string[]
 }
 
@@ -75,7 +75,9 @@ export async function erasedFamilies(
     children: new Set(found.flatMap(({ children }) => children)),
     copies,
     relatives: found.flatMap(({ ended }) => ended).length,
-    workflowsToCancel: found.flatMap(({ open }) => open.toCancel),
+    workflowsToCancel: found.some(({ open }) => open.members.some(isQueued))
+      ? found.flatMap(({ open }) => open.toCancel)
+      : undefined,
     warnings: [
       ...warnOfOpenWork(
         found.flatMap(({ open }) => open.members),
