@@ -1,48 +1,13 @@
 import { ArgumentError, InvalidOperationError, uuidV7 } from '@litebus/core'
-import type { ActionNote, Erasure, ErasureCounts, ErasureTrail, TracedErasure } from '@litebus/core/adapter'
+import type { Erasure, ErasureCounts, ErasureTrail, TracedErasure } from '@litebus/core/adapter'
 import { erasedSaga, erases, type ErasureKind } from '@litebus/core/internal'
 import { readRequest } from './arguments.ts'
+import type { ErasureOperations, ErasureResult } from './erasure-types.ts'
 import { erasedFamilies, type ErasedFamilies } from './families/erasure.ts'
 import type { Context } from './options.ts'
 import { subjectOf } from './subject.ts'
 import type { Operations } from './types.ts'
 import type { CompleteWork } from './complete-storage.ts'
-
-/** The outcome of an erasure, or of its dry run. */
-export interface ErasureResult {
-  /** The rows whose content is removed. */
-  readonly erased: ErasureCounts
-  /** The rows that still have content: follow-ups, unfinished work, and what was written meanwhile. */
-  readonly remaining: ErasureCounts
-  /** Whether nothing remains. False also if the trail was too long to search. */
-  readonly isComplete: boolean
-  /** The part of `remaining` that only the option `followUps` selects; absent if there is none. */
-  readonly followUps?: ErasureCounts
-  /** Outbox messages on the trail that the same selection may not find at their receivers. Erase them there by `ids`. */
-  readonly published?: readonly string[]
-  /** The child jobs that are cancelled with their parents, but not erased; absent if there are none. */
-  readonly relatives?: number
-  /**
-   * The ids of up to 1000 unfinished workflows of the selection that have not been cancelled. An erasure runs no cleanup, so
-   * cancel these first, and erase when they have ended. The list is empty while all clean up, and absent if none is unfinished.
-   */
-  readonly workflowsToCancel?: readonly string[]
-  /** Where content may remain without being counted, which steps nothing will undo, and what follows for parents and child jobs. */
-  readonly warnings?: readonly string[]
-}
-
-/** Removes personal data. */
-export interface ErasureOperations {
-  /** The dry run of `erase`. It needs read permission only. */
-  previewErasure(erasure: Erasure): Promise<ErasureResult>
-  /**
-   * Removes the selected content from all tables, and keeps ids and idempotency keys. It commits in batches: after an
-   * error, call it again. A user interface must require the permission `purge`.
-   *
-   * @throws InvalidOperationError if the storage connects as the application's user.
-   */
-  erase(erasure: Erasure, approval: Pick<ActionNote, 'actor' | 'reason'>): Promise<ErasureResult>
-}
 
 /** The ids of a trail are held in memory. */
 const maxTrailIds = 250_000

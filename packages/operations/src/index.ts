@@ -26,7 +26,7 @@ export type {
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
-export type { ErasureOperations, ErasureResult } from './erasure.ts'
+export type { ErasureOperations, ErasureResult } from './erasure-types.ts'
 export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'

@@ -13,7 +13,7 @@ import type {
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
-import type { ErasureOperations } from './erasure.ts'
+import type { ErasureOperations } from './erasure-types.ts'
 import type { LimitStatus } from './limits.ts'
 import type { OperationsOptions } from './options.ts'
 import type { ReplayEntry, ReplayOperations } from './replay/types.ts'

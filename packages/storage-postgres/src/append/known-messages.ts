@@ -1,5 +1,5 @@
 import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
-import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

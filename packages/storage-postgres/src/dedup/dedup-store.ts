@@ -5,7 +5,7 @@ import {
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'

@@ -1,5 +1,5 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
-import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { micros } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'

@@ -8,7 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import { audit, createActionLists } from '../admin/action-log.ts'
-import { awaitStandbyAlone } from '../database/await-standby.ts'
+import { awaitStandbyAlone } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'

@@ -1,6 +1,6 @@
 /* Sends one statement, and formats the values that the driver does not. */
-import { clientBehindViews } from '../transaction/client-views.ts'
 import type { PostgresResult, PostgresTransaction } from './postgres-client.ts'
+import { clientBehindViews } from './viewed-clients.ts'
 
 /** One row of a result. Every value is text or null, including message bodies; see {@link statement}. */
 export type Row = readonly (string | null)[]

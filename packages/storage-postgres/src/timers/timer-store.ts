@@ -1,7 +1,7 @@
 import type { CancelOutcome } from '@litebus/core'
 import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'

@@ -38,7 +38,7 @@
  * ROLLBACK, Kysely would report a commit, and the message would be stored.
  */
 import { InvalidOperationError, TransactionEndedError } from '@litebus/core'
-import { awaitStandby, standbyColumn } from '../database/await-standby.ts'
+import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import { sqlStateOf, translateError } from '../errors/translate-error.ts'
 import { isClientOfPg, statusOf } from '../pool/client-state.ts'

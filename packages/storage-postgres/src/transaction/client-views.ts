@@ -1,10 +1,10 @@
 /* A client of `pg` serves many transactions, so it cannot have a scope. Each of its users gets a view of it that has one. */
 import { processWide } from '@litebus/core/internal'
+import { clientsOfViews } from '../sql/viewed-clients.ts'
 import { scopeKey, type Scope } from './scope.ts'
 
 type Method = (...values: unknown[]) => unknown
 
-const clientsOfViews = processWide('clientsOfViews', () => new WeakMap<object, object>())
 const forwarders = processWide('clientForwarders', () => new WeakMap<Method, Method>())
 
 /** Returns the one function that runs `method` on the client behind whichever view it is called on. */
@@ -39,13 +39,4 @@ export function withScope<TClient extends object>(client: TClient, scope: Scope)
   })
   clientsOfViews.set(view, client)
   return view
-}
-
-/**
- * The client behind any number of views, or the given object if it is no view. The storage sends its statements there, because a
- * `query` that the application has assigned to the client may use `this` as the key of a `WeakMap`.
- */
-export function clientBehindViews<TClient extends object>(handle: TClient): TClient {
-  const client = clientsOfViews.get(handle) as TClient | undefined
-  return client === undefined ? handle : clientBehindViews(client)
 }

@@ -13,8 +13,7 @@
  * stall. So the message is written in a subtransaction that is rolled back at once. The commit waits nevertheless, since the
  * server asks only whether the transaction has an id and has written any WAL (`RecordTransactionCommit` in `xact.c`).
  */
-import type { Run } from '../sql/statement.ts'
-import type { Database } from './database.ts'
+import type { Run } from './statement.ts'
 
 /**
  * Is on in a transaction that has written its record. One record is enough, and more than 64 subtransactions would slow down
@@ -58,7 +57,9 @@ export async function awaitStandby(run: Run, standby: string | null | undefined)
 }
 
 /** Like {@link awaitStandby}, in a transaction of its own, so that it resolves only once the standby has those rows. */
-export async function awaitStandbyAlone(database: Pick<Database, 'read'>): Promise<void> {
+export async function awaitStandbyAlone(database: {
+  read(operation: string, ...statement: Parameters<Run>): ReturnType<Run>
+}): Promise<void> {
   const run: Run = (text, values) => database.read('wait for the synchronous standby', text, values)
   await awaitStandby(run, (await run(`select ${standbyColumn}`, []))[0]?.[0])
 }
