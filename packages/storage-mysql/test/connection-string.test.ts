@@ -17,6 +17,7 @@ const ofHost = { rejectUnauthorized: true, verifyIdentity: true }
 describe('a connection string', () => {
   it.each([
     ['a URL', url, login],
+    ['a URL that ends with a slash', `${url}/`, login],
     ['a URL in quotes and spaces', ` "${url}"\n`, login],
     [
       'a URL with encoded characters and an IPv6 address',
@@ -154,8 +155,6 @@ describe('a connection string', () => {
     ['mysql:host=db.example;dbname=shop', 'PDO'],
     ['username = app\npassword = secret\nhost = db.example', 'semicolons'],
     ['Data Source=db.example:3306;Pwd=secret', 'the setting Port'],
-    [`${url}/`, 'a slash after'],
-    [`${url}/?ssl=true`, 'a slash after'],
     ['Server=a,b;Pwd=secret', 'several hosts'],
     ['host=db.example user=app password=secret', 'semicolons'],
     ['Server=db.example;Port=secret', 'no positive integer'],

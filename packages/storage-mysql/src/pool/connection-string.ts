@@ -80,8 +80,6 @@ function settingsIn(text: string): readonly Setting[] {
     throw new ConnectionStringFault(
       "the form of PHP's PDO: remove the prefix mysql:, and add User and Password",
     )
-  if (/^[\w:+]+:\/\/[^/]*\/[^/?@]+\/(?:\?[^@]*)?$/u.test(text))
-    throw new ConnectionStringFault('a slash after the name of the database: remove it')
   if (/^(?:jdbc:)?(?:mysql|mysql2|mariadb)(?:\+\w+)?:\/\//iu.test(text))
     return settingsOfUrl(text.replace(/^jdbc:/iu, ''))
   if (/^(?:mysql|mariadb)\s/u.test(text)) return settingsOfCommand(text)
@@ -101,7 +99,7 @@ function settingsOfUrl(text: string): readonly Setting[] {
     if (hash !== '' || pathname.includes('@') || isInQuery)
       throw new TypeError('the authority has ended early')
     const host = hosted === text ? hostname.replace(/^\[|\]$/gu, '') : ''
-    const parts = { password, username, host, port, database: pathname.slice(1) }
+    const parts = { password, username, host, port, database: pathname.slice(1).replace(/\/$/u, '') }
     return Object.entries(parts)
       .map(([name, value]): Setting => [name, decodeURIComponent(value)])
       .filter(([, value]) => value !== '')
