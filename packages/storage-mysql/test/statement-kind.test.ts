@@ -12,6 +12,8 @@ it.each([
   'set /* why */ autocommit = 1',
   'set /*!50000 autocommit = 1 */',
   "set password for app = 'secret'",
+  "set @a = 1, password = password('secret')",
+  'set password to random',
   '--\ntruncate table orders',
 ])('takes %j for a statement that may commit', (sql) => {
   expect(kindOf(sql)).toBe('other')
@@ -22,6 +24,7 @@ it.each([
   'set @text = "x, autocommit = 1"',
   "set @text = 'it\\'s, autocommit = 1'",
   'set @password = (select password from users), @before = @@autocommit',
+  "set @hash = (select concat_ws(':', name, password) from users)",
   'set @a = 1 /* , autocommit = 1 */ -- , autocommit = 1',
   'set @`x, autocommit = 1` = 1',
 ])('takes %j for a harmless statement', (sql) => {

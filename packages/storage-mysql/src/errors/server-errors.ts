@@ -9,10 +9,11 @@ export const errors = {
   unknownVariable: 1193,
   lockWaitTimeout: 1205,
   deadlock: 1213,
+  preventedByOption: 1290,
 } as const
 
 /** The server is a replica, as a former source is after a failover. */
-const readOnly: readonly number[] = [1290, 1792, 1836]
+const readOnly: readonly number[] = [errors.preventedByOption, 1792, 1836]
 
 /** The server or the account has as many connections as it may have. */
 const full: readonly number[] = [1040, 1203, 1226]
@@ -31,6 +32,7 @@ const conditions: Readonly<Record<DatabaseCondition, readonly number[]>> = {
 /** An error of a driver, or the places in which ORMs keep it. */
 interface Wrapped {
   readonly errno?: unknown
+  readonly message?: unknown
   readonly fatal?: unknown
   readonly sqlState?: unknown
   readonly originalCode?: unknown
@@ -86,7 +88,11 @@ export function isFull(error: unknown): boolean {
 
 /** Whether the connection is to a server that refuses writes. */
 export function isReadOnly(error: unknown): boolean {
-  return readOnly.includes(errnoOf(error) ?? 0)
+  const errno = errnoOf(error) ?? 0
+  if (errno !== errors.preventedByOption) return readOnly.includes(errno)
+  // This number also stands for other options, such as --secure-file-priv. The innermost error has the server's own text.
+  const option = /--[\w-]+/u.exec(String([...chainOf(error)].at(-1)?.message))?.[0]
+  return option === undefined || /read[-_]only/u.test(option)
 }
 
 /**

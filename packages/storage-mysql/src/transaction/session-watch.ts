@@ -3,7 +3,7 @@ import { isConnectionLost, isReadOnly } from '../errors/server-errors.ts'
 import { sessionOf, type Session } from '../pool/sessions.ts'
 import { integer, text, type Run } from '../sql/rows.ts'
 import type { Reply } from './link.ts'
-import { levelIn, type Kind } from './statement-kind.ts'
+import { choosesReadOnly, levelIn, type Kind } from './statement-kind.ts'
 
 /** The flag SERVER_STATUS_NO_BACKSLASH_ESCAPES of the protocol. */
 const noBackslashEscapes = 512
@@ -44,6 +44,12 @@ async function readSettings(run: Run): Promise<Settings> {
   }
 }
 
+/** What SET TRANSACTION and START TRANSACTION can choose for a single transaction. */
+interface Characteristics {
+  readonly level?: string | undefined
+  readonly isReadOnly?: boolean | undefined
+}
+
 export class SessionWatch {
   /** Whether a backslash in a literal escapes the next character. */
   hasEscapes = true
@@ -53,8 +59,9 @@ export class SessionWatch {
   loss: { readonly error: unknown; readonly idleMs: number } | undefined
   #session: Session | undefined
   #settings: Settings | undefined
-  /** The levels that SET TRANSACTION has chosen for the open transaction, and for the next one. */
-  #levels: { readonly open?: string | undefined; readonly next?: string | undefined } = {}
+  /** What the application has chosen for the open transaction, and for the next one. */
+  #open: Characteristics = {}
+  #next: Characteristics = {}
   #answeredAt = 0
   /** The time of the first request since that answer. */
   #askedAt: number | undefined
@@ -73,7 +80,7 @@ export class SessionWatch {
 
   /** The isolation level of the open transaction, such as `READ COMMITTED`. */
   async level(run: Run): Promise<string> {
-    return this.#levels.open ?? (await this.#settingsOf(run)).level
+    return this.#open.level ?? (await this.#settingsOf(run)).level
   }
 
   /** Whether a rollback to a savepoint leaves a lock on the gap of each row that it removes. */
@@ -83,9 +90,11 @@ export class SessionWatch {
 
   /** To be called for each statement of the application, also while the gate sleeps. */
   noteStatement(sql: string, kind: Kind): void {
-    if (kind === 'begin') this.#levels = { open: this.#levels.next }
-    else if (kind === 'commit' || kind === 'rollback') this.#levels = {}
-    else if (kind === 'harmless') this.#levels = { ...this.#levels, next: levelIn(sql) ?? this.#levels.next }
+    if (kind === 'commit' || kind === 'rollback') this.#open = this.#next = {}
+    if (kind !== 'begin' && kind !== 'harmless') return
+    const { level, isReadOnly } = this.#next
+    this.#next = { level: levelIn(sql) ?? level, isReadOnly: choosesReadOnly(sql) || isReadOnly }
+    if (kind === 'begin') [this.#open, this.#next] = [this.#next, {}]
   }
 
   noteRequest(): void {
@@ -99,7 +108,7 @@ export class SessionWatch {
     }
     this.#answeredAt = performance.now()
     this.#askedAt = undefined
-    this.isReadOnly ||= isReadOnly(error)
+    this.isReadOnly ||= isReadOnly(error) && this.#open.isReadOnly !== true
     if (status === undefined) return
     this.hasEscapes = (status & noBackslashEscapes) === 0
     // The server has answered, whatever the driver has said of an earlier error.

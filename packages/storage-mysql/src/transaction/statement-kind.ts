@@ -46,7 +46,7 @@ const opening = /['"`#]|--(?=\s)|\/\*(?:M?!\d*)?|\*\//gu
 
 /** An assignment that commits: to a password, or to `autocommit` in any scope. */
 const committing =
-  /(?:^set|,)\s*(?:password\b|(?:(?:global|session|local|persist)\s+|@@(?:\w+\s*\.\s*)?)?autocommit\s*:?=)/iu
+  /(?:^set|,)\s*(?:password\s*(?::?=|for\b|to\b)|(?:(?:global|session|local|persist)\s+|@@(?:\w+\s*\.\s*)?)?autocommit\s*:?=)/iu
 
 /** The position after the quote that closes the one at `from`. A doubled quote counts as the start of another literal. */
 function endOfQuoted(sql: string, from: number, hasEscapes: boolean): number {
@@ -124,6 +124,12 @@ export function isBoundary(kind: Kind): boolean {
 /** The name in a statement of the kind `savepoint` or `rollbackTo`. */
 export function savepointIn(sql: string): string {
   return /\b(?:to\s+savepoint|to|savepoint)\s+[`"]?([^\s`";]+)/iu.exec(sql)?.[1]?.toLowerCase() ?? ''
+}
+
+/** Whether a statement makes one transaction read-only, as opposed to its whole session. */
+export function choosesReadOnly(sql: string): boolean {
+  const setting = /\b(?:set|start)\s+transaction\s[a-z\s,]*?read\s+only\b/iu
+  return setting.test(sql) && setting.test(codeOf(sql, true))
 }
 
 /** The level that a statement chooses for the next transaction of its session alone, if it does. */

@@ -11,15 +11,21 @@ export function emptyUpdate(table: string, column: string): string {
   return `UPDATE ${table} SET ${column} = ${column} WHERE FALSE LIMIT 1`
 }
 
-/** Whether the server refuses an {@link emptyUpdate}. */
-export function refusesWrite(run: Run, probe: string): Promise<boolean> {
-  return run(probe).then(
+/**
+ * Whether the server refuses an {@link emptyUpdate}. The rollback frees the table's metadata lock, which would otherwise hold
+ * up an ALTER TABLE for as long as the handler runs, and all sends behind it.
+ */
+export async function refusesWrite(run: Run, probe: string): Promise<boolean> {
+  await run('SAVEPOINT litebus')
+  const isRefused = await run(probe).then(
     () => false,
     (error: unknown) => {
       if (!isReadOnly(error)) throw error
       return true
     },
   )
+  await run('ROLLBACK TO SAVEPOINT litebus')
+  return isRefused
 }
 
 /**

@@ -71,6 +71,39 @@ await describeMysql('a connection of the application', (server) => {
       expect((await database().stored(name)).messages).toBe(1)
     })
 
+    // Prisma prepares every statement, and MySQL cannot prepare START TRANSACTION.
+    if (library.name !== 'Prisma')
+      it('is kept if only its transaction was read-only', async () => {
+        await using application = await start()
+        const { bus, run, transaction, inSession } = application
+        const id = await inSession('do 0')
+        const sending = transaction(async (tx) => {
+          await run(tx, 'start transaction read only')
+          await bus.send(ship, newName(), { transaction: tx })
+        })
+        await expect(sending).rejects.toThrow('read-only')
+        expect(await inSession('do 0')).toBe(id)
+      })
+
+    it('holds no lock on the queue while its first handler runs', async () => {
+      await using application = await start({
+        handlers: [
+          defineTransactionalHandler({
+            contract: job,
+            maxAttempts: 1,
+            async handle() {
+              const { query } = database()
+              await query('set lock_wait_timeout = 5')
+              await query('lock tables litebus_inbox_queue read')
+              await query('unlock tables')
+              return 1
+            },
+          }),
+        ],
+      })
+      expect(await application.endOf(job)).toEqual({ state: 'succeeded', result: 1 })
+    })
+
     it('costs a handler no attempt if it is read-only', async () => {
       await using application = await start({
         handlers: [
