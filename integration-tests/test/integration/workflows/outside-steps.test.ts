@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
-import { defineJob, silentLogger } from '@litebus/core'
+import { defineJob, silentLogger, systemClock, type Clock } from '@litebus/core'
 import { eventually } from '../../../support/services/index.ts'
 import { storageKind, testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -40,3 +40,43 @@ it.each([
     )
   },
 )
+
+it('the timer of that warning keeps no process alive, and a stopped bus stays silent', async () => {
+  await using storage = await testStorage(storageKind)
+  const timers: { isReferenced: boolean; fire: () => void }[] = []
+  const clock: Clock = {
+    ...systemClock,
+    schedule(ms, fire) {
+      if (ms !== 12_345) return systemClock.schedule(ms, fire)
+      const timer = { isReferenced: true, fire }
+      timers.push(timer)
+      return { cancel: () => undefined, unref: () => void (timer.isReferenced = false) }
+    },
+  }
+  const hasHung = Promise.withResolvers<undefined>()
+  const workflow = defineWorkflow({
+    contract: welcome,
+    timeoutMs: 2 * 12_345,
+    async handle(_, { step }) {
+      await step('mail', () => null)
+      hasHung.resolve(undefined)
+      await noSlot()
+    },
+  })
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) }
+  const bus = createBus({
+    storage: storage.open(),
+    handlers: [workflow],
+    logger,
+    clock,
+    shutdownBudgetMs: 500,
+  })
+  await bus.start()
+  await bus.send(welcome, null)
+  await hasHung.promise
+  await bus.stop()
+  timers.at(-1)?.fire()
+  expect(timers.at(-1)?.isReferenced).toBe(false)
+  expect(warnings.join()).not.toContain('limiter')
+})

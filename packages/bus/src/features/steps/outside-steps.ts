@@ -31,6 +31,7 @@ export function watchOutsideSteps(
         'a workflow keeps waiting outside its steps, and will fail if that lasts until its timeout. A concurrency limiter that is shared around steps can cause this, because a suspended workflow never frees its slot: create the limiter inside the function, or use it only inside a step',
       )
     })
+    timer.unref?.()
   }
   return {
     onBusy,

@@ -100,7 +100,10 @@ export function createSteps<TTransaction>(
       const parts = partsOf(leased, job, workflow, 'resumable')
       return runFunction(parts, earlierRules(parts), handle)
     }
-    const outside = watchOutsideSteps(clock, leased.host?.attempts?.timeoutMs ?? Infinity, obstacles.warn)
+    const outside = watchOutsideSteps(clock, leased.host?.attempts?.timeoutMs ?? Infinity, (text) => {
+      // A run that the stop has abandoned never ends.
+      if (!leased.context.signal.aborted) obstacles.warn(text)
+    })
     const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow', outside), leased, workflow)
     const rules = rulesOf(parts)
     if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
