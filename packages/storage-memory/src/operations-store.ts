@@ -90,10 +90,11 @@ export function createMemoryOperations({ axes, instances, timers, clock }: Parts
       return Promise.resolve(kept.reduce((age, { endedAt = now }) => Math.max(age, now - endedAt), 0))
     },
     instances: () => Promise.resolve(instances.live()),
-    timers(key, range, withVersions, withMessages) {
+    timers(key, range, withVersions, messagesOf) {
       const pending = timers
-        .pending(withVersions, withMessages)
+        .pending(withVersions, messagesOf !== undefined)
         .filter((timer) => key === undefined || timer.key === key)
+        .filter(({ contractName }) => messagesOf?.includes(contractName) !== false)
       return inRange(
         pending.map((item) => ({
           item,

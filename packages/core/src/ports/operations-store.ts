@@ -47,7 +47,7 @@ export interface PendingTimer {
   readonly recurrence?: string
   /** The encryption key of its payload. */
   readonly encryptionKey?: string
-  /** The id and the stored body of its message. A store sets this only for `withMessages`. */
+  /** The id and the stored body of its message. A store sets this only for `messagesOf`. */
   readonly message?: { readonly id: string; readonly body: Uint8Array }
 }
 
@@ -145,12 +145,15 @@ export interface OperationsStore {
   oldestPayloadAgeMs(axis: Axis): Promise<number>
   /** The running buses, at most 1000. */
   instances(): Promise<readonly LiveInstance[]>
-  /** Pending timers, earliest first; with a business key, only its timers. Only `withMessages` loads their payloads, for `checkWorkflows`. */
+  /**
+   * Pending timers, earliest first; with a business key, only its timers. With `messagesOf`, only the timers of those
+   * contracts, together with their payloads, for `checkWorkflows`.
+   */
   timers(
     key: string | undefined,
     range: ListRange,
     withVersions?: boolean,
-    withMessages?: boolean,
+    messagesOf?: readonly string[],
   ): Promise<readonly Listed<PendingTimer>[]>
   /** Redrives and purges, newest first, if the storage has the redrive audit. */
   redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>

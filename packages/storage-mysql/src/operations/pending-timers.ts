@@ -73,17 +73,18 @@ export async function listTimers(
   key: string | undefined,
   { limit, after }: ListRange,
   withVersions = false,
-  withMessages = false,
+  messagesOf?: readonly string[],
 ): Promise<Listed<PendingTimer>[]> {
   const listed = new Map<string, Listed<PendingTimer>>()
   for await (const { name, timer, message, position } of scanTimers(context, { key, after })) {
     if (listed.size >= limit) break
     const { contractName, contractVersion, tenantId = '' } = message
+    if (messagesOf?.includes(contractName) === false) continue
     const encryptionKey = keyIdOf(message.body)
     const item = {
       ...{ contractName, key: timer.key, dueAt: new Date(timer.at) },
       ...(withVersions && { contractVersion }),
-      ...(withMessages && { message: { id: message.id, body: message.body } }),
+      ...(messagesOf && { message: { id: message.id, body: message.body } }),
       ...(tenantId !== '' && { tenantId }),
       ...(timer.series && { recurrence: timer.series.recurrence }),
       ...(encryptionKey !== undefined && { encryptionKey }),

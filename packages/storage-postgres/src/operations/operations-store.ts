@@ -123,17 +123,26 @@ export function createOperationsStore(
         user: String(user),
       }))
     },
-    async timers(key, { limit, after }, withVersions = false, withMessages = false) {
+    async timers(key, { limit, after }, withVersions = false, messagesOf) {
       const [dueMicros = null, lastKey = '', contract = '', tenant = ''] = after ?? []
       const rows = await read(
         `select (extract(epoch from t.due_at) * 1000000)::bigint::text, t.key, t.contract_name, t.tenant,
           case when t.fired_at is not null then t.recurrence end, t.trigger_key, ${keyOfBytes('t.body')}, ${versionOfTimer('t')}
-          ${withMessages ? `, t.message, encode(t.body, 'base64')` : ''} from ${names.timer} t
+          ${messagesOf ? `, t.message, encode(t.body, 'base64')` : ''} from ${names.timer} t
         where ${standsForTimer(names)} and ($1::text is null or t.key = $1::text or (t.trigger_key = $1::text and ${isTrigger})) and ($2::text is null
           or (t.due_at, t.key, t.contract_name, t.tenant)
             > (timestamptz 'epoch' + ($2::text || ' microseconds')::interval, $3::text, $4::text, $5::text))
+          and ($7::text is null or t.contract_name in (select jsonb_array_elements_text($7::text::jsonb)))
         order by t.due_at, t.key, t.contract_name, t.tenant limit $6::integer`,
-        [key ?? null, dueMicros, lastKey, contract, tenant, limit],
+        [
+          key ?? null,
+          dueMicros,
+          lastKey,
+          contract,
+          tenant,
+          limit,
+          messagesOf ? JSON.stringify(messagesOf) : null,
+        ],
       )
       return rows.map((row) => {
         const position = row.slice(0, 4) as [dueMicros: string, key: string, contract: string, tenant: string]
@@ -145,7 +154,7 @@ export function createOperationsStore(
           dueAt: new Date(Number(position[0]) / 1000),
           recurrence: row[4] ?? undefined,
           encryptionKey: row[6] ?? undefined,
-          message: withMessages
+          message: messagesOf
             ? {
                 id: (JSON.parse(String(row[8])) as { id: string }).id,
                 body: Buffer.from(String(row[9]), 'base64'),

@@ -83,7 +83,7 @@ async function checkStores<TTransaction>(
 function workflowGroups<TTransaction>(
   { groups }: BusPlan<TTransaction>,
   instances: readonly ServiceInstance[],
-): (contractName: string) => readonly string[] {
+): ReadonlyMap<string, readonly string[]> {
   const deployed = Map.groupBy(
     instances.flatMap(({ workflows = [] }) => workflows),
     ({ contract }) => contract,
@@ -94,11 +94,13 @@ function workflowGroups<TTransaction>(
     ),
     ({ contract }) => contract,
   )
-  return (name) => {
+  const found = new Map<string, readonly string[]>()
+  for (const name of [...released.keys(), ...deployed.keys()]) {
     const workflows =
       released.get(name)?.filter(({ acceptsSteps }) => acceptsSteps === true) ?? deployed.get(name) ?? []
-    return [...new Set(workflows.map(({ group }) => group))]
+    if (workflows.length > 0) found.set(name, [...new Set(workflows.map(({ group }) => group))])
   }
+  return found
 }
 
 function peekOf<TTransaction>({ storage }: BusPlan<TTransaction>) {

@@ -29,7 +29,8 @@ const adviceToStart = /[:;] [^:;]*(?:start the bus|a bus that has migrate).*/su
  *
  * Pass a bus that has all handlers of the service, and do not start it. In NestJS, pass the `MessageBusService`. No step
  * runs and the bus writes nothing, but **the code outside steps does run**. Unlike `litebus check-workflows`, this
- * function leaves the output of that code alone.
+ * function leaves the output of that code alone. Call it in a process of its own: a replay is abandoned midway, so it never
+ * releases a lock or connection that it holds.
  *
  * @throws OptionsError if the storage belongs to another service or partition.
  * @throws InvalidOperationError if the storage has no trace of this bus, or does not support the check.

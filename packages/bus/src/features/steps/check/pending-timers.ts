@@ -11,17 +11,18 @@ export interface TimerRecord extends MessageRecord {
   readonly isReadable: boolean
 }
 
-/** Reads the timers in pages. `groupsOf` names the groups whose workflows take a contract. */
+/** Reads the timers in pages. `groups` has the groups whose workflows take a contract, by its name. */
 export async function* pendingTimers(
   operations: OperationsStore,
-  groupsOf: (contractName: string) => readonly string[],
+  groups: ReadonlyMap<string, readonly string[]>,
   limit: number,
 ): AsyncGenerator<readonly TimerRecord[]> {
+  if (groups.size === 0) return
   let after: ListPosition | undefined
   do {
-    const page = await operations.timers(undefined, { limit, after }, true, true)
+    const page = await operations.timers(undefined, { limit, after }, true, [...groups.keys()])
     yield page.flatMap(({ item: { contractName, contractVersion = 1, tenantId, dueAt, message } }) =>
-      groupsOf(contractName).map((group): TimerRecord => ({
+      (groups.get(contractName) ?? []).map((group): TimerRecord => ({
         message: {
           ...(message ?? { id: 'a timer', body: new Uint8Array() }),
           ...(tenantId !== undefined && { tenantId }),
