@@ -1,7 +1,7 @@
 /* Installs further versions of MySQL from conda-forge, and of MariaDB from Debian, into the cache of the user. */
 import { existsSync, globSync } from 'node:fs'
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { cacheFolder } from '../cache-folder.ts'
 import { runCommand } from '../run-command.ts'
 
@@ -34,12 +34,15 @@ export async function installMariadb(suite: string): Promise<string> {
   await mkdir(root, { recursive: true })
   const packages = '--include=mariadb-server-core,mariadb-client-core'
   await runCommand('mmdebstrap', ['--quiet', '--variant=extract', packages, suite, root], { timeoutMs })
-  const [loader = ''] = globSync(join(prefix, 'lib/*-linux-gnu/ld-linux*.so.*'))
+  // Up to Debian 12, the libraries are divided between /lib and /usr/lib.
+  const libraries = globSync(join(root, '{,usr/}lib/*-linux-gnu'))
+  const [loader] = libraries.flatMap((folder) => globSync(join(folder, 'ld-linux*.so.*')))
+  if (loader === undefined) throw new Error(`expected the loader of the C library in ${root}, found none`)
   for (const program of ['sbin/mariadbd', 'bin/my_print_defaults', 'bin/resolveip'].map((path) =>
     join(prefix, path),
   )) {
     await rename(program, `${program}.real`)
-    const script = `#!/bin/sh\nexec '${loader}' --library-path '${dirname(loader)}' '${program}.real' "$@"\n`
+    const script = `#!/bin/sh\nexec '${loader}' --library-path '${libraries.join(':')}' '${program}.real' "$@"\n`
     await writeFile(program, script, { mode: 0o755 })
   }
   await writeFile(join(root, 'complete'), '')
