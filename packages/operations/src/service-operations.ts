@@ -1,6 +1,6 @@
 import { OptionsError } from '@litebus/core'
 import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'
@@ -135,7 +135,7 @@ async function readAudit<T extends { readonly at: Date; readonly action: string;
     request,
     ({ at }) => -at.getTime(),
     ({ at, actor, ...entry }) =>
-      [undefined, nameOfAction(entry)].includes(request.action) &&
+      [undefined, nameOfEntry(entry)].includes(request.action) &&
       actor === (request.actor ?? actor) &&
       matches(request, { at }),
   )

@@ -6,7 +6,7 @@ import {
   type MessageDetails,
   type PageRequest,
 } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import { dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'
@@ -40,7 +40,7 @@ export async function audit(
     if ('messageIds' in entry)
       items.push({
         ...entry,
-        action: nameOfAction(entry),
+        action: nameOfEntry(entry),
         count: entry.count ?? entry.messageIds.length,
       })
     else if ('override' in entry)
@@ -49,7 +49,7 @@ export async function audit(
     else if ('redriveId' in entry)
       items.push({
         ...entry,
-        ...('sentContract' in entry && { action: nameOfAction(entry), subject: entry.sentContract }),
+        ...('sentContract' in entry && { action: nameOfEntry(entry), subject: entry.sentContract }),
         ...(ids && { messageIds: await settledBy(invocation, entry.redriveId) }),
       })
     else items.push(entry)

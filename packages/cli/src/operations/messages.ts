@@ -7,7 +7,7 @@ import type {
   MessageSummary,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfAction, repairOf } from '@litebus/core/internal'
+import { nameOfEntry, repairOf } from '@litebus/core/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -206,7 +206,7 @@ function describe(
     { at: message.createdAt, text: 'stored' },
     ...actions.map(({ at, actor, reason: why, ...entry }) => ({
       at,
-      text: `${dashed(nameOfAction(entry))} by ${actor}: ${why}`,
+      text: `${dashed(nameOfEntry(entry))} by ${actor}: ${why}`,
     })),
     ...[...failures.values()].map(({ at, attempt, code, text }) => ({
       at,

@@ -1,5 +1,5 @@
 /* The URL of a confirmation has what its preview has counted, so that any replica can perform it. */
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import type { ActionApproval } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
@@ -46,7 +46,7 @@ export async function approvalOf(name: Name, visit: Visit, form: URLSearchParams
     items.some(
       (one) =>
         one.at.getTime() > Number(audited) &&
-        nameOfAction(one) === name &&
+        nameOfEntry(one) === name &&
         one.actor === actor &&
         one.reason === reason,
     )

@@ -7,7 +7,7 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
@@ -71,9 +71,9 @@ export async function auditPage(visit: Visit): Promise<View> {
               'messageIds' in entry
                 ? badge(
                     tones[entry.action === 'erase' ? 'purge' : actionPermissions[entry.action]],
-                    labelOf(nameOfAction(entry)).toLowerCase(),
+                    labelOf(nameOfEntry(entry)).toLowerCase(),
                   )
-                : badge(tones[entry.action], nameOfAction(entry).replace('Limits', ' limits')),
+                : badge(tones[entry.action], nameOfEntry(entry).replace('Limits', ' limits')),
             Scope: (entry) => ('messageIds' in entry ? actionScope(entry) : entryScope(entry, visit)),
             Partition: (entry) => ('partition' in entry ? entry.partition : undefined),
             Actor: (entry) => entry.actor,

@@ -1,5 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
-import { nameOfAction } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { keptSignalLink, messageActions, offer, readOutcomes, resultNotice } from '../actions/links.ts'
 import { copyLink, repeatNotice } from '../actions/send.ts'
@@ -159,7 +159,7 @@ function timeline(
   }
   for (const { at } of pastFailures) events.push({ at, tone: 'bad', title: 'Dead-lettered' })
   for (const { at, actor, reason, ...entry } of actions)
-    events.push({ at, tone: 'info', title: `${labelOf(nameOfAction(entry))} by ${actor}`, text: reason })
+    events.push({ at, tone: 'info', title: `${labelOf(nameOfEntry(entry))} by ${actor}`, text: reason })
   for (const { at, step, approver, reason, outcome, target } of redrives) {
     const action = target === undefined ? 'Purge' : 'Redrive'
     // The other steps are written after the requeue, when the message may have succeeded already.
