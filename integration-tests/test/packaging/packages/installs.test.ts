@@ -81,6 +81,7 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
       await runCommand('npm', install, { cwd: service.folder, timeoutMs: 300_000 })
       expect(await listDeadLetters(service, services[server])).toBe('No dead letters.\n')
     },
+    600_000,
   )
 })
 
