@@ -20,7 +20,7 @@ export interface DriverConnection extends EventEmitter {
   end(callback: () => void): void
   /** Closes the connection, and removes it from its pool at once. */
   destroy(): void
-  promise(): unknown
+  promise(): object
 }
 
 interface DriverClass {
@@ -43,6 +43,14 @@ export function connectionLost(): Error {
 
 export function isClosed({ stream }: DriverConnection): boolean {
   return stream.destroyed || stream.writableEnded
+}
+
+let WithPromises: (new (connection: DriverConnection) => object) | undefined
+
+/** Like `connection.promise()`, which resolves a module on each call. */
+export function withPromises(connection: DriverConnection): object {
+  WithPromises ??= connection.promise().constructor as NonNullable<typeof WithPromises>
+  return new WithPromises(connection)
 }
 
 /** Converts the result of a driver for one statement. */

@@ -2,9 +2,9 @@
 import type { Connection } from 'mysql2/promise'
 import { isReadOnly } from '../errors/server-errors.ts'
 import { runOn, type Connections, type OwnConnection } from '../pool/connections.ts'
-import { isClosed } from '../pool/driver.ts'
+import { isClosed, withPromises } from '../pool/driver.ts'
 import { entryFor } from './entry-points.ts'
-import { invoke, memberOf } from './hooks.ts'
+import { call, invoke, memberOf } from './hooks.ts'
 import type { Library, Purpose } from './library.ts'
 import { checkOut, gateOf, seal } from './mysql2-gate.ts'
 
@@ -18,6 +18,17 @@ export type MysqlTransaction = Connection
  */
 const reserves: Readonly<Record<Purpose, number>> = { handler: 1, request: 0, nested: 0 }
 
+/** Avoids the method `query` with promises, which captures a stack trace. A sealed handle has its own `query`, which refuses. */
+function sendTicket(handle: MysqlTransaction, sql: string): PromiseLike<unknown> {
+  if (Object.hasOwn(handle, 'query')) return invoke(handle, 'query', sql)
+  return new Promise((resolve, reject) => {
+    call(memberOf(handle, 'connection'), 'query', sql, (error: Error | null) => {
+      if (error === null) resolve(undefined)
+      else reject(error)
+    })
+  })
+}
+
 export function ownLibrary(connections: Connections, limitMs: number): Library<MysqlTransaction> {
   const pool = connections.lent
   const byGate = new WeakMap<object, OwnConnection>()
@@ -28,12 +39,12 @@ export function ownLibrary(connections: Connections, limitMs: number): Library<M
       entryFor(handle) === 'mysql2' && gateOf(memberOf(handle, 'connection')) !== undefined
         ? handle
         : undefined,
-    send: (handle, sql) => invoke(handle, 'query', sql),
+    send: sendTicket,
     // The isolation level is a setting of these connections.
     async transaction(work, { purpose, owner = '', outer }) {
       const holder = purpose === 'nested' ? undefined : owner
       const connection = await pool.acquire(reserves[purpose], holder, outer && byGate.get(outer))
-      const handle = checkOut(connection.driver, pool).promise() as MysqlTransaction
+      const handle = withPromises(checkOut(connection.driver, pool)) as MysqlTransaction
       const gate = gateOf(connection.driver)
       if (gate !== undefined) byGate.set(gate, connection)
       const send = (sql: string, doing: string): Promise<unknown> =>
