@@ -100,6 +100,9 @@ export function openServer(options: ResolvedOptions): Server {
       wake(group) {
         signals.raise(axis, group)
       },
+      wakeSoon(group) {
+        signals.raiseSoon(axis, group)
+      },
     })
     const onChange = (): void => {
       signals.raise('inbox')

@@ -29,7 +29,8 @@ export function createStore<TTransaction>(
   const leasing = createLeasing(context, sessions)
   const settling = createSettling(context, leasing)
   const lease = (request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> => {
-    signals.lower(axis, request.group)
+    // The search for messages without a handler would not find what was raised.
+    if (request.except === undefined) signals.lower(axis, request.group)
     return leasing.lease(request, takesSuspect)
   }
   const leaser = gateSuspects<TTransaction>(
@@ -53,6 +54,7 @@ export function createStore<TTransaction>(
       rateLimit: true,
       fairTenants: true,
       tenantLimits: true,
+      isWatched: true,
     },
     ...createAppender(context, transactions, server.givenUp[axis]),
     ...settling,

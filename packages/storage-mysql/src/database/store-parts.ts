@@ -40,4 +40,6 @@ export interface ContextFor<TUnit> {
   readonly ready: Schema['ready']
   /** Wakes the processors of a group in this process, or those of all groups. */
   readonly wake: (group?: string) => void
+  /** Wakes the processors of a group within a fraction of a second, and only once for all calls until then. */
+  readonly wakeSoon: (group: string) => void
 }

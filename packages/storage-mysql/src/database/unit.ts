@@ -19,7 +19,7 @@ import {
   unionOf,
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { integer, rowsOf, type Read } from '../sql/rows.ts'
+import { integer, rowsOf, text, type Read } from '../sql/rows.ts'
 import type { Attempts, Database, OwnTransaction } from './database.ts'
 import {
   changingColumns,
@@ -252,11 +252,13 @@ export class Unit {
     const heads = await this.read(
       unionOf(
         [...lanes].map(
-          (lane) => `SELECT seq, line FROM ${this.t.queue} FORCE INDEX (lane)
+          (lane) => `SELECT seq, line, grp FROM ${this.t.queue} FORCE INDEX (lane)
           WHERE lane = ${binary(lane)} AND ${isAmong('turn', [State.leased, State.waiting], literal)} ORDER BY turn, seq LIMIT 1`,
         ),
       ),
     )
+    // A head that is not asleep may have arrived during the run, and no lease call follows a success by itself.
+    for (const { line, grp } of heads) if (integer(line) !== Line.leased) this.woken.add(text(grp))
     const sleeping = heads.filter(({ line }) => isAsleep({ line: integer(line) }))
     for (const row of (await this.lock(sleeping.map(({ seq }) => integer(seq)))).filter(isAsleep)) {
       const { place } = row

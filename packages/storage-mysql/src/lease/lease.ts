@@ -11,7 +11,7 @@ import {
   type SeparateLease,
 } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
-import { withSagaJob } from '../settle/complete.ts'
+import { withFacts } from '../database/lease-facts.ts'
 import { messageOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
@@ -162,6 +162,7 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       ...{ envelopes, more: last.hasMore, parked: parked.length },
       ...(parked.length > 0 && { parkedMessages: parked }),
       ...(envelopes.length > 0 && { guard: session.guard }),
+      ...(isWatched(request) && !takesSuspect && !last.hasSuspects && { isWatched: true }),
     }
     // A group that is at its limit has not caught up, so the turns of its priorities go on.
     if (last.limited === undefined) turns.record(request, batch)
@@ -171,19 +172,30 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   return { lease, rewind, endAbandoned }
 }
 
+/**
+ * Whether a request comes from the loop of a processor that needs no lease call after a success. In a group with limits it
+ * does need one, because a success frees a slot, for which no row wakes anybody.
+ */
+function isWatched(request: LeaseRequest): boolean {
+  return request.freeSlots !== undefined && !hasGroupLimit(request) && request.tenantLimits === undefined
+}
+
 async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms): Promise<LeasedEnvelope[]> {
   if (rows.length === 0) return []
   const found =
     await unit.read(`SELECT created_at, metadata, body FROM ${unit.t.message} FORCE INDEX (PRIMARY)
     WHERE ${isAmong('id', rows, ({ id }) => binary(id))}`)
   const messages = new Map(found.map(messageOf).map((message) => [message.id, message]))
-  return rows.flatMap(({ id, seq, generation, attempts, firstFailureAt, job }) => {
+  return rows.flatMap(({ id, seq, group, lane, generation, attempts, firstFailureAt, job }) => {
     const message = messages.get(id)
     // Only a deletion by hand leaves a queue row without its message. Its leases expire until it is a dead letter.
     if (message === undefined) return []
     const lease = { id, sequence: String(seq), owner: terms.request.owner, generation: String(generation) }
     return {
-      lease: job.saga === undefined ? lease : withSagaJob(lease, job.saga, message),
+      lease: withFacts(lease, {
+        ...{ group, lane, isWatched: isWatched(terms.request), report: job.saga && [job.saga, message] },
+        isAwaited: lane !== null || message.causationId !== undefined || JSON.stringify(job) !== '{}',
+      }),
       ...{ message, attempt: attempts, suspect: terms.takesSuspect },
       ...(firstFailureAt !== null && { firstFailureAt: dateOf(firstFailureAt) }),
       ...(job.aborted !== undefined && { abortedRuns: job.aborted }),

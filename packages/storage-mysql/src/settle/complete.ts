@@ -1,14 +1,14 @@
 /*
  * Completes messages in a transaction of the application. It writes one UPDATE of their own rows there, which moves them
- * to the line `ended`. The next lease call runs their rules, and wakes their successors.
+ * to the line `ended`. The next lease call runs their rules, and wakes their successors. A processor makes no such call after
+ * a success, so the store wakes it: at once if another row may be waiting, and otherwise soon, so that one call serves many rows.
  */
-import { systemClock, type StoredMessage } from '@litebus/core'
+import { systemClock } from '@litebus/core'
 import {
   reportTo,
   runTimeOf,
   withTimeoutOr,
   type CausedMessage,
-  type SagaJob,
   type Lease,
   type MessageLeaser,
   type OpenCompletion,
@@ -16,6 +16,7 @@ import {
 import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts'
 import { withFreeIds } from '../jobs/caused-messages.ts'
 import { readerOf, type Context } from '../database/context.ts'
+import { factsOf } from '../database/lease-facts.ts'
 import { endingOf, seqOf } from '../database/queue-row.ts'
 import { markTransaction } from '../lease/abandoned.ts'
 import { Line, State } from '../schema/tables.ts'
@@ -32,26 +33,11 @@ export type Completing<TTransaction> = Required<
 /** How long `outcome` waits for a transaction that its owner has not ended. */
 const longestEndMs = 5000
 
-const sagaJobKey: unique symbol = Symbol('saga job')
-
-/** The lease of a job whose end a saga waits for. */
-type SagaLease = Lease & { readonly [sagaJobKey]?: readonly [SagaJob, StoredMessage] }
-
-/** Gives a lease what its completion needs to write the report to a saga. */
-export function withSagaJob(lease: Lease, job: SagaJob, message: StoredMessage): SagaLease {
-  return { ...lease, [sagaJobKey]: [job, message] }
-}
-
 /** A report has to precede whatever is sent after the commit, so it cannot wait for a later transaction. */
-function reportsOf({
-  [sagaJobKey]: sagaJob,
-  result = '',
-  resultVersion,
-  movedTo,
-}: SagaLease): CausedMessage[] {
-  return sagaJob === undefined || movedTo !== undefined
-    ? []
-    : [reportTo(...sagaJob, { result, resultVersion })]
+function reportsOf(lease: Lease): CausedMessage[] {
+  const { result = '', resultVersion, movedTo } = lease
+  const report = factsOf(lease)?.report
+  return report === undefined || movedTo !== undefined ? [] : [reportTo(...report, { result, resultVersion })]
 }
 
 export function createCompleting<TTransaction>(
@@ -86,8 +72,19 @@ export function createCompleting<TTransaction>(
     return true
   }
 
+  function wakeAfter(leases: readonly Lease[]): void {
+    for (const facts of leases.map(factsOf)) {
+      if (facts?.isWatched === false) continue
+      if (facts?.isAwaited === false) context.wakeSoon(facts.group)
+      else context.wake(facts?.group)
+    }
+  }
+
   function completionOf(lease: Lease, joined: JoinedTransaction): OpenCompletion {
     const { partialRollbacks } = joined
+    void joined.outcome.then(() => {
+      wakeAfter([lease])
+    })
     return {
       async outcome() {
         const outcome = await withTimeoutOr(
@@ -107,12 +104,12 @@ export function createCompleting<TTransaction>(
     }
   }
 
-  const completeBatch: Completing<TTransaction>['completeBatchInTransaction'] = (
+  const completeBatch: Completing<TTransaction>['completeBatchInTransaction'] = async (
     leases,
     work,
     { signal } = {},
-  ) =>
-    transactions.completeWith(
+  ) => {
+    const result = await transactions.completeWith(
       async (handle) => {
         const marked = leases[0] && (await markTransaction(context, transactions, handle, leases[0]))
         // A handler may have ended the transaction, or caught a deadlock. The next message must not be blamed for that.
@@ -126,12 +123,15 @@ export function createCompleting<TTransaction>(
       },
       { doing, probe, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
     )
+    if (result === 'applied') wakeAfter(leases)
+    return result
+  }
   return {
     completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),
     completeBatchInTransaction: completeBatch,
     completeIn: (lease, transaction) =>
       transactions.join(doing, transaction, {
-        isSingle: !(sagaJobKey in lease),
+        isSingle: factsOf(lease)?.report === undefined,
         perform: async (run, joined) =>
           (await markEnded(run, [lease])) ? completionOf(lease, joined) : undefined,
       }),

@@ -17,6 +17,8 @@ export interface WorkSignals {
   wait(axis: Axis, signal: AbortSignal, maxWaitMs: number, group?: string): Promise<void>
   /** Wakes the processors of a group, or those of all groups. If none is waiting, the next wait ends at once. */
   raise(axis: Axis, group?: string): void
+  /** Like `raise`, after `gatheringMs`. Further calls within that time have no effect. */
+  raiseSoon(axis: Axis, group: string): void
   /** To be called when a processor of the group starts to look for work, and so will find what was raised before. */
   lower(axis: Axis, group?: string): void
   close(): void
@@ -27,12 +29,15 @@ interface Watched {
   readonly group: string
   readonly waiters: Set<() => void>
   isRaised: boolean
+  /** The timer of `raiseSoon`. */
+  soon?: NodeJS.Timeout | undefined
   /** The sum that the last peek has found. */
   mark: string | null
 }
 
 const peekEveryMs = 100
 const pauseAfterErrorMs = 1000
+const gatheringMs = 250
 /** A row that is committed later than this after it was written is found only by the processor's next poll. */
 const recentMicros = 5_000_000
 
@@ -119,6 +124,14 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
     raise(axis, group) {
       for (const entry of groups.values())
         if (entry.axis === axis && (group ?? entry.group) === entry.group) wake(entry)
+    },
+    raiseSoon(axis, group) {
+      const entry = watched(axis, group)
+      const raise = (): void => {
+        entry.soon = undefined
+        wake(entry)
+      }
+      entry.soon ??= inFreshContext(() => setTimeout(raise, gatheringMs).unref())
     },
     lower(axis, group) {
       watched(axis, group).isRaised = false
