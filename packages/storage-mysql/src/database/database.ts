@@ -2,12 +2,14 @@ import { systemClock } from '@litebus/core'
 import { sleep, untilAborted } from '@litebus/core/adapter'
 import { isBusy, isReadOnly } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
-import { runOn, type Connections, type OwnConnection, type OwnPool } from '../pool/connections.ts'
+import { runAllOn, type Connections, type OwnConnection, type OwnPool } from '../pool/connections.ts'
 import { isClosed } from '../pool/driver.ts'
+import { bySize } from '../sql/literals.ts'
 import type { Answer, Row, Run } from '../sql/rows.ts'
 
 /** A READ COMMITTED transaction of the store. */
 export interface OwnTransaction {
+  /** Statements that are begun together, as in the arguments of `Promise.all`, run in that order in one round trip. */
   readonly run: Run
   /** Sends a statement in one round trip with the next one, or with the commit. */
   readonly defer: (sql: string) => void
@@ -51,10 +53,14 @@ export interface DatabaseOptions {
   readonly lockedReadMs?: number
 }
 
-/** Sends statements in one round trip, and returns the last answer. */
-type Send = (statements: readonly string[], mayCommit?: boolean) => Promise<Answer>
+/** Sends statements in one round trip, and returns their answers. */
+type Send = (statements: readonly string[], mayCommit?: boolean) => Promise<readonly Answer[]>
 
-/** Deferred statements beyond this size are sent at once, so that a round trip stays below `max_allowed_packet`. */
+function answerAt(answers: readonly Answer[], index: number): Answer {
+  return answers.at(index) ?? { rows: [], affected: 0, status: undefined }
+}
+
+/** Statements beyond this size take a further round trip, so that each trip stays below `max_allowed_packet`. */
 const largestTrip = 256 * 1024
 
 /**
@@ -70,7 +76,7 @@ export function createDatabase(
   const sendOn = (connection: OwnConnection, doing: string): Send => {
     return (statements, mayCommit = false) =>
       connections
-        .within(runOn(connection, ...statements), [pool, connection], { doing, limitMs, mayCommit })
+        .within(runAllOn(connection, statements), [pool, connection], { doing, limitMs, mayCommit })
         .catch((error: unknown) => {
           throw translateError(doing, error)
         })
@@ -122,30 +128,28 @@ export function createDatabase(
   const waiting = new Set<Send>()
 
   async function inTransaction<T>(send: Send, work: (own: OwnTransaction) => Promise<T>): Promise<T> {
-    const deferred = ['BEGIN']
-    const run = async (sql: string, mayCommit = false): Promise<Answer> => {
-      const trip: string[] = []
-      let size = 0
-      for (const statement of [...deferred.splice(0), sql]) {
-        size += statement.length
-        if (size > largestTrip && trip.length > 0) {
-          await send(trip.splice(0))
-          size = statement.length
-        }
-        trip.push(statement)
-      }
-      return send(trip, mayCommit)
+    const unsent = ['BEGIN']
+    let next: Promise<readonly Answer[]> | undefined
+    async function sendUnsent(commits: boolean): Promise<readonly Answer[]> {
+      next = undefined
+      const trips = [...bySize(unsent.splice(0), ({ length }) => length, largestTrip)]
+      const answers: (readonly Answer[])[] = []
+      for (const trip of trips) answers.push(await send(trip, commits && trip === trips.at(-1)))
+      return answers.flat()
     }
-    const runOwn: Run = (sql, awaited) => {
+    const run: Run = async (sql, awaited) => {
       if (awaited !== undefined && !waiting.has(send)) {
         if (waiting.size < maxWaiting) waiting.add(send)
-        else deferred.push(`${awaited} FOR UPDATE NOWAIT`)
+        else unsent.push(`${awaited} FOR UPDATE NOWAIT`)
       }
-      return run(sql)
+      const index = unsent.push(sql) - 1
+      next ??= Promise.resolve(false).then(sendUnsent)
+      return answerAt(await next, index)
     }
     try {
-      const result = await work({ run: runOwn, defer: (sql) => void deferred.push(sql) })
-      await run('COMMIT', true)
+      const result = await work({ run, defer: (sql) => void unsent.push(sql) })
+      unsent.push('COMMIT')
+      await sendUnsent(true)
       return result
     } finally {
       waiting.delete(send)
@@ -157,7 +161,11 @@ export function createDatabase(
     return isSingle ? attempt() : whileBusy(attempt, signal)
   }
   const rowsOf = (doing: string, statements: readonly string[]): Promise<readonly Row[]> =>
-    whileBusy(() => borrow(doing, async (send) => (await send(statements)).rows), undefined, lockedReadMs)
+    whileBusy(
+      () => borrow(doing, async (send) => answerAt(await send(statements), -1).rows),
+      undefined,
+      lockedReadMs,
+    )
   return {
     read: (doing, sql) => rowsOf(doing, [sql]),
     // Without SESSION, the level applies only to the next transaction, which is the query.
@@ -165,6 +173,7 @@ export function createDatabase(
     write: (doing, sql) => transaction(doing, ({ run }) => run(sql)),
     transaction,
     whileBusy,
-    session: (doing, work) => borrow(doing, (send) => work((sql) => send([sql], true))),
+    session: (doing, work) =>
+      borrow(doing, (send) => work(async (sql) => answerAt(await send([sql], true), 0))),
   }
 }

@@ -56,6 +56,8 @@ interface Entry {
   readonly row: QueueRow
   saved: QueueRow
   savedSide: string
+  /** Present if it was read together with the lock. */
+  message?: StoredMessage
 }
 
 type Member = keyof typeof changingColumns
@@ -63,6 +65,9 @@ const members = Object.keys(changingColumns) as readonly Member[]
 
 /** The values of one UPDATE stay below this size, unless a single row exceeds it. */
 const largestUpdate = 128 * 1024
+
+/** A larger body is read only once its row is certain to be leased. */
+const largestEarlyBody = 64 * 1024
 
 export class Unit {
   readonly context: Context
@@ -129,6 +134,35 @@ export class Unit {
         this.#entries.set(row.seq, { row, saved: { ...row }, savedSide: sideOf(row) })
       }
     return seqs.flatMap((seq) => this.get(seq) ?? [])
+  }
+
+  /** Locks those of these rows that are free, and reads their messages in the same round trip, for {@link messagesOf}. */
+  async lockWithMessages(seqs: readonly number[]): Promise<void> {
+    if (seqs.length === 0) return
+    const { queue, message } = this.t
+    const [, found] = await Promise.all([
+      this.lock(seqs, 'SKIP LOCKED'),
+      this.read(`SELECT seq, created_at, metadata, body FROM ${queue} q FORCE INDEX (PRIMARY)
+        STRAIGHT_JOIN ${message} m FORCE INDEX (PRIMARY) ON m.id = q.id
+        WHERE ${isAmong('seq', seqs, literal)} AND size <= ${literal(largestEarlyBody)}`),
+    ])
+    // A row that was not free has no entry. Its message may be changing, as by a correction.
+    for (const row of found) {
+      const entry = this.#entries.get(integer(row.seq))
+      if (entry !== undefined) entry.message = messageOf(row)
+    }
+  }
+
+  /** The messages of locked rows, by their ids. */
+  async messagesOf(rows: readonly QueueRow[]): Promise<ReadonlyMap<string, StoredMessage>> {
+    const messages = rows.flatMap(({ seq }) => this.#entries.get(seq)?.message ?? [])
+    const unread = rows.filter(({ seq }) => this.#entries.get(seq)?.message === undefined)
+    const found =
+      unread.length === 0
+        ? []
+        : await this.read(`SELECT created_at, metadata, body FROM ${this.t.message} FORCE INDEX (PRIMARY)
+          WHERE ${isAmong('id', unread, ({ id }) => binary(id))}`)
+    return new Map([...messages, ...found.map(messageOf)].map((message) => [message.id, message]))
   }
 
   /** Locks the rows whose `seq` a query returns. The query itself locks nothing, so the rows may have changed since. */

@@ -12,11 +12,10 @@ import {
 } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { withFacts } from '../database/lease-facts.ts'
-import { messageOf, type QueueRow } from '../database/queue-row.ts'
+import type { QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
-import { binary, isAmong } from '../sql/literals.ts'
 import { dateOf } from '../sql/rows.ts'
 import { createAbandonedSearch } from './abandoned.ts'
 import { Counters, type Held } from './group-limits.ts'
@@ -181,11 +180,7 @@ function isWatched(request: LeaseRequest): boolean {
 }
 
 async function envelopesOf(unit: Unit, rows: readonly QueueRow[], terms: Terms): Promise<LeasedEnvelope[]> {
-  if (rows.length === 0) return []
-  const found =
-    await unit.read(`SELECT created_at, metadata, body FROM ${unit.t.message} FORCE INDEX (PRIMARY)
-    WHERE ${isAmong('id', rows, ({ id }) => binary(id))}`)
-  const messages = new Map(found.map(messageOf).map((message) => [message.id, message]))
+  const messages = await unit.messagesOf(rows)
   return rows.flatMap(({ id, seq, group, lane, generation, attempts, firstFailureAt, job }) => {
     const message = messages.get(id)
     // Only a deletion by hand leaves a queue row without its message. Its leases expire until it is a dead letter.

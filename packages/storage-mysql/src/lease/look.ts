@@ -146,8 +146,9 @@ export function createLook({ database, t, axis, rules }: Context): {
       front: candidates,
       looseEnds: rows
         .filter(({ line }) => line >= Line.leased || line === orphanRow || line === noteRow)
-        .map(({ seq, line, place }) => ({
+        .map(({ seq, lane, line, place }) => ({
           seq,
+          endedIn: line > Line.leased ? lane : null,
           hasNote: line === noteRow,
           isLost: line === Line.leased || line === orphanRow,
           deadSession: line === orphanRow ? place : undefined,

@@ -8,6 +8,10 @@
  * Any other candidate of the key is put to sleep, so that no later call reads it again. For example, 10,000 rows behind a
  * dead letter are each read once. The row that ends a run wakes the next one; see `Unit.wakeHeads`.
  *
+ * While a group keeps up, a call has only a few candidates, and will lease them all. The unit then takes the mutexes, reads
+ * the keys, locks the candidates and reads their messages in one round trip. It ignores what it has read of a key whose
+ * mutex it did not get. In a backlog, each step waits for the one before, so that instances do not lock each other's rows.
+ *
  * Invariant: a key with waiting rows has a leased row, a row in `ended` or `handover`, or a waiting row that is not
  * asleep. A call that finds no such row would leave the key stranded.
  */
@@ -49,6 +53,9 @@ interface Front {
   readonly hasDeadLetter: boolean
 }
 
+/** A selection with at most this many candidates may read everything in one round trip. */
+const mostAtOnce = 16
+
 export class Selection {
   readonly leased: QueueRow[] = []
   readonly parked: ParkedMessage[] = []
@@ -73,7 +80,8 @@ export class Selection {
     const { limit } = this.#terms.request
     const proposed = Map.groupBy(candidates, ({ lane }) => lane)
     const unlocked = (proposed.get(null) ?? []).map(({ seq }) => seq)
-    const fronts = await this.#readFronts(proposed, Math.max(limit, candidates.length))
+    const few = candidates.length <= Math.min(limit, mostAtOnce) ? candidates.map(({ seq }) => seq) : []
+    const fronts = await this.#readFronts(proposed, Math.max(limit, candidates.length), few)
     const keyed = [...fronts].flatMap(([lane, { waiting }]) => [
       ...(proposed.get(lane) ?? []).map(({ seq }) => seq),
       ...waiting,
@@ -91,27 +99,34 @@ export class Selection {
     }
   }
 
-  /** Reads the fronts of the proposed keys whose mutex is free, but only of as many as could fill `room` rows. */
+  /** Reads the fronts of the proposed keys whose mutex is free, but only of as many as could fill `room` rows. It locks the rows `few` in the same round trip. */
   async #readFronts(
     proposed: ReadonlyMap<string | null, readonly Candidate[]>,
     room: number,
+    few: readonly number[],
   ): Promise<ReadonlyMap<string, Front>> {
     const { request } = this.#terms
-    const lanes = await this.#unit.lockLanes([...proposed.keys()].filter((lane) => lane !== null))
-    const fronts = new Map<string, Front>()
-    if (lanes.size === 0) return fronts
-    const share = Math.max(4, Math.ceil(request.limit / lanes.size))
+    const wanted = [...proposed.keys()].filter((lane) => lane !== null)
+    const locking = this.#unit.lockLanes(wanted)
+    const toRead = few.length > 0 ? wanted : [...(await locking)]
+    const share = Math.max(4, Math.ceil(request.limit / toRead.length))
     const depthOf = (lane: string): number =>
       Math.min(maxPerKeyOf(request), request.limit, Math.max(share, proposed.get(lane)?.length ?? 0))
     const first = (lane: string, states: readonly number[], count: number): string =>
       `SELECT seq, lane, turn FROM ${this.#unit.t.queue} FORCE INDEX (lane)
       WHERE lane = ${binary(lane)} AND ${isAmong('turn', states, literal)} ORDER BY turn, seq LIMIT ${literal(count)}`
-    const queries = [...lanes].flatMap((lane) => [
+    const queries = toRead.flatMap((lane) => [
       // One row more than a run can take, which is the one that has to sleep until the run ends.
       first(lane, [State.leased, State.waiting], depthOf(lane) + 1),
       ...(request.onKeyDeadLetter === 'skip' ? [] : [first(lane, [State.dead], 1)]),
     ])
-    const rowsOf = Map.groupBy(await this.#unit.read(unionOf(queries)), ({ lane }) => nameOrNull(lane))
+    const [lanes, found] = await Promise.all([
+      locking,
+      queries.length === 0 ? [] : this.#unit.read(unionOf(queries)),
+      this.#unit.lockWithMessages(few),
+    ])
+    const rowsOf = Map.groupBy(found, ({ lane }) => nameOrNull(lane))
+    const fronts = new Map<string, Front>()
     let left = room
     for (const lane of lanes) {
       if (left <= 0) break

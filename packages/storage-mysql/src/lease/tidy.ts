@@ -12,6 +12,8 @@ import { integer, nameOrNull } from '../sql/rows.ts'
 /** A row that needs attention. */
 export interface LooseEnd {
   readonly seq: number
+  /** Set if the row has ended, and so needs the mutex of its key. */
+  readonly endedIn?: string | null
   readonly hasNote?: boolean
   /** Whether its lease had expired, or its owner had died, when it was read. */
   readonly isLost?: boolean
@@ -66,7 +68,10 @@ function isOutage(error: unknown): boolean {
 }
 
 async function tidyIn(unit: Unit, ends: ReadonlyMap<number, readonly LooseEnd[]>): Promise<Unit['woken']> {
-  const rows = await unit.lock([...ends.keys()], 'SKIP LOCKED')
+  const [rows] = await Promise.all([
+    unit.lock([...ends.keys()], 'SKIP LOCKED'),
+    unit.lockLanes([...ends.values()].flat().flatMap(({ endedIn }) => endedIn ?? [])),
+  ])
   const has = (row: QueueRow, test: (end: LooseEnd) => boolean): boolean =>
     ends.get(row.seq)?.some(test) === true
   const isLost = (row: QueueRow): boolean =>

@@ -15,7 +15,7 @@ import { withTimeout } from '@litebus/core/adapter'
 import { errnoOf, errors, ifServerSays, isFull } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { ResolvedOptions } from '../options.ts'
-import type { Run } from '../sql/rows.ts'
+import type { Answer, Run } from '../sql/rows.ts'
 import type { Isolation } from '../transaction/library.ts'
 import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
 import { createKill, type Kill } from './kill.ts'
@@ -106,13 +106,15 @@ const ownSettings = (idleLimitMs: number): string =>
 /** Only MariaDB has this setting, and only in its later versions. */
 const noSnapshotIsolation = 'innodb_snapshot_isolation = OFF'
 
-/** Runs a statement of the storage on one of its connections. Of several statements, it returns the last answer. */
-export function runOn(
-  { driver }: Pick<OwnConnection, 'driver'>,
-  ...statements: readonly string[]
-): ReturnType<Run> {
+/** Runs a statement of the storage on one of its connections. */
+export function runOn({ driver }: OwnConnection, sql: string): Promise<Answer> {
+  return query(driver, { sql }).then(answerOf)
+}
+
+/** Runs statements in one round trip, and returns the answer to each. After an error, the server skips the rest. */
+export function runAllOn({ driver }: OwnConnection, statements: readonly string[]): Promise<Answer[]> {
   return query(driver, { sql: statements.join(';') }).then((result) =>
-    answerOf(statements.length > 1 ? (result as unknown[]).at(-1) : result),
+    (statements.length > 1 ? (result as unknown[]) : [result]).map(answerOf),
   )
 }
 

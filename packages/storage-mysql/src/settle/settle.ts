@@ -4,6 +4,7 @@ import { runTimeOf, type Lease, type NewMessage, type RenewResult } from '@liteb
 import { appendIn } from '../jobs/caused-messages.ts'
 import { readRows, type SeenRow } from '../jobs/job-rows.ts'
 import { readerOf, type Context } from '../database/context.ts'
+import { factsOf } from '../database/lease-facts.ts'
 import { endingOf, isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit, type UnitOptions } from '../database/unit.ts'
 import type { Leasing } from '../lease/lease.ts'
@@ -18,15 +19,21 @@ export type Settling = Required<
 export function createSettling(context: Context, { rewind, endAbandoned }: Leasing): Settling {
   const { axis, t } = context
 
-  /** Applies `rule` to the row of each lease that still stands. The result is undefined for each other lease. */
+  /**
+   * Applies `rule` to the row of each lease that still stands. The result is undefined for each other lease. The leases
+   * that are `ending` need the mutexes of their keys, which it therefore tries to take in the first round trip.
+   */
   async function fenced<TItem, TResult>(
-    options: UnitOptions,
+    { ending = [], ...options }: UnitOptions & { readonly ending?: readonly Lease[] },
     items: readonly (readonly [Lease, TItem])[],
     rule: (unit: Unit, row: QueueRow, item: TItem) => TResult | Promise<TResult>,
   ): Promise<(TResult | undefined)[]> {
     if (items.length === 0) return []
     return Unit.run(context, { ...options, survivesRules: true }, async (unit) => {
-      const rows = await unit.lock(items.map(([lease]) => seqOf(lease)))
+      const [rows] = await Promise.all([
+        unit.lock(items.map(([lease]) => seqOf(lease))),
+        unit.lockLanes(ending.flatMap((lease) => factsOf(lease)?.lane ?? [])),
+      ])
       // A step that was saved in a transaction of the application may reset the attempts of its job.
       const withSteps = rows.filter(({ job }) => job.hasSteps === true || job.workflow !== undefined)
       if (withSteps.length > 0) await context.rules?.applyNotes(unit, withSteps)
@@ -106,8 +113,9 @@ export function createSettling(context: Context, { rewind, endAbandoned }: Leasi
       return leases.map((lease) => rows.get(lease)?.stateName === 'leased')
     },
     async settle(outcomes, { signal } = {}) {
+      const ending = outcomes.filter(({ kind }) => kind !== 'retry').map(({ lease }) => lease)
       const results = await fenced(
-        { doing: `settle messages in the ${axis}`, signal },
+        { doing: `settle messages in the ${axis}`, signal, ending },
         outcomes.map((outcome) => [outcome.lease, outcome] as const),
         (unit, row, outcome): 'applied' => {
           if (outcome.kind === 'succeeded') return succeed(unit, row, outcome.lease)
