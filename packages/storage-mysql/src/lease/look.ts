@@ -49,7 +49,7 @@ export type Look = (request: LeaseRequest, count: number, order: readonly Priori
 interface Position {
   readonly from: number
   readonly sweepAt: number
-  /** How long the last scans from the start have taken. The shortest counts, since one slow scan may be chance. */
+  /** How long the server has needed for the last scans from the start. The shortest counts, since one slow scan may be chance. */
   readonly durationsMs: readonly number[]
 }
 
@@ -61,6 +61,20 @@ const maxPositions = 1000
 
 /** In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, a note, and a count of leases. */
 const [clockRow, orphanRow, noteRow, heldRow] = [-1, -2, -3, -4]
+
+/** The times of one look, in microseconds. */
+interface Clock {
+  readonly time: number
+  /** Until the next row is due, or 0. */
+  readonly untilDue: number
+  /** What the scans have taken on the server. A slow network or a busy process must not make them skip late rows. */
+  readonly duration: number
+}
+
+function clockIn(rows: readonly Candidate[]): Clock {
+  const { seq = 0, place = 0, priority = 0 } = rows.find(({ line }) => line === clockRow) ?? {}
+  return { time: place, untilDue: priority, duration: seq }
+}
 
 export function createLook({ database, t, axis, rules }: Context): {
   readonly look: Look
@@ -86,9 +100,6 @@ export function createLook({ database, t, axis, rules }: Context): {
     return [
       ...[Line.high, Line.normal, Line.low].map((line) => front(line, from)),
       ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
-      // The time, and in the column `priority` how long it is until the next row is due.
-      `SELECT 0, NULL, ${literal(clockRow)}, ${now}, (SELECT ${endsAtItsBound} place - ${now} FROM ${t.queue} q FORCE INDEX (line)
-        WHERE ${inLine(Line.normal)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1), NULL`,
       `${columns} WHERE ${allOf([inLine(Line.leased), isRecent])} AND place <= ${now}
         AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = q.seq), 0) <= ${now} LIMIT 1000`,
       `${columns} WHERE ${allOf([looseEnds, isRecent])} LIMIT 1000`,
@@ -112,6 +123,10 @@ export function createLook({ database, t, axis, rules }: Context): {
             WHERE ${inLine(Line.leased)} AND session IS NOT NULL AND ${isSessionDead(t, 'q.session')} LIMIT 1000`,
           ]
         : []),
+      // A `Clock`. NOW is the start of the statement and SYSDATE the present time, so this query has to be the last.
+      `SELECT TIMESTAMPDIFF(MICROSECOND, NOW(6), SYSDATE(6)), NULL, ${literal(clockRow)}, ${now},
+        (SELECT ${endsAtItsBound} place - ${now} FROM ${t.queue} q FORCE INDEX (line)
+        WHERE ${inLine(Line.normal)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1), NULL`,
     ]
   }
 
@@ -127,7 +142,7 @@ export function createLook({ database, t, axis, rules }: Context): {
       unionOf(queriesOf(request, count, from, isSweep)),
     )
     const rows = answer.map(candidateOf)
-    const { place: time = 0, priority: untilDue = 0 } = rows.find(({ line }) => line === clockRow) ?? {}
+    const { time, untilDue, duration } = clockIn(rows)
     const ranks: readonly number[] = order.map((priority) => Line[priority])
     const candidates = rows
       .filter(({ line }) => line >= Line.high && line <= Line.blocked)
@@ -138,8 +153,7 @@ export function createLook({ database, t, axis, rules }: Context): {
     positions.set(claimant, {
       from: Math.max(0, candidates.reduce((least, { place }) => Math.min(least, place), time) - overlap),
       sweepAt: isSweep ? started + Math.max(sweepEveryMs, 10 * sweepMs) : position.sweepAt,
-      durationsMs:
-        from > 0 ? position.durationsMs : [...position.durationsMs, performance.now() - started].slice(-8),
+      durationsMs: from > 0 ? position.durationsMs : [...position.durationsMs, duration / 1000].slice(-8),
     })
     return {
       ...upToFirstCut(candidates, count),
