@@ -19,6 +19,7 @@ import type { Transactions } from '../transaction/transactions.ts'
 import { findDuplicates } from './find-duplicates.ts'
 import { laneOf } from './slots.ts'
 import { assertWritable, writeBatch } from './write-batch.ts'
+import { SingleWrite } from './write-one.ts'
 
 type Batch = readonly NewMessage[]
 type Results = readonly AppendResult[]
@@ -89,17 +90,20 @@ export function createAppender<TTransaction>(
   ): Promise<Write<Results>> {
     const messages = await given
     const packetBytes = await prepare(messages)
+    const single = ordering === 'commit' ? undefined : SingleWrite.of(t, messages)
+    async function writeAll(run: Run, joined: JoinedTransaction): Promise<Results> {
+      if (ordering === 'commit') await takeTurns(run, messages, joined)
+      const known = await findDuplicates(context, messages, ownMessages(context, joined.tokens))
+      return writeBatch({ t, run, packetBytes, token: joined.tokens.next() }, messages, known)
+    }
     return {
       isSingle: messages.length === 0,
+      undo: single?.undo,
       async perform(run, joined) {
         signal?.throwIfAborted()
-        if (ordering === 'commit') await takeTurns(run, messages, joined)
-        const known = await findDuplicates(context, messages, ownMessages(context, joined.tokens))
-        const results = await writeBatch(
-          { t, run, packetBytes, token: joined.tokens.next() },
-          messages,
-          known,
-        )
+        const result = await single?.perform(run, joined.tokens.next())
+        // After a single write that has met its id, the batch only reads that message, and so needs no savepoint either.
+        const results = result === undefined ? await writeAll(run, joined) : [result]
         void joined.outcome.then((outcome) => {
           if (outcome !== 'rolledBack') wake(messages)
         })

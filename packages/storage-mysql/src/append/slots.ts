@@ -97,7 +97,10 @@ export function learn(known: KnownMessages, row: Row): Known {
 }
 
 /** `writtenAt` is the time of this append. */
-export function receiptOf({ metadata, createdAt }: Known, writtenAt: number): StoredReceipt {
+export function receiptOf(
+  { metadata, createdAt }: Pick<Known, 'metadata' | 'createdAt'>,
+  writtenAt: number,
+): StoredReceipt {
   const { id, contractName, contractVersion, tenantId, trace } = metadata
   return {
     ...{ id, contractName, contractVersion, createdAt: dateOf(createdAt ?? writtenAt) },

@@ -9,34 +9,20 @@
  * 4. It inserts the queue rows, in the order of the batch.
  */
 import { IdempotencyConflictError, InboxStorageError } from '@litebus/core'
-import { assertStorable, defaultGroup, type AppendResult, type NewMessage } from '@litebus/core/adapter'
-import { Line, State } from '../schema/tables.ts'
-import {
-  binary,
-  bySize,
-  deleteFrom,
-  inChunks,
-  isAmong,
-  jsonLiteral,
-  literal,
-  micros,
-  nameOf,
-  now,
-  randomKey,
-} from '../sql/literals.ts'
+import { assertStorable, type AppendResult, type NewMessage } from '@litebus/core/adapter'
+import { binary, bySize, deleteFrom, inChunks, isAmong, literal, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { integer, nameOrNull, text, uuid, type Run } from '../sql/rows.ts'
+import { nameOrNull, uuid, type Run } from '../sql/rows.ts'
 import { awaitingReplica } from './await-replica.ts'
 import {
-  laneOf,
-  learn,
-  metadataOf,
-  planSlots,
-  receiptOf,
-  sentBody,
-  type KnownMessages,
-  type Slot,
-} from './slots.ts'
+  insertIntoQueue,
+  messageValues,
+  queueValues,
+  readSession,
+  restoring,
+  type SessionState,
+} from './inserts.ts'
+import { learn, metadataOf, planSlots, receiptOf, sentBody, type KnownMessages, type Slot } from './slots.ts'
 
 /** Where a batch is written. */
 export interface Destination {
@@ -122,7 +108,7 @@ class Batch {
   readonly #keys = new Map<string, string>()
   /** The message for each id. */
   readonly #ids = new Map<string, NewMessage>()
-  #session: { readonly now: number; readonly lastInsertId: string } | undefined
+  #session: SessionState | undefined
 
   constructor(destination: Destination, known: KnownMessages) {
     this.#to = destination
@@ -177,18 +163,11 @@ class Batch {
       .sort((a, b) => (a.message.id < b.message.id ? -1 : 1))
     let isWhole = true
     for (const chunk of inChunks(missing)) {
-      const writtenAt = literal((await this.#readSession()).now)
-      const rows = chunk.map(({ message, known }) => {
-        const { id, body, orderingKey, correlationId, causationId, sourceId } = message
-        const terms = [orderingKey, correlationId, causationId, sourceId].map((term) =>
-          binary(searchName(term)),
-        )
-        const content = `${jsonLiteral(known.metadata)}, ${literal(body)}, NULL`
-        return {
-          message,
-          values: `(${binary(id)}, ${this.#token}, ${writtenAt}, NULL, ${content}, ${terms.join()})`,
-        }
-      })
+      const { now } = await this.#readSession()
+      const rows = chunk.map(({ message, known }) => ({
+        message,
+        values: messageValues(message, known.metadata, this.#token, now),
+      }))
       for (const some of bySize(
         rows,
         ({ values }) => values.length + 1,
@@ -221,43 +200,23 @@ class Batch {
   async insertQueueRows(fresh: readonly Slot[]): Promise<number> {
     if (fresh.length === 0) return 0
     const { t, run, defer, packetBytes } = this.#to
-    const { now: writtenAt, lastInsertId } = await this.#readSession()
-    const rows = fresh.map(({ message }) => {
-      const {
-        visibility = { afterMs: 0 },
-        priority = 'normal',
-        group = defaultGroup,
-        tenantId = '',
-      } = message
-      const dueAt =
-        'at' in visibility ? micros(visibility.at.getTime()) : writtenAt + micros(visibility.afterMs)
-      const values = [
-        ...[group, message.contractName, message.contractVersion, tenantId, message.body.byteLength],
-        ...[Line[priority], State.waiting, Line[priority], Math.max(writtenAt, dueAt), dueAt],
-      ]
-      return `(${binary(message.id)}, ${binary(laneOf(message))}, ${values.map((value) => literal(value)).join()})`
-    })
-    for (const some of bySize(rows, ({ length }) => length + 1, Math.min(packetBytes, 4e6) - overheadBytes)) {
-      const sql = `INSERT INTO ${t.queue} (id, lane, grp, contract, version, tenant, size, priority, state, line, place, due_at)
-        VALUES ${some.join()}`
-      if (defer === undefined) await run(sql)
-      else defer(sql)
-    }
-    // The insert has set LAST_INSERT_ID() to the new `seq`. The application may still need the earlier value, so it is restored.
-    if (defer === undefined) await run(`DO LAST_INSERT_ID(${lastInsertId})`)
-    return writtenAt
+    const session = await this.#readSession()
+    const rows = fresh.map(({ message }) => queueValues(message, session.now))
+    for (const some of bySize(rows, ({ length }) => length + 1, Math.min(packetBytes, 4e6) - overheadBytes))
+      if (defer === undefined) await run(insertIntoQueue(t, some))
+      else defer(insertIntoQueue(t, some))
+    // Only a transaction of the application has no `defer`.
+    if (defer === undefined) await run(`DO ${restoring(session)}`)
+    return session.now
   }
 
-  async #readSession(): Promise<{ readonly now: number; readonly lastInsertId: string }> {
-    if (this.#session !== undefined) return this.#session
-    const [row] = (await this.#to.run(`SELECT ${now} AS now, LAST_INSERT_ID() AS id LIMIT 1`)).rows
-    // The id has 64 bits, so it stays a text of digits.
-    return (this.#session = { now: integer(row?.now), lastInsertId: String(BigInt(text(row?.id))) })
+  async #readSession(): Promise<SessionState> {
+    return (this.#session ??= await readSession(this.#to.run))
   }
 
   /**
-   * Reads the duplicates after an INSERT IGNORE has skipped `expected` rows. A message exists for each of the `ids`. Those
-   * that lack the token of this call were there before, and are added to the known messages.
+   * Called when an INSERT IGNORE has skipped `expected` rows as duplicates. Reads the messages with these `ids` that were
+   * stored before this call, and adds them to the known messages. It tells them from its own rows by their token.
    */
   async #learn(ids: readonly string[], expected: number): Promise<void> {
     const { t, run } = this.#to
@@ -277,9 +236,4 @@ class Batch {
 /** The end of a locking read. Without a limit of its own, it would obey the `sql_select_limit` of the session. */
 function sharing({ length }: readonly unknown[]): string {
   return `LIMIT ${literal(length)} LOCK IN SHARE MODE`
-}
-
-/** The name under which operators find a message by one of its ids, or by its ordering key. */
-function searchName(term: string | undefined): string | undefined {
-  return term === undefined ? undefined : nameOf(term)
 }

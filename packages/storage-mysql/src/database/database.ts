@@ -57,7 +57,7 @@ export interface DatabaseOptions {
 type Send = (statements: readonly string[], mayCommit?: boolean) => Promise<readonly Answer[]>
 
 function answerAt(answers: readonly Answer[], index: number): Answer {
-  return answers.at(index) ?? { rows: [], affected: 0, status: undefined }
+  return answers.at(index) ?? { rows: [], affected: 0, insertId: 0, status: undefined }
 }
 
 /** Statements beyond this size take a further round trip, so that each trip stays below `max_allowed_packet`. */

@@ -55,12 +55,13 @@ export function withPromises(connection: DriverConnection): object {
 
 /** Converts the result of a driver for one statement. */
 export function answerOf(result: unknown): Answer {
-  if (Array.isArray(result)) return { rows: result as Row[], affected: 0, status: undefined }
-  const { affectedRows, serverStatus } = result as {
+  if (Array.isArray(result)) return { rows: result as Row[], affected: 0, insertId: 0, status: undefined }
+  const { affectedRows, insertId, serverStatus } = result as {
+    readonly insertId: unknown
     readonly affectedRows: unknown
     readonly serverStatus?: number
   }
-  return { rows: [], affected: Number(affectedRows), status: serverStatus }
+  return { rows: [], affected: Number(affectedRows), insertId: Number(insertId), status: serverStatus }
 }
 
 /**

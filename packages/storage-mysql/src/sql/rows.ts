@@ -11,6 +11,8 @@ export interface Answer {
   readonly rows: readonly Row[]
   /** The rows that a write has changed. Depending on the session, rows that it has matched but left equal count too. */
   readonly affected: number
+  /** The first value that an insert has generated for AUTO_INCREMENT, or else 0. */
+  readonly insertId: number
   /** The server's status flags. Drivers do not show them for every answer. */
   readonly status: number | undefined
 }

@@ -13,6 +13,8 @@ export interface Write<T> {
   /** Set if it changes rows with at most one statement, and so needs no savepoint. */
   readonly isSingle: boolean
   perform(run: Run, joined: JoinedTransaction): Promise<T>
+  /** Replaces the savepoint. It runs after an error if the transaction is still open. If it fails, all is rolled back. */
+  readonly undo?: ((run: Run) => Promise<void>) | undefined
 }
 
 /** A call that has not ended. */

@@ -246,13 +246,13 @@ export class Gate implements JoinedGate {
         throw error
       })
     try {
-      if (!write.isSingle) {
+      if (!write.isSingle && write.undo === undefined) {
         await run('SAVEPOINT litebus').catch((error: unknown) =>
           Promise.reject(translateError('set a savepoint', error)),
         )
         state.hasSavepoint = true
-        joined.savepointsSinceWrite = new Set()
       }
+      if (!write.isSingle) joined.savepointsSinceWrite = new Set()
       call.resolve(await write.perform(run, joined))
       this.#hasLent ||= joined.isLent
     } catch (error) {
@@ -260,18 +260,20 @@ export class Gate implements JoinedGate {
       const isRefusal =
         !state.hasFailed &&
         (isLiteBusError(error, 'IDEMPOTENCY_CONFLICT') || isLiteBusError(error, 'DUPLICATE_IN_FLIGHT'))
-      if (!isRefusal) await this.#undo(error, state.hasSavepoint)
+      if (!isRefusal) await this.#undo(error, state.hasSavepoint, write.undo)
       call.reject(error)
     }
   }
 
   /** Takes back the part of a write that had succeeded before `error`. */
-  async #undo(error: unknown, hasSavepoint: boolean): Promise<void> {
+  async #undo(error: unknown, hasSavepoint: boolean, undo?: Write<unknown>['undo']): Promise<void> {
     if (hasSavepoint)
       await this.#run('ROLLBACK TO SAVEPOINT litebus').catch(() => this.#abandon(rolledBackByServer(error)))
     else {
       this.#doubt = { error }
       await this.#resolveDoubt()
+      if (this.#joined !== undefined)
+        await undo?.(this.#run).catch(() => this.#abandon(rolledBackByServer(error)))
     }
     // The application may never look at this error, and must not believe that its COMMIT has succeeded.
     if (this.#joined === undefined) this.#refusal ??= { error: rolledBackByServer(error) }

@@ -56,8 +56,9 @@ export function createJoin<TTransaction extends object>(
   }
 
   return (doing, handle, write) => {
-    const ready = Promise.resolve(write).then((given): Awaited<typeof write> => ({
-      isSingle: given.isSingle,
+    const ready = Promise.resolve(write).then(({ undo, ...given }): Awaited<typeof write> => ({
+      ...given,
+      undo: undo && ((run) => undo(asStore(connections, doing, run))),
       perform(run, joined) {
         joined.onGapLocks = warnOfGapLocks
         return given.perform(asStore(connections, doing, run), joined)
