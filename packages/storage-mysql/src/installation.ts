@@ -3,6 +3,7 @@ import { createGivenUpLog, SuspectGate, type Axis, type GivenUpLog } from '@lite
 import type { Context } from './database/context.ts'
 import { createDatabase, type Database } from './database/database.ts'
 import { inboxRules } from './jobs/inbox-rules.ts'
+import { Claims } from './lease/claims.ts'
 import type { ResolvedOptions } from './options.ts'
 import { createConnections, type Connections } from './pool/connections.ts'
 import { createSchema, type Schema } from './schema/schema-manager.ts'
@@ -17,6 +18,7 @@ export interface Installation extends Readonly<Record<Axis, Context>> {
   readonly signals: WorkSignals
   readonly sessions: OwnerSession
   readonly suspects: SuspectGate
+  readonly claims: Readonly<Record<Axis, Claims>>
 }
 
 /** What one call of `mysqlStorage` has opened. */
@@ -93,7 +95,7 @@ export function openServer(options: ResolvedOptions): Server {
       closed,
       singleWriter: options.singleWriter,
     })
-    const signals = createWorkSignals(database, names)
+    const signals = createWorkSignals(database, names, options.idlePollMs)
     const contextOf = (axis: Axis): Context => ({
       ...{ axis, t: names[axis], database, maintenance, probes, kill, logger, ready: schema.ready },
       rules: axis === 'inbox' ? inboxRules : undefined,
@@ -108,10 +110,12 @@ export function openServer(options: ResolvedOptions): Server {
       signals.raise('inbox')
       signals.raise('outbox')
     }
+    const [inbox, outbox] = [contextOf('inbox'), contextOf('outbox')]
+    const suspects = new SuspectGate({ patienceMs: options.suspectPatienceMs, onChange })
     return {
-      ...{ names, schema, signals, inbox: contextOf('inbox'), outbox: contextOf('outbox') },
+      ...{ names, schema, signals, inbox, outbox, suspects },
       sessions: createOwnerSession(lifeline, names.inbox, ownerTimeoutMs),
-      suspects: new SuspectGate({ patienceMs: options.suspectPatienceMs, onChange }),
+      claims: { inbox: new Claims(inbox, suspects), outbox: new Claims(outbox, suspects) },
     }
   }
 

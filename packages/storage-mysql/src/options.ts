@@ -54,6 +54,19 @@ export interface MysqlStorageOptions {
    * @defaultValue 5000
    */
   readonly suspectPatienceMs?: number
+  /**
+   * Whether a transaction of this process leases the message that it sends, if an idle worker or relay of this process can
+   * start it at once. Set it only in a process that calls `stop`, because its last message would otherwise lose an attempt,
+   * and wait for `ownerTimeoutMs`.
+   * @defaultValue false
+   */
+  readonly leaseOnWrite?: boolean
+  /**
+   * How often an instance with free workers looks for the commits of other processes, in milliseconds; at least 10. Each
+   * worker also polls every `pollMs`.
+   * @defaultValue 100
+   */
+  readonly idlePollMs?: number
   /** Timeout for getting a connection, in milliseconds. @defaultValue 10 000 */
   readonly connectTimeoutMs?: number
   /**
@@ -103,6 +116,8 @@ const shape: OptionShape<MysqlStorageOptions> = {
   poolSize: optional.integer(undefined, { min: 1 }),
   ownerTimeoutMs: optional.duration(10_000, { min: 1000 }),
   suspectPatienceMs: suspectPatienceRule,
+  leaseOnWrite: optional.kind('boolean?', false),
+  idlePollMs: optional.duration(100, { min: 10 }),
   connectTimeoutMs: optional.duration(10_000, { min: 1 }),
   statementTimeoutMs: optional.duration(10_000, { min: 1 }),
   maintenanceTimeoutMs: optional.duration(600_000, { min: 1 }),

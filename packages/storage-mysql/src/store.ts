@@ -1,5 +1,5 @@
 import { systemClock, type MessageStore } from '@litebus/core'
-import { gateSuspects, type Axis, type LeaseRequest, type SeparateLease } from '@litebus/core/adapter'
+import { gateSuspects, type Axis } from '@litebus/core/adapter'
 import { createChanges } from './admin/change-messages.ts'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { createQueries } from './admin/query.ts'
@@ -7,6 +7,7 @@ import { createRetention } from './admin/retention.ts'
 import { createAppender } from './append/append.ts'
 import { explainError } from './errors/server-errors.ts'
 import type { Installation, Server } from './installation.ts'
+import { createArrivals } from './lease/arrivals.ts'
 import { createLeasing } from './lease/lease.ts'
 import { createChores } from './service/chores.ts'
 import { createCompleting } from './settle/complete.ts'
@@ -26,19 +27,15 @@ export function createStore<TTransaction>(
   { server, installation, transactions }: StoreParts<TTransaction>,
 ): MessageStore<TTransaction> {
   const { [axis]: context, schema, signals, sessions, suspects } = installation
-  const leasing = createLeasing(context, sessions)
+  const claims = installation.claims[axis]
+  const leasing = createLeasing(context, { sessions, signals, claims })
   const settling = createSettling(context, leasing)
-  const lease = (request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> => {
-    // The search for messages without a handler would not find what was raised.
-    if (request.except === undefined) signals.lower(axis, request.group)
-    return leasing.lease(request, takesSuspect)
-  }
   const leaser = gateSuspects<TTransaction>(
     {
       ...settling,
       ...createCompleting(context, transactions),
-      leaseOrdinary: (request) => lease(request, false),
-      leaseSuspect: (request) => lease(request, true),
+      leaseOrdinary: (request) => leasing.lease(request, false),
+      leaseSuspect: (request) => leasing.lease(request, true),
     },
     { axis, gate: suspects, clock: systemClock },
   )
@@ -55,8 +52,12 @@ export function createStore<TTransaction>(
       fairTenants: true,
       tenantLimits: true,
       isWatched: true,
+      offer: server.options.leaseOnWrite,
     },
-    ...createAppender(context, transactions, server.givenUp[axis]),
+    ...createAppender(context, transactions, {
+      givenUp: server.givenUp[axis],
+      arrivals: createArrivals(context, signals, claims),
+    }),
     ...settling,
     ...leaser,
     ...createQueries(context),

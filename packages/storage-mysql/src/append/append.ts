@@ -8,21 +8,33 @@ import {
 } from '@litebus/core/adapter'
 import { rowsNamed } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
+import type { OwnTransaction } from '../database/database.ts'
 import { binary, micros, nameOf, now } from '../sql/literals.ts'
 import type { Run } from '../sql/rows.ts'
 import type { Write } from '../transaction/calls.ts'
 import { cameTooLate } from '../transaction/join.ts'
-import type { JoinedTransaction } from '../transaction/joined-transaction.ts'
+import type { JoinedTransaction, Outcome } from '../transaction/joined-transaction.ts'
 import { findContested, queueFor } from '../transaction/new-rows.ts'
 import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { findDuplicates } from './find-duplicates.ts'
+import type { QueuedRow } from './inserts.ts'
 import { laneOf } from './slots.ts'
 import { assertWritable, writeBatch } from './write-batch.ts'
 import { SingleWrite } from './write-one.ts'
 
 type Batch = readonly NewMessage[]
 type Results = readonly AppendResult[]
+
+/** The transaction of an append, until its end. */
+type Committing = Pick<JoinedTransaction, 'outcome' | 'beforeCommit'>
+
+/** Tells the processors of this process about single new rows, so that they need not search for them. */
+export interface Arrivals {
+  /** Whether a processor is waiting for such a message. */
+  isAwaited(message: NewMessage): boolean
+  announce(row: QueuedRow, transaction: Committing): void
+}
 
 /** How long the row by which the senders of a key take turns is kept after its last use. */
 const turnLifetime = micros(86_400_000)
@@ -31,7 +43,7 @@ const turnLifetime = micros(86_400_000)
 export function createAppender<TTransaction>(
   context: Context,
   transactions: Transactions<TTransaction>,
-  givenUp: GivenUpLog,
+  { givenUp, arrivals }: { readonly givenUp: GivenUpLog; readonly arrivals: Arrivals },
 ): Required<MessageAppender<TTransaction>> {
   const { axis, t, database } = context
   const doing = `append to the ${axis}`
@@ -59,8 +71,21 @@ export function createAppender<TTransaction>(
     }
   }
 
-  function wake(messages: Batch): void {
-    for (const group of new Set(messages.map((message) => message.group ?? defaultGroup))) context.wake(group)
+  /** Runs a write. Its commit wakes the groups of all messages, unless the write has named its only new row. */
+  async function announcing(
+    messages: Batch,
+    transaction: Committing,
+    write: (onQueued: (row: QueuedRow) => void) => Promise<Results>,
+  ): Promise<Results> {
+    const queued: QueuedRow[] = []
+    const results = await write((row) => void queued.push(row))
+    const groups = new Set(messages.map(({ group = defaultGroup }) => group))
+    if (queued[0] !== undefined) arrivals.announce(queued[0], transaction)
+    else
+      void transaction.outcome.then((outcome) => {
+        if (outcome !== 'rolledBack') for (const group of groups) context.wake(group)
+      })
+    return results
   }
 
   async function appendAlone(
@@ -68,20 +93,29 @@ export function createAppender<TTransaction>(
     { ordering, signal }: AppendOptions<TTransaction>,
   ): Promise<Results> {
     const packetBytes = await prepare(messages)
-    if (messages.length === 0) return []
-    const results = await database.whileBusy(async () => {
+    const [first] = messages
+    if (first === undefined) return []
+    async function attempt(isAwaited: boolean): Promise<Results> {
       const known = await findDuplicates(context, messages)
-      return database.transaction(
-        doing,
-        async ({ run, defer }) => {
-          if (ordering === 'commit') await takeTurns(run, messages)
-          return writeBatch({ t, run, defer, packetBytes }, messages, known)
-        },
-        { isSingle: true },
-      )
-    }, signal)
-    wake(messages)
-    return results
+      const ended = Promise.withResolvers<Outcome>()
+      const transaction: Committing = { outcome: ended.promise, beforeCommit: [] }
+      async function write({ run, defer }: OwnTransaction): Promise<Results> {
+        if (ordering === 'commit') await takeTurns(run, messages)
+        const results = await announcing(messages, transaction, (onQueued) =>
+          writeBatch({ t, run, defer, packetBytes, ...(isAwaited && { onQueued }) }, messages, known),
+        )
+        for (const work of transaction.beforeCommit) await work(run)
+        return results
+      }
+      try {
+        const results = await database.transaction(doing, write, { isSingle: true })
+        ended.resolve('committed')
+        return results
+      } finally {
+        ended.resolve('unknown')
+      }
+    }
+    return database.whileBusy(() => attempt(arrivals.isAwaited(first)), signal)
   }
 
   async function writeOf(
@@ -91,24 +125,20 @@ export function createAppender<TTransaction>(
     const messages = await given
     const packetBytes = await prepare(messages)
     const single = ordering === 'commit' ? undefined : SingleWrite.of(t, messages)
-    async function writeAll(run: Run, joined: JoinedTransaction): Promise<Results> {
-      if (ordering === 'commit') await takeTurns(run, messages, joined)
-      const known = await findDuplicates(context, messages, ownMessages(context, joined.tokens))
-      return writeBatch({ t, run, packetBytes, token: joined.tokens.next() }, messages, known)
-    }
     return {
       isSingle: messages.length === 0,
+      onlyAppends: true,
       undo: single?.undo,
-      async perform(run, joined) {
-        signal?.throwIfAborted()
-        const result = await single?.perform(run, joined.tokens.next())
-        // After a single write that has met its id, the batch only reads that message, and so needs no savepoint either.
-        const results = result === undefined ? await writeAll(run, joined) : [result]
-        void joined.outcome.then((outcome) => {
-          if (outcome !== 'rolledBack') wake(messages)
-        })
-        return results
-      },
+      perform: (run, joined) =>
+        announcing(messages, joined, async (onQueued) => {
+          signal?.throwIfAborted()
+          const result = await single?.perform(run, joined.tokens.next(), onQueued)
+          if (result !== undefined) return [result]
+          // After a single write that has met its id, the batch only reads that message, and so needs no savepoint either.
+          if (ordering === 'commit') await takeTurns(run, messages, joined)
+          const known = await findDuplicates(context, messages, ownMessages(context, joined.tokens))
+          return writeBatch({ t, run, packetBytes, token: joined.tokens.next(), onQueued }, messages, known)
+        }),
     }
   }
 

@@ -7,6 +7,13 @@ import type { Tables } from '../sql/names.ts'
 import { integer, text, type Run } from '../sql/rows.ts'
 import { laneOf } from './slots.ts'
 
+/** A message whose queue row has been inserted. */
+export interface QueuedRow {
+  readonly seq: number
+  readonly message: NewMessage
+  readonly writtenAt: number
+}
+
 /** What a write reads of its session before the first insert. */
 export interface SessionState {
   readonly now: number

@@ -20,6 +20,7 @@ import {
   queueValues,
   readSession,
   restoring,
+  type QueuedRow,
   type SessionState,
 } from './inserts.ts'
 import { learn, metadataOf, planSlots, receiptOf, sentBody, type KnownMessages, type Slot } from './slots.ts'
@@ -33,6 +34,8 @@ export interface Destination {
   readonly packetBytes: number
   /** Marks the rows of this batch. No other batch may have it. @defaultValue a random number */
   readonly token?: number
+  /** Called at the end if exactly one message was new. In a transaction of the store, it costs a round trip. */
+  readonly onQueued?: ((row: QueuedRow) => void) | undefined
 }
 
 /** A bound on the part of a statement that is neither a body nor metadata. */
@@ -199,14 +202,17 @@ class Batch {
   /** Returns the time of the write. */
   async insertQueueRows(fresh: readonly Slot[]): Promise<number> {
     if (fresh.length === 0) return 0
-    const { t, run, defer, packetBytes } = this.#to
+    const { t, run, defer, packetBytes, onQueued } = this.#to
+    const [only] = fresh.length === 1 && onQueued !== undefined ? fresh : []
+    let seq = 0
     const session = await this.#readSession()
     const rows = fresh.map(({ message }) => queueValues(message, session.now))
     for (const some of bySize(rows, ({ length }) => length + 1, Math.min(packetBytes, 4e6) - overheadBytes))
-      if (defer === undefined) await run(insertIntoQueue(t, some))
+      if (defer === undefined || only !== undefined) seq = (await run(insertIntoQueue(t, some))).insertId
       else defer(insertIntoQueue(t, some))
     // Only a transaction of the application has no `defer`.
     if (defer === undefined) await run(`DO ${restoring(session)}`)
+    if (only !== undefined) onQueued?.({ seq, message: only.message, writtenAt: session.now })
     return session.now
   }
 

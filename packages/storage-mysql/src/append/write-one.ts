@@ -9,7 +9,14 @@ import type { AppendResult, NewMessage } from '@litebus/core/adapter'
 import { deleteFrom, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import type { Run } from '../sql/rows.ts'
-import { insertIntoQueue, messageValues, queueValues, readSession, restoring } from './inserts.ts'
+import {
+  insertIntoQueue,
+  messageValues,
+  queueValues,
+  readSession,
+  restoring,
+  type QueuedRow,
+} from './inserts.ts'
 import { metadataOf, receiptOf } from './slots.ts'
 
 export class SingleWrite {
@@ -30,7 +37,11 @@ export class SingleWrite {
   }
 
   /** Returns undefined, and leaves nothing behind, if the id is taken after all. */
-  async perform(run: Run, token: number): Promise<AppendResult | undefined> {
+  async perform(
+    run: Run,
+    token: number,
+    onQueued: (row: QueuedRow) => void,
+  ): Promise<AppendResult | undefined> {
     const [t, message] = [this.#t, this.#message]
     const session = await readSession(run)
     const { insertId: seq } = await run(insertIntoQueue(t, [queueValues(message, session.now)]))
@@ -42,10 +53,12 @@ export class SingleWrite {
       `${literal(token)} | (${restoring(session)} & 0)`,
       session.now,
     )
-    if ((await run(`INSERT IGNORE INTO ${t.message} VALUES ${values}`)).affected > 0)
-      return { status: 'inserted', receipt: receiptOf({ metadata }, session.now) }
-    await this.undo(run)
-    return undefined
+    if ((await run(`INSERT IGNORE INTO ${t.message} VALUES ${values}`)).affected === 0) {
+      await this.undo(run)
+      return undefined
+    }
+    onQueued({ seq, message, writtenAt: session.now })
+    return { status: 'inserted', receipt: receiptOf({ metadata }, session.now) }
   }
 
   readonly undo = async (run: Run): Promise<void> => {

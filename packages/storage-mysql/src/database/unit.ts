@@ -231,6 +231,12 @@ export class Unit {
     if (row.job.isStopping === true) this.#events.push({ rule: 'stopping', row })
   }
 
+  /** Like {@link lineUp}, and refunds the attempt. */
+  release(row: QueueRow, delayMs?: number): void {
+    this.lineUp(row, delayMs)
+    row.attempts = Math.max(0, row.attempts - 1)
+  }
+
   /** Adds a failure to the history of a row. */
   fail(row: QueueRow, { category, code, text }: Failure & { readonly text?: string }): void {
     row.failureCode = failureCode(code)

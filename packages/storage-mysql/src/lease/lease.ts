@@ -1,9 +1,14 @@
-/* A lease call looks for candidates (`look.ts`), tidies up (`tidy.ts`), and then selects and leases (`selection.ts`). */
+/*
+ * A lease call looks for candidates (`look.ts`), tidies up (`tidy.ts`), and then selects and leases (`selection.ts`). For the
+ * rows that this process has sent, a hint can replace the look (`hints.ts`), and a claim the whole call (`claims.ts`).
+ */
 import {
   allowedCount,
+  defaultGroup,
   hasGroupLimit,
   limitedBatch,
   PriorityTurns,
+  type Lease,
   type LeaseBatch,
   type LeasedEnvelope,
   type LeaseRequest,
@@ -11,15 +16,18 @@ import {
   type SeparateLease,
 } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
-import { withFacts } from '../database/lease-facts.ts'
+import { factsOf, withFacts } from '../database/lease-facts.ts'
 import type { QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
-import type { OwnerSession } from '../signal/owner-session.ts'
+import type { LiveSession, OwnerSession } from '../signal/owner-session.ts'
+import type { WorkSignals } from '../signal/work-signal.ts'
 import { dateOf } from '../sql/rows.ts'
 import { createAbandonedSearch } from './abandoned.ts'
+import { noBatch, type Claims } from './claims.ts'
 import { Counters, type Held } from './group-limits.ts'
-import { createLook, type Candidate } from './look.ts'
+import { Hints } from './hints.ts'
+import { createLook, type Proposal } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
 import { TenantTurns, type FairSight } from './tenant-turns.ts'
 import { tidy } from './tidy.ts'
@@ -29,8 +37,17 @@ export interface Leasing {
   lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease>
   /** Makes the next calls read their lines from the start, because rows have returned to earlier places. */
   readonly rewind: () => void
+  /** To be called for leases that have failed or were released. It suspends the hints and claims of their groups. */
+  readonly setBack: (leases: readonly Lease[]) => void
   /** Ends the transactions that other processes keep open for lost leases. It never rejects. */
   readonly endAbandoned: () => Promise<void>
+}
+
+/** Dependencies of {@link createLeasing}. All stores on the same tables share them. */
+interface LeasingParts {
+  readonly sessions: OwnerSession
+  readonly signals: WorkSignals
+  readonly claims: Claims
 }
 
 /** The result of one round. */
@@ -57,19 +74,15 @@ const nothing: Round = {
 const maxRounds = 4
 const maxSurplus = 1000
 
-export function createLeasing(context: Context, sessions: OwnerSession): Leasing {
+export function createLeasing(context: Context, { sessions, signals, claims }: LeasingParts): Leasing {
+  const hints = new Hints()
   const turns = new PriorityTurns()
   const tenants = new TenantTurns(context)
   const { look, rewind } = createLook(context)
   const endAbandoned = createAbandonedSearch(context, sessions)
   const doing = `lease from the ${context.axis}`
 
-  async function take(
-    unit: Unit,
-    terms: Terms,
-    candidates: readonly Candidate[],
-    held: Held,
-  ): Promise<Round> {
+  async function take(unit: Unit, terms: Terms, candidates: readonly Proposal[], held: Held): Promise<Round> {
     const { request } = terms
     const hasLimits = hasGroupLimit(request) || request.tenantLimits !== undefined
     const counters = hasLimits ? await Counters.lock(unit, request) : undefined
@@ -111,12 +124,40 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
   }
 
   async function lease(request: LeaseRequest, takesSuspect: boolean): Promise<SeparateLease> {
-    await context.ready()
-    const session = await sessions.current()
+    if (request.claim !== undefined)
+      return { batch: takesSuspect ? noBatch : await claims.collect(request.claim), suspectsWaiting: false }
+    // The search for messages without a handler would not find what has woken the group.
+    if (request.except !== undefined) return search(request, takesSuspect, await currentSession())
+    const named = signals.lower(context.axis, request.group)
+    const lastLook = hints.take(request, takesSuspect ? [] : named)
+    claims.polling(request)
+    const session = await currentSession()
+    const at = performance.now()
+    const hinted = lastLook && {
+      rows: named.map(({ seq, lane, tenantId }) => ({ seq, lane, tenant: tenantId })),
+      nextDueInMs: Math.max(0, Math.ceil(lastLook.dueAt - at)),
+    }
+    const { batch, suspectsWaiting } = await search(request, takesSuspect, session, hinted)
+    const isBatchWatched = isWatched(request) && !takesSuspect && !suspectsWaiting
+    const isCaughtUp = isBatchWatched && !batch.more && request.fairTenants !== true
+    if (isCaughtUp)
+      hints.caughtUp(request, { at: lastLook?.at ?? at, dueAt: at + (batch.nextDueInMs ?? Infinity) })
+    claims.polled(request, session, batch, isCaughtUp)
+    return { batch: isBatchWatched ? { ...batch, isWatched: true } : batch, suspectsWaiting }
+  }
+
+  const currentSession = (): Promise<LiveSession> => context.ready().then(() => sessions.current())
+
+  async function search(
+    request: LeaseRequest,
+    takesSuspect: boolean,
+    session: LiveSession,
+    hinted?: { readonly rows: readonly Proposal[]; readonly nextDueInMs: number },
+  ): Promise<SeparateLease> {
     const envelopes: LeasedEnvelope[] = []
     const parked: ParkedMessage[] = []
     let last: Pick<Round, 'hasMore' | 'hasSuspects' | 'limited'> = { hasMore: true, hasSuspects: false }
-    let nextDueInMs: number | undefined
+    let nextDueInMs = hinted?.nextDueInMs
     let waitsMs: readonly number[] = []
     let maxBytes = request.maxBytes ?? Infinity
 
@@ -127,7 +168,13 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       ;({ nextDueInMs, waitsMs } = sight)
       const candidates = sight.candidates.filter(({ line }) => !takesSuspect || line >= Line.lost)
       last = { hasMore: false, hasSuspects: last.hasSuspects }
-      if (candidates.length === 0) return
+      if (candidates.length > 0) await select(candidates, sight)
+    }
+    async function select(
+      candidates: readonly Proposal[],
+      sight: Pick<FairSight, 'held' | 'hasMore'>,
+    ): Promise<void> {
+      const limit = request.limit - envelopes.length
       const terms = { request: { ...request, limit, maxBytes }, takesSuspect, session: session.id }
       const taken = await Unit.run(context, { doing, survivesRules: true }, (unit) =>
         take(unit, terms, candidates, sight.held),
@@ -143,6 +190,11 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       envelopes.length >= (takesSuspect ? 1 : request.limit) ||
       (envelopes.length > 0 && (hasGroupLimit(request) || maxBytes <= 0))
 
+    if (hinted !== undefined) {
+      await select(hinted.rows, { held: new Map(), hasMore: false })
+      // Only a look can show that nothing is due.
+      last = { ...last, hasMore: last.hasMore || envelopes.length < hinted.rows.length }
+    }
     for (let number = 0; number < maxRounds && last.hasMore && !isFilled(); number += 1)
       // If a later round fails, the caller still has to get what is committed. Its next call meets the fault again.
       if (envelopes.length + parked.length === 0) await round(number)
@@ -161,14 +213,20 @@ export function createLeasing(context: Context, sessions: OwnerSession): Leasing
       ...{ envelopes, more: last.hasMore, parked: parked.length },
       ...(parked.length > 0 && { parkedMessages: parked }),
       ...(envelopes.length > 0 && { guard: session.guard }),
-      ...(isWatched(request) && !takesSuspect && !last.hasSuspects && { isWatched: true }),
     }
     // A group that is at its limit has not caught up, so the turns of its priorities go on.
     if (last.limited === undefined) turns.record(request, batch)
     return { batch, suspectsWaiting: last.hasSuspects }
   }
 
-  return { lease, rewind, endAbandoned }
+  function setBack(leases: readonly Lease[]): void {
+    for (const group of new Set(leases.map((one) => factsOf(one)?.group ?? defaultGroup))) {
+      hints.forget(group)
+      claims.pause(group)
+    }
+  }
+
+  return { lease, rewind, setBack, endAbandoned }
 }
 
 /**

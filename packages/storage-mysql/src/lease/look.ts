@@ -12,15 +12,19 @@ import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { countsLeases, type Held } from './group-limits.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
 
-/** A row that was due when it was read. */
-export interface Candidate {
+/** A row that a look or a hint proposes to the selection. */
+export interface Proposal {
   readonly seq: number
   readonly lane: string | null
+  readonly tenant: string
+}
+
+/** A row that was due when it was read. */
+export interface Candidate extends Proposal {
   readonly line: number
   readonly place: number
   /** The line of its priority. */
   readonly priority: number
-  readonly tenant: string
 }
 
 /** What one look has found. */

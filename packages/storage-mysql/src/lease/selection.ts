@@ -30,7 +30,7 @@ import { Line, State } from '../schema/tables.ts'
 import { binary, isAmong, literal, micros, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull } from '../sql/rows.ts'
 import type { Counters } from './group-limits.ts'
-import type { Candidate } from './look.ts'
+import type { Proposal } from './look.ts'
 
 /** The terms of one selection. */
 export interface Terms {
@@ -75,7 +75,7 @@ export class Selection {
     this.#bytesLeft = terms.request.maxBytes ?? Infinity
   }
 
-  async choose(candidates: readonly Candidate[]): Promise<void> {
+  async choose(candidates: readonly Proposal[]): Promise<void> {
     const unit = this.#unit
     const { limit } = this.#terms.request
     const proposed = Map.groupBy(candidates, ({ lane }) => lane)
@@ -101,7 +101,7 @@ export class Selection {
 
   /** Reads the fronts of the proposed keys whose mutex is free, but only of as many as could fill `room` rows. It locks the rows `few` in the same round trip. */
   async #readFronts(
-    proposed: ReadonlyMap<string | null, readonly Candidate[]>,
+    proposed: ReadonlyMap<string | null, readonly Proposal[]>,
     room: number,
     few: readonly number[],
   ): Promise<ReadonlyMap<string, Front>> {
@@ -251,7 +251,10 @@ export class Selection {
     return this.#matches(row) && row.dueAt <= this.#unit.now
   }
 
-  /** One lost lease may be chance. With few attempts, the row has to run alone sooner, or it would never be tried so. */
+  /**
+   * A suspect runs alone, because it may be crashing its process. One lost lease may be chance, so it normally takes two.
+   * With at most two attempts, one suffices, since the row would otherwise be a dead letter before it has run alone.
+   */
   #isSuspect({ losses }: QueueRow): boolean {
     return losses > (this.#terms.request.maxAttempts > 2 ? 1 : 0)
   }

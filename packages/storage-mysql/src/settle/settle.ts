@@ -16,7 +16,7 @@ export type Settling = Required<
   Pick<MessageStore, 'renew' | 'settle' | 'release' | 'forward' | 'countRefundedRuns' | 'checkLeases'>
 >
 
-export function createSettling(context: Context, { rewind, endAbandoned }: Leasing): Settling {
+export function createSettling(context: Context, { rewind, endAbandoned, setBack }: Leasing): Settling {
   const { axis, t } = context
 
   /**
@@ -131,13 +131,14 @@ export function createSettling(context: Context, { rewind, endAbandoned }: Leasi
           return 'applied'
         },
       )
+      setBack(outcomes.filter(({ kind }) => kind !== 'succeeded').map(({ lease }) => lease))
       return results.map((result) => result ?? 'leaseLost')
     },
     async release(leases, { delayMs } = {}) {
       await fenced({ doing: `release messages in the ${axis}` }, alone(leases), (unit, row) => {
-        unit.lineUp(row, delayMs)
-        row.attempts = Math.max(0, row.attempts - 1)
+        unit.release(row, delayMs)
       })
+      setBack(leases)
       if (delayMs === undefined) rewind()
     },
     async forward(lease, messages) {

@@ -20,7 +20,7 @@ import type { Tables } from '../sql/names.ts'
 import { integer } from '../sql/rows.ts'
 
 /** One session of this process. */
-interface LiveSession {
+export interface LiveSession {
   readonly id: number
   readonly guard: LeaseGuard
 }

@@ -1,26 +1,44 @@
 /*
  * Wakes idle processors. MySQL has no notifications. After its own commits, the storage wakes the processors of this
  * process directly. For the commits of other processes, one statement peeks at all groups that have a waiting processor,
- * ten times a second. It sums the numbers of the rows that have become due lately, and wakes a group whose sum has changed.
+ * once per `idlePollMs`. It sums the numbers of the rows that have become due lately, and wakes a group whose sum has changed.
  * Rows that the processor cannot lease thus wake it only once.
  */
 import { clampTimerMs, defaultGroup, inFreshContext, type Axis } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { Line } from '../schema/tables.ts'
-import { endsAtItsBound, isAmong, literal, now } from '../sql/literals.ts'
+import { endsAtItsBound, isAmong, literal, micros, now } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { textOrNull } from '../sql/rows.ts'
+
+/** A row that this process has committed, and that is due. */
+export interface NamedRow {
+  readonly seq: number
+  readonly lane: string | null
+  readonly contractName: string
+  readonly contractVersion: number
+  /** Empty for a message without a tenant. */
+  readonly tenantId: string
+}
 
 /** The signals of the inbox and the outbox of one service. */
 export interface WorkSignals {
   /** Implements `WorkSignal.waitForWork`. */
   wait(axis: Axis, signal: AbortSignal, maxWaitMs: number, group?: string): Promise<void>
-  /** Wakes the processors of a group, or those of all groups. If none is waiting, the next wait ends at once. */
-  raise(axis: Axis, group?: string): void
+  /** Whether a processor of the group is waiting now. */
+  isAwaited(axis: Axis, group?: string): boolean
+  /**
+   * Wakes the processors of a group, or those of all groups. If none is waiting, the next wait ends at once. `row` is the
+   * reason, if that is a new row.
+   */
+  raise(axis: Axis, group?: string, row?: NamedRow): void
   /** Like `raise`, after `gatheringMs`. Further calls within that time have no effect. */
   raiseSoon(axis: Axis, group: string): void
-  /** To be called when a processor of the group starts to look for work, and so will find what was raised before. */
-  lower(axis: Axis, group?: string): void
+  /**
+   * To be called when a processor of the group starts a lease call, and so will find what was raised before. Returns the
+   * rows that were named since the last call, or none if the group was also woken for another reason.
+   */
+  lower(axis: Axis, group?: string): readonly NamedRow[]
   close(): void
 }
 
@@ -29,19 +47,22 @@ interface Watched {
   readonly group: string
   readonly waiters: Set<() => void>
   isRaised: boolean
+  /** Undefined if it was woken without a row, or with more than `mostNamed`. */
+  named: NamedRow[] | undefined
   /** The timer of `raiseSoon`. */
   soon?: NodeJS.Timeout | undefined
   /** The sum that the last peek has found. */
   mark: string | null
 }
 
-const peekEveryMs = 100
 const pauseAfterErrorMs = 1000
 const gatheringMs = 250
-/** A row that is committed later than this after it was written is found only by the processor's next poll. */
-const recentMicros = 5_000_000
+const mostNamed = 16
+/** A row that is committed later than this after it was written may be found only by the processor's next poll. */
+const latestCommitMs = 5000
 
-export function createWorkSignals(database: Database, names: Names): WorkSignals {
+export function createWorkSignals(database: Database, names: Names, peekEveryMs: number): WorkSignals {
+  const recentMicros = micros(latestCommitMs + peekEveryMs)
   const groups = new Map<string, Watched>()
   let timer: NodeJS.Timeout | undefined
   let isPeeking = false
@@ -49,13 +70,22 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
 
   function watched(axis: Axis, group = defaultGroup): Watched {
     const key = `${axis} ${group}`
-    const entry = groups.get(key) ?? { axis, group, waiters: new Set(), isRaised: false, mark: null }
+    const entry = groups.get(key) ?? {
+      axis,
+      group,
+      waiters: new Set(),
+      isRaised: false,
+      named: undefined,
+      mark: null,
+    }
     groups.set(key, entry)
     return entry
   }
   const waiting = (): Watched[] => [...groups.values()].filter(({ waiters }) => waiters.size > 0)
 
-  function wake(entry: Watched): void {
+  function wake(entry: Watched, row?: NamedRow): void {
+    if (row === undefined || entry.named?.length === mostNamed) entry.named = undefined
+    else entry.named?.push(row)
     entry.isRaised = entry.waiters.size === 0
     for (const end of entry.waiters) end()
   }
@@ -94,7 +124,7 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
       void peek()
         .then(
           () => peekEveryMs,
-          () => pauseAfterErrorMs,
+          () => Math.max(peekEveryMs, pauseAfterErrorMs),
         )
         .then((nextMs) => {
           isPeeking = false
@@ -121,9 +151,10 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
         entry.isRaised = false
         schedule(peekEveryMs)
       }),
-    raise(axis, group) {
+    isAwaited: (axis, group = defaultGroup) => (groups.get(`${axis} ${group}`)?.waiters.size ?? 0) > 0,
+    raise(axis, group, row) {
       for (const entry of groups.values())
-        if (entry.axis === axis && (group ?? entry.group) === entry.group) wake(entry)
+        if (entry.axis === axis && (group ?? entry.group) === entry.group) wake(entry, row)
     },
     raiseSoon(axis, group) {
       const entry = watched(axis, group)
@@ -134,7 +165,10 @@ export function createWorkSignals(database: Database, names: Names): WorkSignals
       entry.soon ??= inFreshContext(() => setTimeout(raise, gatheringMs).unref())
     },
     lower(axis, group) {
-      watched(axis, group).isRaised = false
+      const entry = watched(axis, group)
+      const { named = [] } = entry
+      Object.assign(entry, { isRaised: false, named: [] })
+      return named
     },
     close() {
       isClosed = true

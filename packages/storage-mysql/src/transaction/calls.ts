@@ -12,6 +12,8 @@ import type { JoinedTransaction } from './joined-transaction.ts'
 export interface Write<T> {
   /** Set if it changes rows with at most one statement, and so needs no savepoint. */
   readonly isSingle: boolean
+  /** Set if it changes no row that an earlier call has written. */
+  readonly onlyAppends?: boolean
   perform(run: Run, joined: JoinedTransaction): Promise<T>
   /** Replaces the savepoint. It runs after an error if the transaction is still open. If it fails, all is rolled back. */
   readonly undo?: ((run: Run) => Promise<void>) | undefined

@@ -239,6 +239,7 @@ export class Gate implements JoinedGate {
       call.reject(this.#tooLate())
       return
     }
+    if (write.onlyAppends !== true) joined.beforeCommit.length = 0
     const state = { hasSavepoint: false, hasFailed: false }
     const run: Run = (sql) =>
       this.#run(sql).catch((error: unknown) => {
@@ -291,11 +292,14 @@ export class Gate implements JoinedGate {
     const refusal =
       kind === 'command' || kind === 'inert'
         ? undefined
-        : (this.#standingRefusal(kind) ?? (await this.#refusalIfLent(kind)))
+        : (this.#standingRefusal(kind) ??
+          (await this.#refusalIfLent(kind)) ??
+          (await this.#refusalBeforeCommit(kind)))
     if (refusal !== undefined) {
       statement.refuse(refusal)
       return
     }
+    if (kind === 'opaque' && joined !== undefined) joined.beforeCommit.length = 0
     // A procedure can end the transaction and begin another, which the status does not show. A savepoint does.
     const isWatched = kind === 'opaque' && joined?.isLent === true
     if (isWatched) await this.#run('SAVEPOINT litebus').catch(() => undefined)
@@ -333,6 +337,7 @@ export class Gate implements JoinedGate {
     if (kind === 'savepoint') joined.savepointsSinceWrite?.add(savepointIn(sql))
     if (kind !== 'rollbackTo') return
     joined.partialRollbacks += 1
+    joined.beforeCommit.length = 0
     const hasUndoneWrite = joined.savepointsSinceWrite?.has(savepointIn(sql)) === false
     if (hasUndoneWrite && (await this.watch.keepsGapLocks(this.#run).catch(() => false)))
       joined.onGapLocks?.()
@@ -377,6 +382,17 @@ export class Gate implements JoinedGate {
       await this.#abandon(error as Error)
       return error as Error
     }
+  }
+
+  /** Runs the work of `beforeCommit`. If the transaction ends meanwhile, its COMMIT must not seem to succeed. */
+  async #refusalBeforeCommit(kind: Kind): Promise<Error | undefined> {
+    const joined = this.#joined
+    if (kind !== 'commit' || joined === undefined) return undefined
+    for (const work of joined.beforeCommit.splice(0)) {
+      await work(this.#run).catch((error: unknown) => this.#undo(error, false))
+      if (joined !== this.#joined) return this.#standingRefusal(kind) ?? this.#tooLate()
+    }
+    return undefined
   }
 
   async #askIfOpen(): Promise<boolean> {

@@ -48,6 +48,12 @@ export class JoinedTransaction {
   isWorkOver = false
   /** Runs directly before the commit of a lent transaction. If it throws, the transaction is rolled back. */
   completion: ((run: Run) => Promise<void>) | undefined
+  /**
+   * Optional work on rows that its appends have inserted. The gate runs it directly before a COMMIT, and ignores its errors
+   * while the transaction stays open. The gate empties the list when those rows may have been changed or undone: at any
+   * other call of LiteBus, at a rollback to a savepoint, and at a procedure.
+   */
+  readonly beforeCommit: ((run: Run) => Promise<void>)[] = []
   /** While nested transactions run, it delays each statement until its level has the turn, or refuses it. */
   admit: ((submit: () => Promise<void>) => Promise<void>) | undefined
 
