@@ -40,8 +40,7 @@ const packages = await readReleasedPackages(root)
 expectVersions(channel, packages)
 refuse(pendingChangesets(root))
 refuse(await unfrozenMigrations())
-await runOrExit(['tsc', ['-b']], { cwd: root })
-await runOrExit([process.execPath, ['scripts/bundle.js']], { cwd: root })
+await runOrExit([process.execPath, ['--run', 'build']], { cwd: root })
 
 const packed = await mkdtemp(join(tmpdir(), 'litebus-train-'))
 process.on('exit', () => {

@@ -9,7 +9,7 @@ const staticChecks = [
   'lint',
   'lint:package',
   'lint:workflows',
-  'build:typescript-7',
+  'typecheck:typescript-6',
   'typecheck:tests',
   'format:check',
   'boundaries',
