@@ -1,14 +1,11 @@
 /* `pnpm test [part…]`: builds, runs the parts, and prints `N passed, N failed` alone on the last line. */
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { stagesOf } from './stages/plan.ts'
+import { createResultsFolder, stagesOf } from './stages/plan.ts'
 import { describeResult, describeSlowestFiles, summarize } from './stages/report.ts'
 import { runStages } from './stages/run-stages.ts'
 import { describeOtherParts, describeSelection, isQuick, readSelection } from './stages/selection.ts'
 
 const parts = readSelection(process.argv.slice(2))
-const folder = join(import.meta.dirname, '../node_modules/.cache/test-results')
-mkdirSync(folder, { recursive: true })
+const folder = createResultsFolder()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1))
 
 process.stdout.write(describeSelection(parts))

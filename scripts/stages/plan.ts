@@ -1,8 +1,9 @@
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { areas, environmentOf, filesOf, gateFiles } from './areas.ts'
 import { featureFiles, otherIntegrationFiles } from './features.ts'
 import type { Stage } from './stage.ts'
-import { slowTiers, type Part } from './selection.ts'
+import { readSelection, slowTiers, type Part } from './selection.ts'
 
 /** Tasks of `turbo.json`. */
 const staticChecks = [
@@ -49,6 +50,25 @@ export function stagesOf(parts: readonly Part[], results: string): readonly Stag
   // The unit and integration tests run on the sources, and need not wait for the build.
   const inBackground = parts.every((part) => ['unit', 'features', 'integration:rest'].includes(part))
   return [{ ...script('build'), inBackground }, ...selected]
+}
+
+/** These take a few minutes each, and find most faults. */
+const quickStages: readonly string[] = ['build', 'check', 'unit', 'features', 'area:packages']
+
+/** All stages, the quick ones first. */
+export function stagesOfRelease(results: string): readonly Stage[] {
+  const all = stagesOf(readSelection(['all']), results)
+  return [
+    ...quickStages.flatMap((quick) => all.filter(({ name }) => name === quick)),
+    ...all.filter(({ name }) => !quickStages.includes(name)),
+  ]
+}
+
+/** Creates the folder for Jest's results. */
+export function createResultsFolder(): string {
+  const folder = join(import.meta.dirname, '../../node_modules/.cache/test-results')
+  mkdirSync(folder, { recursive: true })
+  return folder
 }
 
 /** Runs a script of the root `package.json`. */

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import type { Stage, StageResult } from './stage.ts'
 import { readJestResults } from './jest-results.ts'
 
-type Print = (text: string) => void
+export type Print = (text: string) => void
 
 /** Starts stages in their order, all of them even if one fails, and prints their output as it arrives. */
 export async function runStages(stages: readonly Stage[], print: Print): Promise<readonly StageResult[]> {
