@@ -9,9 +9,10 @@ import { until } from '../../../support/services/index.ts'
 import { createOwnedHome } from '../../../support/services/owned-home.ts'
 import { charge, openServices } from '../../../support/transports/postgres-services.ts'
 
-const [dump = '', restore = '', pause = '', doctor = '', ...repair] = commandsOf(
-  'docs/operations/copy-of-production.md',
-)
+const page = 'docs/operations/copy-of-production.md'
+const [dump = '', restore = ''] = commandsOf(page)
+const [pause = ''] = commandsOf(page, 'If the copy has the messages')
+const [doctor = '', ...repair] = commandsOf(page, "If a copy has read production's queues")
 const handlers = [
   defineHandler({
     contract: charge,
