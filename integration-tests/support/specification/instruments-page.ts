@@ -17,14 +17,24 @@ ${scopes.map(sectionOf).join('')}`,
 }
 
 function sectionOf(scope: string): string {
-  const rows = allInstruments.filter((instrument) => instrument.scope === scope).map(rowOf)
+  const instruments = allInstruments.filter((instrument) => instrument.scope === scope)
+  const rows = instruments.filter((instrument) => !repeatsInbox(instrument)).map(rowOf)
+  const repeated = instruments.filter(repeatsInbox).map(({ name }) => `- \`${name}\`\n`)
+  const introduction = 'These have the same kind, meaning and attributes as their counterparts in the inbox:'
   return `
 ## ${scope}
 
 | instrument | kind | meaning | attributes |
 | --- | --- | --- | --- |
 ${rows.join('\n')}
-`
+${repeated.length === 0 ? '' : `\n${introduction}\n\n${repeated.join('')}`}`
+}
+
+/** Whether an instrument of the outbox differs only in its name from one of the inbox. */
+function repeatsInbox(instrument: Instrument): boolean {
+  const name = instrument.name.replace(/^litebus\.outbox\./u, 'litebus.inbox.')
+  const asInbox = rowOf({ ...instrument, name })
+  return name !== instrument.name && allInstruments.some((other) => rowOf(other) === asInbox)
 }
 
 function rowOf({ name, kind, unit, description, attributes }: Instrument): string {
