@@ -1,7 +1,12 @@
 /* The services of `fixtures/workers/bank.ts`, each with two instances in processes of their own. */
 import { randomUUID } from 'node:crypto'
+import { appendFileSync, readFileSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import type { BankWorkerSettings } from '../../fixtures/workers/bank-worker.ts'
 import { bankTables, type BankService } from '../../fixtures/workers/bank.ts'
+import type { Path } from '../../fixtures/workers/mysql-paths.ts'
 import { workerEnvironment } from '../../fixtures/workers/worker-settings.ts'
 import { startWorker, type WorkerProcess } from '../processes/worker-process.ts'
 import { queryMysql } from '../services/mysql/query-mysql.ts'
@@ -25,6 +30,9 @@ export interface Bank extends AsyncDisposable {
   readonly proxy: TcpProxy
   /** The release with which instances start. */
   release: 1 | 2
+  readonly notePath: (path: Path) => void
+  /** How many messages have taken each path, in all processes. */
+  readonly countPaths: () => Partial<Record<Path, number>>
   /** The database of a service, without a proxy. */
   readonly urlOf: (service: BankService) => string
   readonly query: <TRow>(service: BankService, sql: string) => Promise<TRow[]>
@@ -36,11 +44,13 @@ export interface Bank extends AsyncDisposable {
  */
 const logins = { accounts: ['accounts_1', 'accounts_2'], ledger: ['ledger', 'ledger'] }
 
-export async function openBank(server: ServiceNode, vhost: TestVhost): Promise<Bank> {
+export async function openBank(server: ServiceNode, vhost: TestVhost, leaseOnWrite: boolean): Promise<Bank> {
   await using scope = new AsyncDisposableStack()
   const suffix = randomUUID().slice(0, 8)
   const urlOf = (service: BankService, username = 'root'): string =>
     Object.assign(new URL(server.url), { pathname: `/${service}_${suffix}`, username }).href
+  const folder = scope.adopt(await mkdtemp(join(tmpdir(), 'bank-')), (made) => rm(made, { recursive: true }))
+  const paths = join(folder, 'paths')
   const bank = { release: 1 as Bank['release'] }
   const workers: Promise<WorkerProcess>[] = []
   const openProxy = async () => scope.use(await startTcpProxy({ port: server.port }))
@@ -63,7 +73,7 @@ export async function openBank(server: ServiceNode, vhost: TestVhost): Promise<B
     const proxy = await openProxy()
     const start = async (): Promise<WorkerProcess> => {
       const settings: BankWorkerSettings = {
-        ...{ name, prefix: vhost.prefix, release: bank.release },
+        ...{ name, prefix: vhost.prefix, release: bank.release, leaseOnWrite, paths },
         ...{ connection: proxy.through(urlOf(name, login)), broker: vhost.url },
       }
       const starting = startWorker('bank-worker', workerEnvironment(settings))
@@ -79,6 +89,13 @@ export async function openBank(server: ServiceNode, vhost: TestVhost): Promise<B
   const owned = scope.move()
   return Object.assign(bank, {
     ...{ server, vhost, seats, proxy, urlOf },
+    notePath(path: Path) {
+      appendFileSync(paths, `${path}\n`)
+    },
+    countPaths() {
+      const taken = Map.groupBy(readFileSync(paths, 'utf8').trim().split('\n'), (path) => path)
+      return Object.fromEntries([...taken].map(([path, { length }]) => [path, length]))
+    },
     query: <TRow>(service: BankService, sql: string) => queryMysql<TRow[]>(urlOf(service), sql),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   })

@@ -10,6 +10,7 @@ import { mysql2Storage } from '@litebus/storage-mysql/mysql2'
 import { amqpTransport } from '@litebus/transport-amqp'
 import { createPool, type PoolConnection, type RowDataPacket } from 'mysql2/promise'
 import { bankContracts, bankService } from '../../fixtures/workers/bank.ts'
+import { tracePaths } from '../../fixtures/workers/mysql-paths.ts'
 import type { Bank } from './bank.ts'
 
 export interface Senders extends AsyncDisposable {
@@ -27,7 +28,9 @@ export async function startSenders(bank: Bank, random: () => number): Promise<Se
   const { prefix, url } = bank.vhost
   const { transferred, note, recount, loan, paid } = bankContracts(prefix)
   const connection = bank.proxy.through(bank.urlOf('accounts'))
-  const pool = scope.adopt(createPool(connection), (opened) => opened.end().catch(() => undefined))
+  const pool = scope.adopt(createPool(tracePaths(bank.notePath).connection(connection)), (opened) =>
+    opened.end().catch(() => undefined),
+  )
   const storage = mysql2Storage(mysqlStorage({ connection }), pool)
   const bus = scope.use(
     createBus({
@@ -105,6 +108,9 @@ export async function startSenders(bank: Bank, random: () => number): Promise<Se
     } else if (choice < 0.25) {
       await bus.send(loan, token, { transaction, idempotency: { key: `loan ${String(token)}` } })
       await transaction.query('INSERT INTO loan VALUES (?, FALSE)', [token])
+    } else if (choice < 0.6) {
+      await bus.send(note, `plain ${String(token)}`, { transaction })
+      await promise(transaction, `plain ${String(token)}`)
     }
   }
 

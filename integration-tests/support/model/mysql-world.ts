@@ -28,7 +28,7 @@ export async function prepareMysql(url: string, services: readonly string[]): Pr
 }
 
 /** Empties a database of {@link prepareMysql}, which serves one history at a time. */
-export async function mysqlWorld(url: string): Promise<World> {
+export async function mysqlWorld(url: string, leaseOnWrite: boolean): Promise<World> {
   const { mysqlStorage } = await import('@litebus/storage-mysql')
   const { createConnection } = await import('mysql2/promise')
   const client = await createConnection({ uri: url, multipleStatements: true, rowsAsArray: true })
@@ -73,7 +73,7 @@ export async function mysqlWorld(url: string): Promise<World> {
           .setNoDelay()
           .connect(Number(port || 3306), hostname)
       const options = { connection: { uri: url, stream }, tablePrefix: `${service}_`, logger: silentLogger }
-      return waitingOn(clock, mysqlStorage({ ...timeouts, suspectPatienceMs, ...options }))
+      return waitingOn(clock, mysqlStorage({ ...timeouts, suspectPatienceMs, leaseOnWrite, ...options }))
     },
     writeRow: (_, transaction, row) => query(transaction, 'INSERT INTO model_row VALUES (?)', [row]),
     readRows: () => column('SELECT id FROM model_row'),

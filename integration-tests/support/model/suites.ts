@@ -77,7 +77,7 @@ export function describePostgres(
 }
 
 /** To be called within `describeMysql`. */
-export function mysqlStore(server: MysqlService): Store {
+export function mysqlStore(server: MysqlService, leaseOnWrite = false): Store {
   // InnoDB detects a deadlock at once, and chooses its victim itself, so a shared commit cannot give way to a request.
   const unjudged = [...needExactTime, ...needPostgres, 'deadlocks']
   const rules = ruleNames.filter((rule) => !unjudged.includes(rule))
@@ -93,7 +93,7 @@ export function mysqlStore(server: MysqlService): Store {
     name: 'mysql',
     rules,
     async run(history) {
-      await using world = await mysqlWorld(database.url)
+      await using world = await mysqlWorld(database.url, leaseOnWrite)
       const { broken, judged } = await runHistory(history, world)
       return { broken: broken.filter((text) => !text.startsWith('deadlocks: ')), judged }
     },
@@ -102,7 +102,7 @@ export function mysqlStore(server: MysqlService): Store {
 
 /**
  * MySQL has no `enqueue`, and its pool keeps a connection for only one level of independent transactions. The commands for
- * claims, restores and previous packages do nothing there.
+ * lost claims, restores and previous packages do nothing there.
  */
 export function canPlay({ name }: Store, { services, commands }: History): boolean {
   const hasTwoLevels = twoLevels.history.commands.some((command) => commands.includes(command))

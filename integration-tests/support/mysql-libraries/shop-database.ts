@@ -27,8 +27,11 @@ export interface ShopDatabase {
 
 export const lockRow = (id: number): string => `update stock set n = n + 1 where id = ${String(id)}`
 
-/** Keeps sends waiting at their last insert. */
-export const lockQueue = 'select 1 from litebus_inbox_queue where seq > 1e15 for update'
+/** For each table, a statement that keeps sends waiting at their insert into it. */
+export const blockingInserts = {
+  queue: 'select 1 from litebus_inbox_queue where seq > 1e15 for update',
+  message: 'select 1 from litebus_inbox_message force index (primary) for update',
+}
 
 const definitions = [
   'create table orders (id int primary key auto_increment, name varchar(64), key (name)) auto_increment = 1000000',

@@ -3,6 +3,7 @@ import { afterAll, beforeAll } from '@jest/globals'
 import { createBus, type BusOptions, type LiteBus } from '@litebus/bus'
 import { defineContract, silentLogger } from '@litebus/core'
 import { mysqlStorage, type MysqlStorage } from '@litebus/storage-mysql'
+import { tracePaths } from '../../fixtures/workers/mysql-paths.ts'
 import type { ShopDatabase } from './shop-database.ts'
 import type { OpenLibrary, TestedLibrary, Work } from './tested-library.ts'
 import { startWire, type Wire } from './wire.ts'
@@ -13,6 +14,8 @@ export interface Shop extends ShopDatabase, Omit<OpenLibrary, 'storage' | 'close
   readonly storage: MysqlStorage<unknown>
   /** Only the connection of the library passes it. */
   readonly wire: Wire
+  /** The names whose messages were leased by their own transactions. */
+  readonly claimed: readonly string[]
   readonly nested: (transaction: unknown, work: Work) => Promise<unknown>
   /** Sends the message of an order. Its validation waits for `validation`. */
   readonly send: (transaction: unknown, name: string, validation?: () => Promise<unknown>) => Promise<unknown>
@@ -49,7 +52,10 @@ export const newName = (): string => randomUUID()
 export function useShop(
   database: () => ShopDatabase,
   library: TestedLibrary,
-  options: Pick<BusOptions<unknown>, 'handlers' | 'worker'> = {},
+  {
+    leaseOnWrite = false,
+    ...options
+  }: Pick<BusOptions<unknown>, 'handlers' | 'worker'> & { readonly leaseOnWrite?: boolean } = {},
 ): () => Shop {
   const scope = new AsyncDisposableStack()
   let shop: Shop
@@ -57,7 +63,11 @@ export function useShop(
     const { url } = database()
     const wire = scope.use(await startWire(url))
     const opened = scope.adopt(await library.open(wire.url), ({ close }) => close())
-    const storage = opened.storage(mysqlStorage({ connection: url }))
+    const claimed: string[] = []
+    const { wrap } = tracePaths(
+      (path, json = '') => void (path === 'claim' && claimed.push(JSON.parse(json) as string)),
+    )
+    const storage = wrap(opened.storage(mysqlStorage({ connection: url, leaseOnWrite })))
     const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship], ...options }))
     await bus.start()
     const send: Shop['send'] = (transaction, name, validation) => {
@@ -68,7 +78,7 @@ export function useShop(
       ...database(),
       nested: () => Promise.reject(new Error(`${library.name} has no savepoints`)),
       ...opened,
-      ...{ bus, storage, wire, send },
+      ...{ bus, storage, wire, send, claimed },
       async place(transaction, name) {
         await opened.insert(transaction, name)
         await send(transaction, name)

@@ -14,11 +14,12 @@ async function emptyTables(url: string): Promise<void> {
 }
 
 /** The fixture of all suites of the kit. The caller's transactions are REPEATABLE READ, with a snapshot from their start. */
-export async function openFixture(url: string, scope: Scope) {
+export async function openFixture(url: string, scope: Scope, leaseOnWrite = false) {
   await emptyTables(url)
   const pool = createPool({ uri: url, connectionLimit: 30 })
   scope.defer(() => pool.end())
-  const another = () => Promise.resolve(scope.use(mysql2Storage(mysqlStorage({ connection: url }), pool)))
+  const another = () =>
+    Promise.resolve(scope.use(mysql2Storage(mysqlStorage({ connection: url, leaseOnWrite }), pool)))
   const storage = await another()
   async function connect(): Promise<PoolConnection> {
     const connection = await pool.getConnection()

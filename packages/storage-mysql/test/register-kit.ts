@@ -54,7 +54,10 @@ const ofBus: BusStorageCapabilities = {
 }
 
 /** Registers the suites of the conformance kit for one server. */
-export function registerKit(server: Pick<MysqlService, 'migratedDatabase'>): void {
+export function registerKit(
+  server: Pick<MysqlService, 'migratedDatabase'>,
+  { leaseOnWrite = false } = {},
+): void {
   let database: TestDatabase
   beforeAll(async () => {
     database = await server.migratedDatabase()
@@ -62,7 +65,7 @@ export function registerKit(server: Pick<MysqlService, 'migratedDatabase'>): voi
   afterAll(async () => {
     await database[Symbol.asyncDispose]()
   })
-  const open = (scope: Scope) => openFixture(database.url, scope)
+  const open = (scope: Scope) => openFixture(database.url, scope, leaseOnWrite)
   const openDedup = async (scope: Scope) => {
     const fixture = await open(scope)
     const another = async () => (await fixture.another()).dedup

@@ -1,4 +1,4 @@
-/* `test:long` runs ten rounds on MySQL and three on MariaDB, with new seeds. `LITEBUS_SEED` repeats the faults of one round. */
+/* `test:long` runs ten rounds on MySQL and three on MariaDB for each value of `leaseOnWrite`, with new seeds. `LITEBUS_SEED` repeats the faults of one round. */
 import { randomInt } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { openBank } from '../../../support/bank/bank.ts'
@@ -27,13 +27,15 @@ await describeWithServices('two services', ['startMysqlNode', 'rabbitmq'], ({ st
     }, 180_000)
     afterAll(async () => server[Symbol.asyncDispose]())
 
-    it.each(seedsOf(rounds))(
-      'lose, repeat and reorder nothing through kills, freezes, lost commits, a crash and a deployment (seed %i)',
-      async (seed) => {
+    it.each(
+      [false, true].flatMap((leaseOnWrite) => seedsOf(rounds).map((seed) => [seed, leaseOnWrite] as const)),
+    )(
+      'lose, repeat and reorder nothing through kills, freezes, lost commits, a crash and a deployment (seed %i, leaseOnWrite: %s)',
+      async (seed, leaseOnWrite) => {
         const random = seededRandom(seed)
         const oneOf = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T
         await using vhost = await rabbitmq.createVhost()
-        await using bank = await openBank(server, vhost)
+        await using bank = await openBank(server, vhost, leaseOnWrite)
         await using senders = await startSenders(bank, seededRandom(seed + 1))
         const { counts } = senders
         const letSendersWork = (): Promise<void> => {
@@ -60,6 +62,16 @@ await describeWithServices('two services', ['startMysqlNode', 'rabbitmq'], ({ st
         expect(await checkBooks(bank)).toEqual({ lost: [], doubled: [], unasked: [], disordered: [] })
         expect(ends).toEqual([0, 0, 0, 0])
         expect(Math.min(counts.rolledBack, counts.raced)).toBeGreaterThan(0)
+        const paths = bank.countPaths()
+        if (long === '1') process.stderr.write(`${flavour}, seed ${String(seed)}: ${JSON.stringify(paths)}\n`)
+        expect(Object.keys(paths).sort()).toEqual([
+          ...(leaseOnWrite ? ['claim'] : []),
+          'hint',
+          'key at once',
+          'look',
+          'short send',
+          'watched',
+        ])
       },
       900_000,
     )

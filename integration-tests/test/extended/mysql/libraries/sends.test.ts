@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
-import { lockQueue, useShopDatabase } from '../../../../support/mysql-libraries/shop-database.ts'
+import { blockingInserts, useShopDatabase } from '../../../../support/mysql-libraries/shop-database.ts'
 import { fail, newName, ship, undone, useShop } from '../../../../support/mysql-libraries/shop.ts'
 import { libraries } from '../../../../support/mysql-libraries/tested-libraries.ts'
 import { ignore, type OpenLibrary } from '../../../../support/mysql-libraries/tested-library.ts'
@@ -78,43 +78,58 @@ await describeMysql('a send in a transaction of the application', (server) => {
       expect(await stored(name)).toEqual({ orders: 2, messages: 2 })
     })
 
-    it('leaves nothing behind if it fails half way, and the rest can commit', async () => {
-      const { transaction, insert, send, query, whileHeld, stored } = shop()
-      const name = newName()
-      const waitingInsert = `select id from information_schema.processlist
-        where id <> connection_id() and db = database() and info like '%insert into%inbox_queue%'`
-      await whileHeld(lockQueue, () =>
-        transaction(async (tx) => {
-          await insert(tx, name)
-          const sending = errorOf(send(tx, name))
-          await eventually(async () => query('kill query ?', [(await query(waitingInsert))[0]?.id]), {
-            expectation: 'the send to wait',
-            intervalMs: 5,
-          })
-          expect(await sending).toBeDefined()
-        }),
-      )
-      expect(await stored(name)).toEqual({ orders: 1, messages: 0 })
-    })
+    it.each(Object.entries(blockingInserts))(
+      'leaves nothing behind if its insert into the table %s fails, and the rest can commit',
+      async (table, lock) => {
+        const { transaction, insert, send, run, query, whileHeld, stored } = shop()
+        const name = newName()
+        const waitingInsert = `select id from information_schema.processlist
+        where id <> connection_id() and db = database() and info like '%insert%into%inbox_${table}%'`
+        await whileHeld(lock, () =>
+          transaction(async (tx) => {
+            await insert(tx, name)
+            const sending = errorOf(send(tx, name))
+            await eventually(async () => query('kill query ?', [(await query(waitingInsert))[0]?.id]), {
+              expectation: 'the send to wait',
+              intervalMs: 5,
+            })
+            expect(await sending).toBeDefined()
+            await run(tx, 'update stock set n = last_insert_id() where id = 1')
+          }),
+        )
+        expect(await stored(name)).toEqual({ orders: 1, messages: 0 })
+        expect(
+          await query(
+            'select seq from litebus_inbox_queue where id not in (select id from litebus_inbox_message)',
+          ),
+        ).toEqual([])
+        expect(await query('select name from orders join stock on n = orders.id where stock.id = 1')).toEqual(
+          [{ name }],
+        )
+      },
+    )
 
-    it('fails the commit after its own deadlock, even if its error is ignored', async () => {
-      const { transaction, insert, send, run, deadlock, stored } = shop()
-      const name = newName()
-      const error = await errorOf(
-        transaction(async (tx) => {
-          await insert(tx, name)
-          await deadlock(
-            (sql) => run(tx, sql),
-            () => send(tx, name).catch(ignore),
-            lockQueue,
-          )
-          await insert(tx, name).catch(ignore)
-        }),
-      )
-      // Sequelize rolls back by itself when it sees a deadlock, and then refuses to commit.
-      expect(inspect(error, { depth: 6 })).toMatch(/1213|deadlock|finished with state: rollback/i)
-      expect(await stored(name)).toEqual(neither)
-    })
+    it.each(Object.entries(blockingInserts))(
+      'fails the commit after its own deadlock in the table %s, even if its error is ignored',
+      async (_, lock) => {
+        const { transaction, insert, send, run, deadlock, stored } = shop()
+        const name = newName()
+        const error = await errorOf(
+          transaction(async (tx) => {
+            await insert(tx, name)
+            await deadlock(
+              (sql) => run(tx, sql),
+              () => send(tx, name).catch(ignore),
+              lock,
+            )
+            await insert(tx, name).catch(ignore)
+          }),
+        )
+        // Sequelize rolls back by itself when it sees a deadlock, and then refuses to commit.
+        expect(inspect(error, { depth: 6 })).toMatch(/1213|deadlock|finished with state: rollback/i)
+        expect(await stored(name)).toEqual(neither)
+      },
+    )
 
     it.each(['truncate table spare', 'call commit_and_begin()'])(
       'is committed with its row by %s',

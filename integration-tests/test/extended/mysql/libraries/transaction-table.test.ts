@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
+import { defineHandler } from '@litebus/core'
 import { useShopDatabase } from '../../../../support/mysql-libraries/shop-database.ts'
-import { useShop } from '../../../../support/mysql-libraries/shop.ts'
+import { ship, useShop } from '../../../../support/mysql-libraries/shop.ts'
 import { transactionStyles } from '../../../../support/mysql-libraries/tested-libraries.ts'
 import { ends, moments, play, type End } from '../../../../support/mysql-libraries/transaction-table.ts'
 import { describeWithServices } from '../../../../support/services/describe-with-services.ts'
@@ -8,20 +9,40 @@ import { describeWithServices } from '../../../../support/services/describe-with
 await describeWithServices('a message exists exactly if its order does', ['mysql'], ({ mysql }) => {
   const database = useShopDatabase(mysql)
 
-  describe.each(transactionStyles)('with $name', (library) => {
-    const shop = useShop(database, library)
-    const possible = Object.keys(ends).filter(
-      (end) => library.savepoints !== 'none' || !end.includes('savepoint'),
-    )
+  const variants = [false, true].flatMap((leaseOnWrite) =>
+    transactionStyles.map((library) => ({ library, leaseOnWrite })),
+  )
 
-    it.each(possible as End[])('at each moment around a %s', async (end) => {
-      const wrong: string[] = []
-      for (const [title, moment] of Object.entries(moments))
-        for (const fault of await play(shop(), end, moment)) wrong.push(`${title}: ${fault}`)
+  describe.each(variants)(
+    'with $library.name and leaseOnWrite: $leaseOnWrite',
+    ({ library, leaseOnWrite }) => {
+      const handled: string[] = []
+      const handlers = [defineHandler({ contract: ship, handle: (name) => void handled.push(name) })]
+      const shop = useShop(database, library, leaseOnWrite ? { leaseOnWrite, handlers } : {})
+      const possible = Object.keys(ends).filter(
+        (end) => library.savepoints !== 'none' || !end.includes('savepoint'),
+      )
 
-      // Neither the handle nor the connection distinguishes this send from a correct one of the outer transaction.
-      const isBlind = library.savepoints === 'byHand' && end === 'rollback to a savepoint'
-      expect(wrong).toEqual(isBlind ? ['after the end: stored without its order'] : [])
-    })
-  })
+      it.each(possible as End[])('at each moment around a %s', async (end) => {
+        const wrong: string[] = []
+        for (const [title, moment] of Object.entries(moments))
+          for (const fault of await play(shop(), end, moment)) wrong.push(`${title}: ${fault}`)
+
+        // Neither the handle nor the connection distinguishes this send from a correct one of the outer transaction.
+        const isBlind = library.savepoints === 'byHand' && end === 'rollback to a savepoint'
+        expect(wrong).toEqual(isBlind ? ['after the end: stored without its order'] : [])
+      })
+
+      if (leaseOnWrite)
+        it('has claimed messages, and has handled each stored one once', async () => {
+          await shop().bus.drain()
+          expect(shop().claimed).not.toEqual([])
+          expect(handled).toEqual([...new Set(handled)])
+          for (const name of handled) expect((await shop().stored(name)).messages).toBe(1)
+          expect(
+            await shop().query('select seq from litebus_inbox_queue where state <> 4 or attempts <> 1'),
+          ).toEqual([])
+        })
+    },
+  )
 })
