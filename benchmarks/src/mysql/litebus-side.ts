@@ -14,10 +14,11 @@ interface Transaction {
 
 const contract = defineContract<Order>({ name: 'order', version: 1 })
 
-/** A bus with default options. While a worker runs, its own bus sends, as in a service that does both. */
+/** A bus with default options, except for `ofStorage`. While a worker runs, its own bus sends, as in a service that does both. */
 export async function liteBus(
   { url: connection, onStart }: Setting,
   isTransactional: boolean,
+  ofStorage: object,
 ): Promise<Queue> {
   const open: (options: { connection: string }) => unknown = connection.startsWith('mysql:')
     ? (await import('@litebus/storage-mysql')).mysqlStorage
@@ -32,7 +33,11 @@ export async function liteBus(
       })
     : defineHandler({ contract, handle: onStart })
   const create = () =>
-    createBus({ storage: open({ connection }) as BusStorage<Transaction>, handlers: [handler], logger })
+    createBus({
+      storage: open({ connection, ...ofStorage }) as BusStorage<Transaction>,
+      handlers: [handler],
+      logger,
+    })
   const unstarted = create()
   await unstarted.prepare()
   let bus = unstarted

@@ -23,8 +23,8 @@
  * by name, messages by id, and then queue rows. The store itself waits only for a cell or an insert, for at most a second,
  * and for cells on at most two connections at a time.
  *
- * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/selection.ts` for the
- * order of keys, `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
+ * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/lease.ts` for leasing,
+ * `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
 import { ArgumentError, type Logger, type MessageStore } from '@litebus/core'
 import {

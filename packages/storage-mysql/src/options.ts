@@ -62,8 +62,7 @@ export interface MysqlStorageOptions {
    */
   readonly leaseOnWrite?: boolean
   /**
-   * How often an instance with free workers looks for the commits of other processes, in milliseconds; at least 10. Each
-   * worker also polls every `pollMs`.
+   * How often an instance with free slots looks for the commits of other processes, in milliseconds; at least 10.
    * @defaultValue 100
    */
   readonly idlePollMs?: number

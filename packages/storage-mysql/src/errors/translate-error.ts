@@ -6,7 +6,7 @@ const locked =
 const full =
   'that the server allows no further connection: raise max_connections or the limit of the user, or run fewer instances'
 const quota =
-  'that the user has used up an hourly quota, which even an idle instance does on a small plan: raise the quota with ALTER USER, or choose a plan without one'
+  'that the user has used up an hourly quota, which even an idle instance does on a small plan: raise idlePollMs, raise the quota with ALTER USER, or choose a plan without one'
 const readOnly = 'a server that is read-only, such as a replica: connect to the source'
 const denied =
   'that the user lacks a right: grant SELECT, INSERT, UPDATE and DELETE on the tables of LiteBus, and CREATE to migrate them'

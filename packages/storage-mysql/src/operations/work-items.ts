@@ -109,7 +109,7 @@ function ownFactsOf({ row, record, seenAt }: SeenMessage): Omit<WorkItem, 'messa
     keyId,
     ...(outcomeKeyId !== undefined && { outcomeKeyId }),
     ...(runMs !== null && { timing: { waitMs: waitMs ?? 0, runMs, attempts } }),
-    // Every bus that can use this storage keeps the lifetime of workflows.
+    // `needsLifetime` keeps a job from buses that predate `WorkflowLifetime`. No such bus can use this storage, so it is false.
     ...(job.workflow && {
       workflow: {
         needsLifetime: false,

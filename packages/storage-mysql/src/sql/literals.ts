@@ -10,10 +10,14 @@ import { ArgumentError } from '@litebus/core'
 export const now: string = `TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6))`
 
 /**
- * A hint for a range scan of the table `q`. InnoDB normally ends a range only at an entry that is not deleted. Beside an old
- * snapshot, even the scan of an empty range then reads all deleted entries that follow it. MySQL checks the bound on each page
- * only if no condition is pushed down to the index, and if the query needs a column outside the index, as with `size >= 0`.
- * MariaDB ignores the hint.
+ * An optimizer hint that makes a range scan of the table `q` stop at the end of its range.
+ *
+ * InnoDB normally notices that a range has ended only when it reaches an index entry that is not deleted. An old snapshot
+ * keeps deleted entries from being purged, so even the scan of an empty range can read thousands of them.
+ *
+ * MySQL compares each page with the end of the range if two conditions hold. First, it must not push a condition down to
+ * the index, which this hint prevents. Second, the query must need a column outside the index; that is why some queries have
+ * the condition `size >= 0`. MariaDB ignores the hint.
  */
 export const endsAtItsBound = '/*+ NO_ICP(q) */'
 

@@ -13,6 +13,7 @@
  * - Ordinary statements pass while the messages of the call are being prepared.
  * - COMMIT, SAVEPOINT and DDL wait for the call. A rollback cancels it.
  * - The statements of the call go directly to the driver, with nothing between them.
+ * - The claims of the transaction run directly before its COMMIT; see `JoinedTransaction.beforeCommit`.
  *
  * Example: a request calls `bus.send` without awaiting it, and commits. The ticket arrives before the COMMIT, which
  * waits until the message is written. If the request calls `bus.send` after its COMMIT instead, the call is refused,

@@ -12,7 +12,7 @@ export interface BatchEntry<T> {
   readonly options?: Omit<SendOptions<never>, 'transaction'>
 }
 
-/** Stores up to 10 000 messages in one statement, all or none. Returns the receipts in their order. */
+/** Stores up to 10 000 messages, all or none. Returns the receipts in their order. */
 export type SendMessages<TTransaction> = <T, TInput = T, TContract extends MessageContract<unknown> = never>(
   contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
   entries: readonly BatchEntry<Payload<TInput> | PayloadOf<TContract>>[],
@@ -42,9 +42,9 @@ export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
  * releases add members.
  */
 export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
-  /** Like `send` for each entry, but stores all of them or none, in one statement. */
+  /** Like `send` for each entry, but stores all of them or none. */
   readonly sendBatch: SendMessages<TTransaction>
-  /** Like `publish` for each entry, but stores all of them or none, in one statement. */
+  /** Like `publish` for each entry, but stores all of them or none. */
   readonly publishBatch: SendMessages<TTransaction>
   /**
    * Creates or replaces a timer that repeats until `cancel`. The header `scheduled-at` has the time of each tick.

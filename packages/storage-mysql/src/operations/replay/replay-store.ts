@@ -22,7 +22,7 @@ import { judgeNext, rowsOfSource, sourceOf, type Judged, type Source, type Windo
 
 type Axes = Readonly<Record<Axis, Context>>
 
-/** The document of a replay. Its window has the sequences that it has yet to examine. */
+/** What the column `doc` stores about a replay. The members of `Window` give the range of rows that are still to be examined. */
 interface Progress
   extends Window, Pick<Replay, 'actor' | 'reason' | 'filter' | 'queued' | 'blocked' | 'deleted'> {
   /** The sequences of the rows that it has queued, and still waits for. */
