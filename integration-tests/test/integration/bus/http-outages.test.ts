@@ -197,10 +197,18 @@ it.each([
   ['error reading a body from connection', 400, undefined],
   ['error reading a body from connection', 503, 'HTTP_503'],
   ['error reading a body from connection', 200, 'HTTP_ANSWER_INCOMPLETE'],
-])('a status above or below the text "%s" decides first: %i', (text, status, code) => {
+])('a status at or below the text "%s" decides first: %i', (text, status, code) => {
   const below = new Error(text, { cause: new Error('refused', { cause: new Response(null, { status }) }) })
-  const above = Object.assign(new Error('refused', { cause: new Error(text) }), { status })
-  expect([below, above].map((error) => classifyHttpOutage(error)?.code)).toEqual([code, code])
+  const at = Object.assign(new Error(text), { status })
+  expect([below, at].map((error) => classifyHttpOutage(error)?.code)).toEqual([code, code])
+})
+
+it.each([
+  ['error sending request for url (http://127.0.0.1:45289/)', 'FETCH_FAILED'],
+  ['error reading a body from connection', 'HTTP_ANSWER_INCOMPLETE'],
+])('the status with which an application wraps "%s" does not hide the outage', (text, code) => {
+  const wrapper = Object.assign(new Error('failed', { cause: new TypeError(text) }), { status: 500 })
+  expect(classifyHttpOutage(wrapper)?.code).toBe(code)
 })
 
 it('the status that Octokit makes up for a failed fetch on Deno is no answer', async () => {

@@ -67,8 +67,8 @@ export function classifyHttpOutage(error: unknown): Failure | undefined {
     chain.push(link)
     link = (link as ClientError).cause
   }
-  const answers = chain.filter((one) => !isUnansweredOctokit(one)).flatMap(statusesOf)
-  return chain.map((one) => classifyFetchOfDeno(one, answers)).find(Boolean)
+  const answers = chain.map((one) => (isUnansweredOctokit(one) ? [] : statusesOf(one)))
+  return chain.map((one, depth) => classifyFetchOfDeno(one, answers.slice(depth).flat())).find(Boolean)
 }
 
 function statusesOf({ status, statusCode, response, $metadata }: ClientError): number[] {
@@ -111,8 +111,9 @@ function classifyTimeout({ name, code, config }: ClientError): Failure | undefin
  * The network errors of Deno have no code, so only their text identifies them. The text `fetch failed` would not do, because
  * Node also uses it for a wrong URL or a loop of redirects. As on Node, a failed TLS handshake is no outage.
  *
- * An application may use the same words, so `statuses`, from the whole chain of causes, decide first. A request that has a
- * status was answered. Only the body of a successful answer can still have been cut off.
+ * An application may use the same words, so `statuses`, those of the error and its causes, decide first. A request that has
+ * a status was answered. Only the body of a successful answer can still have been cut off. The status of a wrapper does not
+ * count, because it may be the application's own answer.
  */
 function classifyFetchOfDeno({ message }: ClientError, statuses: readonly number[]): Failure | undefined {
   if (typeof message !== 'string') return undefined
