@@ -47,7 +47,9 @@ const check = (
 ) => checkWorkflows(createBus({ storage, handlers: [workflow(flow)], logger, ...options }), flags)
 const passed = { hasPassed: true, unchecked: 0, findings: [] }
 
-describe('the end of a replay', () => {
+describe('the end of a strict replay', () => {
+  const strict = { strict: true }
+
   it.each<[string, Flow]>([
     ['a failed step', ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))],
     [
@@ -73,7 +75,7 @@ describe('the end of a replay', () => {
     await service.bus.advance(hour)
     expect((await sent.status()).state).toBe('failed')
     mail.mockClear()
-    expect(await check(service.bus, flow)).toMatchObject({ ...passed, jobs: 1 })
+    expect(await check(service.bus, flow, strict)).toMatchObject({ ...passed, jobs: 1 })
     expect(mail).not.toHaveBeenCalled()
   })
 
@@ -89,8 +91,8 @@ describe('the end of a replay', () => {
         })
     await using service = await open('memory', workflow(flow('refund')))
     await service.start()
-    expect(await check(service.bus, flow('refund'))).toMatchObject({ ...passed, jobs: 1 })
-    expect(await check(service.bus, flow('pay back'))).toMatchObject({ conflicts: 1 })
+    expect(await check(service.bus, flow('refund'), strict)).toMatchObject({ ...passed, jobs: 1 })
+    expect(await check(service.bus, flow('pay back'), strict)).toMatchObject({ conflicts: 1 })
     expect(mail).toHaveBeenCalledTimes(1)
   })
 
@@ -98,9 +100,33 @@ describe('the end of a replay', () => {
     const failing: Flow = ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))
     await using service = await open('memory', workflow(failing))
     await service.start()
-    expect((await check(service.bus, ({ sleep }) => sleep('charge', 1))).findings).toMatchObject([
+    expect((await check(service.bus, ({ sleep }) => sleep('charge', 1), strict)).findings).toMatchObject([
       { severity: 'conflict', problem: expect.stringContaining('STEP_INVALID') },
     ])
+  })
+})
+
+describe('a replay that is not strict, and does not run under the CLI', () => {
+  const declined: Flow = ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))
+
+  it('lets a dead letter release what it holds around its last step', async () => {
+    await using service = await open('memory', workflow(declined))
+    await service.start()
+    const release = jest.fn()
+    const flow: Flow = (context, n) => declined(context, n).finally(release)
+    expect(await check(service.bus, flow)).toMatchObject({ ...passed, jobs: 1 })
+    expect(release).toHaveBeenCalledTimes(1)
+  })
+
+  it('does not blame the release for a send that is refused behind the last step', async () => {
+    await using service = await open('memory', workflow(declined))
+    await service.start()
+    const { bus } = service
+    const flow: Flow = (context, n) =>
+      declined(context, n).catch(() =>
+        bus.storage.transaction?.((transaction) => bus.send(note, 'declined', { transaction })),
+      )
+    expect(await check(bus, flow)).toMatchObject({ conflicts: 0, inconclusive: 1 })
   })
 })
 

@@ -4,6 +4,7 @@
  */
 import { InvalidOperationError, OptionsError, type MessageRecord } from '@litebus/core'
 import type { MessageState, PartitionPlace, ServiceInstance } from '@litebus/core/adapter'
+import { checkCommand } from '@litebus/core/internal'
 import { valuesOf, type BusPlan } from '../../../plan/plan.ts'
 import { checkShape, type CheckMethod } from './check-workflows.ts'
 import { createJudge } from './judge.ts'
@@ -38,6 +39,8 @@ async function checkStores<TTransaction>(
     if (partition === undefined) expectOnlyStore(await storage.inbox.partition?.read())
     instances.push(...((await storage.given.operations?.instances()) ?? []))
   }
+  // A replay that ends early keeps the locks and connections that it holds, which a process that goes on may need.
+  const endsEarly = strict || checkCommand.current !== undefined
   const tally = new Tally()
   const addPage = async <TRecord extends MessageRecord>(
     records: readonly TRecord[],
@@ -49,7 +52,7 @@ async function checkStores<TTransaction>(
     onProgress?.(tally.jobs)
   }
   for (const { plan, peek } of stores) {
-    const judge = createJudge(plan, instances, middleware)
+    const judge = createJudge(plan, instances, { runsMiddleware: middleware, endsEarly })
     const { operations } = plan.storage.given
     // The timers come first, so that a timer which fires during the check is not missed.
     if (operations !== undefined && plan.storage.supports.timers)

@@ -24,13 +24,13 @@ const adviceToStart = /[:;] [^:;]*(?:start the bus|a bus that has migrate).*/su
 
 /**
  * Tells whether the workflows of a new release fit the jobs that are in flight. It calls each workflow with the stored
- * steps of each of its unfinished jobs and dead letters, until the function has called the last stored step or makes a
- * new call. It also validates the payloads of the workflows' pending timers.
+ * steps of each of its unfinished jobs and dead letters, until the function makes a call that has no stored
+ * outcome. It also validates the payloads of the workflows' pending timers.
  *
  * Pass a bus that has all handlers of the service, and do not start it. In NestJS, pass the `MessageBusService`. No step
  * runs and the bus writes nothing, but **the code outside steps does run**. Unlike `litebus check-workflows`, this
- * function leaves the output of that code alone. Call it in a process of its own: a replay is abandoned midway, so it never
- * releases a lock or connection that it holds.
+ * function leaves the output of that code alone. With `strict`, a replay ends at its last stored step, as in that command.
+ * A dead letter then runs no `catch`, but releases no lock or connection either, so use a process of its own.
  *
  * @throws OptionsError if the storage belongs to another service or partition.
  * @throws InvalidOperationError if the storage has no trace of this bus, or does not support the check.

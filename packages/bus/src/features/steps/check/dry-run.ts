@@ -3,8 +3,8 @@
  *
  * - The rule `stopAt` makes each call that has no stored outcome wait. So the function gets the stored outcomes in their
  *   order, and then the run ends like that of a sleeping job.
- * - Once the function has called all stored steps, it gets no further outcome, because its further code could have
- *   effects. For example, the `catch` of a dead letter could send a mail. `isBetweenCalls` has the one exception.
+ * - With `endsEarly`, a function that has called all stored steps gets no further outcome, because its further code could
+ *   have effects. For example, the `catch` of a dead letter could send a mail. `isBetweenCalls` has the one exception.
  * - The store is a snapshot of the job, which refuses every write and has no reference to the real store.
  */
 import { noTelemetry, silentLogger, systemClock, withMiddleware, type HandlerMiddleware } from '@litebus/core'
@@ -53,6 +53,7 @@ export async function dryRun<TTransaction>(
   plan: BusPlan<TTransaction>,
   checked: CheckedJob<TTransaction>,
   middleware: readonly HandlerMiddleware<TTransaction>[],
+  endsEarly: boolean,
 ): Promise<DryRun | Stall> {
   const { job, row, handler } = checked
   const uncalled = new Set(job.steps.flatMap(({ kind, name }) => (kind === 'correction' ? [] : name)))
@@ -76,7 +77,7 @@ export async function dryRun<TTransaction>(
       recordSender: refuse,
     },
     () => drySender(plan.options.sendMiddleware),
-    (parts) => (seen.observed = observe(parts, checked, uncalled)).rules,
+    (parts) => (seen.observed = observe(parts, checked, uncalled, endsEarly)).rules,
   )
   const over = new AbortController()
   const context = contextOf(plan, checked, over.signal)
@@ -123,7 +124,7 @@ export async function dryRun<TTransaction>(
   ended.abort()
   const { observed, end, hasGuessed = false, needsWrite = false } = seen
   const result =
-    needsWrite && (end === undefined || uncalled.size > 0)
+    needsWrite && (end?.kind !== 'continues' || uncalled.size > 0)
       ? 'needsWrite'
       : end && {
           end,
@@ -151,6 +152,7 @@ function observe<TTransaction>(
   parts: WorkflowParts<TTransaction>,
   checked: CheckedJob<TTransaction>,
   uncalled: Set<string>,
+  endsEarly: boolean,
 ): Observed<TTransaction> {
   const { run, clock } = parts
   const real = workflowRules(parts)
@@ -180,7 +182,8 @@ function observe<TTransaction>(
     resolve(given) {
       const resolved = real.resolve(given)
       replay.noteCall(resolved.name)
-      if (uncalled.delete(resolved.name) && uncalled.size === 0 && !isBetweenCalls(checked)) endReplay()
+      if (uncalled.delete(resolved.name) && uncalled.size === 0 && endsEarly && !isBetweenCalls(checked))
+        endReplay()
       return resolved
     },
     beforeStep({ name, isNew }) {

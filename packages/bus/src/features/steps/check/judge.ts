@@ -48,7 +48,7 @@ type Group<TTransaction> = HandlerGroup<TTransaction> & { readonly registry: Han
 export function createJudge<TTransaction>(
   plan: BusPlan<TTransaction>,
   instances: readonly ServiceInstance[],
-  runsMiddleware: boolean,
+  { runsMiddleware, endsEarly }: { readonly runsMiddleware: boolean; readonly endsEarly: boolean },
 ): (record: MessageRecord, job: OpenedJob | undefined) => Promise<Verdict | undefined> {
   const cipher = cipherOf(plan.options.encryption)
   const groups = plan.groups
@@ -98,7 +98,12 @@ export function createJudge<TTransaction>(
       return isRenamed(formerName, handler.name)
     if (!workflowTerms.has(handler.handle)) return problems.wrapped
     const { middleware } = plan.options
-    const run = await dryRun(plan, { ...opened, record, handler }, runsMiddleware ? middleware : [])
+    const run = await dryRun(
+      plan,
+      { ...opened, record, handler },
+      runsMiddleware ? middleware : [],
+      endsEarly,
+    )
     if (typeof run === 'string') return problems[run]
     const verdict = verdictOf(run, record, job, group)
     if (typeof verdict === 'string' || verdict.severity !== 'conflict') return verdict
