@@ -143,10 +143,25 @@ it.each([
   await using service = await open('memory', workflow(flow(items)))
   await service.start()
   expect(await check(service.bus, flow(items))).toMatchObject({ ...passed, jobs: 1 })
+  const findings = [{ severity: 'unchecked', problem: expect.stringContaining('another number of items') }]
   for (const changed of [[7, ...items], items.slice(1)])
-    expect((await check(service.bus, flow(changed))).findings).toMatchObject([
-      { severity: 'conflict', problem: expect.stringContaining('another number of items') },
-    ])
+    for (const strict of [false, true])
+      expect(await check(service.bus, flow(changed), { strict })).toMatchObject({
+        hasPassed: !strict,
+        findings,
+      })
+})
+
+it('finds a conflict behind a runAll that has another number of items', async () => {
+  const flow =
+    (items: number[], charge: string): Flow =>
+    async (context, n) => {
+      await context.runAll('ship', child, items)
+      return checkout(charge)(context, n)
+    }
+  await using service = await open('memory', workflow(flow([1, 2], 'charge')))
+  await service.start()
+  expect(await check(service.bus, flow([1], 'bill'))).toMatchObject({ hasPassed: false, conflicts: 1 })
 })
 
 describe('a write in a replay', () => {
@@ -168,6 +183,18 @@ describe('a write in a replay', () => {
       { ...report, hasPassed: false },
     ])
     expect([work.mock.calls, await first.status()]).toEqual([[], { state: 'waiting' }])
+  })
+
+  it('fails only a strict check even if every job of the workflow needs it', async () => {
+    await using service = await open('memory', workflow(checkout()))
+    await service.start()
+    const flow = after(() => service.bus.transaction(() => Promise.resolve()))
+    expect(
+      await Promise.all([false, true].map((strict) => check(service.bus, flow, { strict }))),
+    ).toMatchObject([
+      { hasPassed: true, inconclusive: 1, uncheckedWorkflows: [] },
+      { hasPassed: false, inconclusive: 1 },
+    ])
   })
 
   it('does not hinder the check if the function does not wait for it', async () => {

@@ -178,7 +178,6 @@ function verdictOf<TTransaction>(
   job: OpenedJob,
   { options: { classifier } }: Group<TTransaction>,
 ): Verdict {
-  if (resized !== undefined && !job.isRepaired) return hasOtherCount(resized)
   if (end.kind === 'held')
     return end.hold.kind === 'changedWorkflow' && change !== undefined
       ? omitsStep(change, true)
@@ -193,9 +192,9 @@ function verdictOf<TTransaction>(
   }
   if (change !== undefined) return omitsStep(change, false)
   if (job.isRepaired) return problems.repaired
-  return job.steps.some(({ kind, writer }) => kind !== 'correction' && writer !== 'workflow')
-    ? problems.resumable
-    : 'fits'
+  if (job.steps.some(({ kind, writer }) => kind !== 'correction' && writer !== 'workflow'))
+    return problems.resumable
+  return resized === undefined ? 'fits' : hasOtherCount(resized)
 }
 
 function hasFailedWith({ failures }: MessageRecord, code: string): boolean {

@@ -2,7 +2,7 @@
 export interface CheckWorkflowsOptions {
   /** Called after each page of messages, with the number of jobs that the check has examined so far. */
   readonly onProgress?: ((jobs: number) => void) | undefined
-  /** Fails the check if a job is unchecked because its function hangs or needs a write. @defaultValue false */
+  /** Fails the check if a job is `inconclusive`, and ends each replay at its last stored step. @defaultValue false */
   readonly strict?: boolean | undefined
   /** Runs the `middleware` of the bus around each replay, for example to set a tenant. @defaultValue false */
   readonly middleware?: boolean | undefined
@@ -41,9 +41,9 @@ export interface WorkflowReport {
   readonly conflicts: number
   /** How many of them could not be checked. */
   readonly unchecked: number
-  /** How many jobs are unchecked because their function hangs, needs a write, or is skipped by middleware. Absent if there are none. */
+  /** How many jobs are unchecked because their function hangs, needs a write, is skipped by middleware, or passes another number of items to a `runAll`. Absent if there are none. */
   readonly inconclusive?: number
-  /** The contracts of the workflows that have begun jobs, none of which could be checked. */
+  /** The contracts of the workflows that have begun jobs, none of which could be checked. A job that needs a write or has a changed `runAll` counts as checked here. */
   readonly uncheckedWorkflows: readonly string[]
   /** Conflicts come first, and then the findings with more jobs. A workflow has at most 21 findings of each severity. */
   readonly findings: readonly WorkflowFinding[]

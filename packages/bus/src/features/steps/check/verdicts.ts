@@ -8,9 +8,9 @@ import type { WorkflowFinding } from './types.ts'
 export interface Problem extends Pick<WorkflowFinding, 'severity' | 'problem' | 'remedy'> {
   /**
    * When an unchecked job fails the check. By default, it does so only if no begun job of its workflow could be
-   * checked. `ifStrict` adds the option `strict` to that.
+   * checked. `ifStrict` adds the option `strict` to that. With `onlyIfStrict`, the job counts as checked without that option.
    */
-  readonly fails?: 'always' | 'ifStrict' | 'never' | undefined
+  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'never' | undefined
 }
 
 /** `fits` is for a job whose function has been run. Of a job that has `notBegun`, only the payload is checked. */
@@ -47,11 +47,12 @@ export function omitsStep({ step, instead }: Change, isHeld: boolean): Problem {
   )
 }
 
-/** The engine would return the stored outcomes, whatever the items are. */
+/** The engine would return the stored outcomes, whatever the items are. An unchanged function may read its items outside a step. */
 export function hasOtherCount(step: string): Problem {
-  return conflict(
-    `They have stored the children of "${step}", but the function now passes another number of items, so the outcomes would not match the items.`,
-    guard,
+  return unchecked(
+    `They have stored the children of "${step}", but the function now passes another number of items, so the outcomes may not match the items.`,
+    `Read the items in a step. If the release has changed them: ${guard}`,
+    'onlyIfStrict',
   )
 }
 
@@ -152,7 +153,7 @@ export const problems: Readonly<
   needsWrite: unchecked(
     'The function needs a write outside a step, such as bus.transaction or a cancellation, which the check does not make.',
     'Move that work into a step.',
-    'ifStrict',
+    'onlyIfStrict',
   ),
   skipped: unchecked(
     'A middleware has ended their replay without calling the function.',
