@@ -38,5 +38,5 @@ export function createBus<TTransaction>(given: BusOptions<TTransaction>): Messag
   const blueprint = planBus(given)
   const assembly = blueprint.assemble({ findPeers: (partition) => lifecycle.findPeers(partition) })
   const lifecycle: Lifecycle = createLifecycle(assembly)
-  return guardBus({ ...withRunOnce(blueprint, lifecycle), ...assembly.api })
+  return guardBus({ ...withRunOnce(blueprint, lifecycle), ...assembly.api }, assembly.options.sendMiddleware)
 }

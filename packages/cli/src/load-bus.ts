@@ -39,8 +39,14 @@ export async function withIdleBus<T>(
     hasRun = true
     timers.push(setTimeout(giveUp, limitMs.afterRun).unref())
   }
+  let hasDropped = false
+  const onDrop = (): void => {
+    if (!hasDropped)
+      process.stderr.write(`The sends and timers of the module are dropped during ${words.work}.\n`)
+    hasDropped = true
+  }
   const former = checkCommand.current
-  checkCommand.current = { onRun }
+  checkCommand.current = { onRun, onDrop }
   const allowStarts = refuseEarlierStarts(words.command)
   process.on('beforeExit', giveUp)
   try {

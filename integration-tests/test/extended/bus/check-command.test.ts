@@ -23,10 +23,17 @@ describe('litebus check-workflows', () => {
     })
   })
 
+  it('drops the sends and timers of the module, and says so once', async () => {
+    const { code, out, err } = await check(['--middleware'], { END: 'send' })
+    expect([code, out]).toEqual([0, expect.stringContaining('Jobs: 2,')])
+    expect(err.match(/sends and timers of the module are dropped/gu)).toHaveLength(1)
+  })
+
   it.each([
     ['run', 2, 'awaits bus.run()'],
     ['hang', 2, 'an await that does not end'],
-    ['send', 2, 'expected no write by the bus'],
+    ['transaction', 2, 'expected no transaction'],
+    ['sendInTransaction', 2, 'expected no transaction'],
     ['exit', 1, 'has ended the process'],
     ['earlier', 2, 'update its @litebus/bus'],
   ])('says why it cannot check a module that ends with %s', async (END, code, text) => {

@@ -8,6 +8,8 @@ export const commandLine: { isRunning: boolean } = processWide('commandLine', ()
 export interface CheckCommand {
   /** Called if the module calls `bus.run`, whose promise then never settles. */
   readonly onRun: () => void
+  /** Called for each send, timer or signal of the module, which the bus drops. */
+  readonly onDrop: () => void
 }
 
 /** Has the run of `litebus check-workflows` that is in progress, if any. */

@@ -103,12 +103,22 @@ export function senderOf<TTransaction>(
   return methods as MessageSender<TTransaction>
 }
 
+/** Whether a call of a send method with these arguments would write in a transaction. */
+export function joinsTransaction(
+  name: keyof typeof sendMethods,
+  given: readonly unknown[],
+  sendMiddleware: readonly object[],
+): boolean {
+  const [optionsAt] = sendMethods[name]
+  const { transaction } = Object(given[optionsAt]) as { readonly transaction?: unknown }
+  return transaction !== undefined || sendMiddleware.some((one) => ambientTransactions.get(one)?.() === true)
+}
+
 /** Creates send methods that store nothing, for a bus with this send middleware. */
 export function drySender<TTransaction>(sendMiddleware: readonly object[]): MessageSender<TTransaction> {
   return senderOf((name) => (...given) => {
-    const [optionsAt, resultOf] = sendMethods[name]
-    const { transaction } = Object(given[optionsAt]) as { readonly transaction?: unknown }
-    if (transaction === undefined && !sendMiddleware.some((one) => ambientTransactions.get(one)?.() === true))
+    const [, resultOf] = sendMethods[name]
+    if (!joinsTransaction(name, given, sendMiddleware))
       return Promise.resolve().then(() => resultOf(given[1]))
     dryRuns.context.getStore()?.onNeed?.()
     return refusal(

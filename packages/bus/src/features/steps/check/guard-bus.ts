@@ -2,15 +2,19 @@
 import { checkCommand, type CheckCommand } from '@litebus/core/internal'
 import type { BusLifecycle, BusStopReport, MessageBus } from '../../../bus-types.ts'
 import { jobKey } from '../../../compat/index.ts'
-import { heldInDryRuns, isDry, refusal, senderOf } from './dry-writes.ts'
+import { drySender, heldInDryRuns, isDry, joinsTransaction, refusal, senderOf } from './dry-writes.ts'
 
 /**
  * Returns the bus that `createBus` hands out. A bus that is created while the command runs stays idle for good, because
  * its module may start it long after the import has ended. Buses that existed before keep working.
  */
-export function guardBus<TTransaction>(given: MessageBus<TTransaction>): MessageBus<TTransaction> {
+export function guardBus<TTransaction>(
+  given: MessageBus<TTransaction>,
+  sendMiddleware: readonly object[],
+): MessageBus<TTransaction> {
   const { current: command } = checkCommand
-  if (command !== undefined) return { ...given, ...idleLifecycle(command), ...refusedWrites(given) }
+  if (command !== undefined)
+    return { ...given, ...idleLifecycle(command), ...idleWrites(given, command, sendMiddleware) }
   const bus = { ...given }
   for (const name of Reflect.ownKeys(idleLifecycle({ onRun: () => undefined })))
     Reflect.set(bus, name, heldInDryRuns(Reflect.get(given, name) as () => Promise<unknown>))
@@ -18,7 +22,7 @@ export function guardBus<TTransaction>(given: MessageBus<TTransaction>): Message
 }
 
 /** A stop does nothing either, because the check still needs the storage. */
-function idleLifecycle({ onRun }: CheckCommand): Omit<BusLifecycle, 'health'> {
+function idleLifecycle({ onRun }: Pick<CheckCommand, 'onRun'>): Omit<BusLifecycle, 'health'> {
   const nothing = (): Promise<void> => Promise.resolve()
   const backlog = { unpublished: 0, unhandled: 0 }
   return {
@@ -37,21 +41,34 @@ function idleLifecycle({ onRun }: CheckCommand): Omit<BusLifecycle, 'health'> {
   }
 }
 
-function refusedWrites<TTransaction>(bus: MessageBus<TTransaction>): Partial<MessageBus<TTransaction>> {
-  /** Within a dry run, the bus has its own way of writing nothing. */
+/**
+ * Drops the sends and timers of the module, such as a recurring timer that it sets at each start. Any other write is refused,
+ * because the check cannot make up its result. Within a dry run, the bus has its own way of writing nothing.
+ */
+function idleWrites<TTransaction>(
+  bus: MessageBus<TTransaction>,
+  { onDrop }: CheckCommand,
+  sendMiddleware: readonly object[],
+): Partial<MessageBus<TTransaction>> {
+  const refuse = (): Promise<never> =>
+    refusal(
+      'expected no transaction or cancellation of a job while the CLI runs a module, found one; make that call from another module',
+    )
   const refused = <TMethod extends (...given: never[]) => unknown>(method: TMethod): TMethod =>
-    ((...given) =>
-      isDry()
-        ? method(...given)
-        : refusal(
-            'expected no write by the bus while check-workflows runs its module, found one; make that call from another module',
-          )) as TMethod
+    ((...given) => (isDry() ? method(...given) : refuse())) as TMethod
   const jobOf: MessageBus['jobOf'] = (contract, id) => {
     const job = bus.jobOf(contract, id)
     return { ...job, cancel: refused(() => job.cancel()) }
   }
+  const dry = drySender(sendMiddleware)
   return {
-    ...senderOf((name) => refused(Reflect.get(bus, name) as (...given: unknown[]) => unknown)),
+    ...senderOf((name) => (...given) => {
+      if (!isDry()) {
+        if (joinsTransaction(name, given, sendMiddleware)) return refuse()
+        onDrop()
+      }
+      return (Reflect.get(dry, name) as (...given: unknown[]) => unknown)(...given)
+    }),
     ...{ [jobKey]: jobOf },
     transaction: refused(Reflect.get(bus, 'transaction')),
     jobOf,
