@@ -47,7 +47,9 @@ const check = (
 ) => checkWorkflows(createBus({ storage, handlers: [workflow(flow)], logger, ...options }), flags)
 const passed = { hasPassed: true, unchecked: 0, findings: [] }
 
-describe('the end of a replay', () => {
+describe('the end of a strict replay', () => {
+  const strict = { strict: true }
+
   it.each<[string, Flow]>([
     ['a failed step', ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))],
     [
@@ -73,7 +75,7 @@ describe('the end of a replay', () => {
     await service.bus.advance(hour)
     expect((await sent.status()).state).toBe('failed')
     mail.mockClear()
-    expect(await check(service.bus, flow)).toMatchObject({ ...passed, jobs: 1 })
+    expect(await check(service.bus, flow, strict)).toMatchObject({ ...passed, jobs: 1 })
     expect(mail).not.toHaveBeenCalled()
   })
 
@@ -89,8 +91,8 @@ describe('the end of a replay', () => {
         })
     await using service = await open('memory', workflow(flow('refund')))
     await service.start()
-    expect(await check(service.bus, flow('refund'))).toMatchObject({ ...passed, jobs: 1 })
-    expect(await check(service.bus, flow('pay back'))).toMatchObject({ conflicts: 1 })
+    expect(await check(service.bus, flow('refund'), strict)).toMatchObject({ ...passed, jobs: 1 })
+    expect(await check(service.bus, flow('pay back'), strict)).toMatchObject({ conflicts: 1 })
     expect(mail).toHaveBeenCalledTimes(1)
   })
 
@@ -98,9 +100,33 @@ describe('the end of a replay', () => {
     const failing: Flow = ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))
     await using service = await open('memory', workflow(failing))
     await service.start()
-    expect((await check(service.bus, ({ sleep }) => sleep('charge', 1))).findings).toMatchObject([
+    expect((await check(service.bus, ({ sleep }) => sleep('charge', 1), strict)).findings).toMatchObject([
       { severity: 'conflict', problem: expect.stringContaining('STEP_INVALID') },
     ])
+  })
+})
+
+describe('a replay that is not strict, and does not run under the CLI', () => {
+  const declined: Flow = ({ step }) => step('charge', () => reject({ code: 'DECLINED' }))
+
+  it('lets a dead letter release what it holds around its last step', async () => {
+    await using service = await open('memory', workflow(declined))
+    await service.start()
+    const release = jest.fn()
+    const flow: Flow = (context, n) => declined(context, n).finally(release)
+    expect(await check(service.bus, flow)).toMatchObject({ ...passed, jobs: 1 })
+    expect(release).toHaveBeenCalledTimes(1)
+  })
+
+  it('does not blame the release for a send that is refused behind the last step', async () => {
+    await using service = await open('memory', workflow(declined))
+    await service.start()
+    const { bus } = service
+    const flow: Flow = (context, n) =>
+      declined(context, n).catch(() =>
+        bus.storage.transaction?.((transaction) => bus.send(note, 'declined', { transaction })),
+      )
+    expect(await check(bus, flow)).toMatchObject({ conflicts: 0, inconclusive: 1 })
   })
 })
 
@@ -117,10 +143,25 @@ it.each([
   await using service = await open('memory', workflow(flow(items)))
   await service.start()
   expect(await check(service.bus, flow(items))).toMatchObject({ ...passed, jobs: 1 })
+  const findings = [{ severity: 'unchecked', problem: expect.stringContaining('another number of items') }]
   for (const changed of [[7, ...items], items.slice(1)])
-    expect((await check(service.bus, flow(changed))).findings).toMatchObject([
-      { severity: 'conflict', problem: expect.stringContaining('another number of items') },
-    ])
+    for (const strict of [false, true])
+      expect(await check(service.bus, flow(changed), { strict })).toMatchObject({
+        hasPassed: !strict,
+        findings,
+      })
+})
+
+it('finds a conflict behind a runAll that has another number of items', async () => {
+  const flow =
+    (items: number[], charge: string): Flow =>
+    async (context, n) => {
+      await context.runAll('ship', child, items)
+      return checkout(charge)(context, n)
+    }
+  await using service = await open('memory', workflow(flow([1, 2], 'charge')))
+  await service.start()
+  expect(await check(service.bus, flow([1], 'bill'))).toMatchObject({ hasPassed: false, conflicts: 1 })
 })
 
 describe('a write in a replay', () => {
@@ -142,6 +183,18 @@ describe('a write in a replay', () => {
       { ...report, hasPassed: false },
     ])
     expect([work.mock.calls, await first.status()]).toEqual([[], { state: 'waiting' }])
+  })
+
+  it('fails only a strict check even if every job of the workflow needs it', async () => {
+    await using service = await open('memory', workflow(checkout()))
+    await service.start()
+    const flow = after(() => service.bus.transaction(() => Promise.resolve()))
+    expect(
+      await Promise.all([false, true].map((strict) => check(service.bus, flow, { strict }))),
+    ).toMatchObject([
+      { hasPassed: true, inconclusive: 1, uncheckedWorkflows: [] },
+      { hasPassed: false, inconclusive: 1 },
+    ])
   })
 
   it('does not hinder the check if the function does not wait for it', async () => {
