@@ -1,4 +1,4 @@
-/* Every call of a bus and of an operator that is meant to change something, each with a target of its own. */
+/* Every call of a bus and of an operator that confirms a change, each with a target of its own. */
 import { defineWorkflow, scheduleRecurring, sendSignal, type MessageBus } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import {
@@ -113,9 +113,7 @@ const ofBus: Record<string, Arrange> = {
     sendSignal(bus, approval, key, { job: order, id }),
   ),
   'cancel of a job': on(delayed, ({ bus }, id) => bus.jobOf(payout, id).cancel()),
-  "cancel of a timer's job": on(timer, ({ bus }, id) => bus.jobOf(payout, id).cancel()),
   'cancel of a workflow that cleans up': on(waiting, ({ bus }, id) => bus.jobOf(order, id).cancel()),
-  'cancel of an ended job': on(ended, ({ bus }, id) => bus.jobOf(order, id).cancel()),
 }
 
 const act = (caller: Caller, action: Action) => orGone(operationsOf(caller).act(action, by))

@@ -47,8 +47,8 @@ export interface JobStore {
   /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */
   cancel(id: string): Promise<boolean>
   /**
-   * Resolves once no failover can undo what the store shows now. The bus calls it before it answers a cancellation that has
-   * changed nothing, since an earlier call may have made that change without reaching a synchronous standby.
+   * Resolves once no failover can undo what the store shows now. The bus calls it before it answers `cancelled` for a job that
+   * was cancelled already, since an earlier call may have made that change without reaching a synchronous standby.
    *
    * @defaultValue the bus answers at once
    */

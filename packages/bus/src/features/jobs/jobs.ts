@@ -94,18 +94,17 @@ export function createJobs<TTransaction>(
       const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
       return (await readJobs(own.store, [id])).get(id)
     }
-    /** What this call has read may be the work of an earlier one, which a failover could still undo. */
-    const unchanged = async <T>(outcome: T): Promise<T> => {
-      await jobs?.awaitStandby?.()
-      return outcome
-    }
     /** The row can end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
-      if (record?.contractName !== contractName) return unchanged('notFound')
-      if (record.wasRerun === true) return unchanged('alreadyEnded')
-      if (record.state === 'cancelled') return unchanged('cancelled')
-      if (!isUnfinished(record) || record.id === tried) return unchanged('alreadyEnded')
+      if (record?.contractName !== contractName) return 'notFound'
+      if (record.wasRerun === true) return 'alreadyEnded'
+      if (record.state === 'cancelled') {
+        // This may be the work of an earlier call, which a failover could still undo.
+        await jobs?.awaitStandby?.()
+        return 'cancelled'
+      }
+      if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
       if (!(await own.store.cancel(record.id))) return cancel(record.id)
       warnOfSkippedCleanup(record)
       return 'cancelled'
