@@ -199,6 +199,18 @@ it('names an unavailable partition, and reports no change as done', async () => 
   expect(silent.unavailablePartitions).toEqual(['us'])
 })
 
+it('pauses a healthy partition while another one is silent', async () => {
+  await using site = await openIncident()
+  const isHeard = Promise.withResolvers<void>()
+  const storage = site.open(site.urls)
+  for (const [name, { operations }] of storage.partitions.stores)
+    if (name === 'us') Object.assign(operations ?? {}, { awaitStandby: () => isHeard.promise })
+  const healthy = operationsOf(combinePartitions(storage, { only: 'eu' }))
+  const pausing = operationsOf(storage).pause(note)
+  await until(async () => (await healthy.overview()).pauses.length === 1).finally(isHeard.resolve)
+  await expect(pausing).resolves.toBeUndefined()
+})
+
 it('does not take a part of the service for the whole', async () => {
   await using site = await openIncident()
   const { eu } = site.urls

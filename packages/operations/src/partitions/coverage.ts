@@ -67,8 +67,9 @@ function acrossPartitions<T>(
       if (missing.size < missing.add(partition).size) report(partition, error)
     }
     const reach = { isStrict: strict.has(name), onUnavailable }
+    // The other changes always write, so each partition's own commit waits, and a silent partition delays no other.
     // An erasure covers all partitions, even if the operator has chosen one.
-    if (changes.has(name))
+    if (changes.has(name) && reach.isStrict)
       await partitioned
         .with({ ...reach, ...(name === 'erase' && { only: undefined }) })
         .store.awaitStandby?.()
@@ -87,7 +88,7 @@ function acrossPartitions<T>(
 /**
  * The methods that change a store, and need its schema.
  *
- * Each of them first waits until a synchronous standby has all that the store shows. A repeated call may find its work done and
+ * On a single store, each of them first waits until a synchronous standby has all that the store shows. A repeated call may find its work done and
  * write nothing, although a failover could still undo that work. A wait after the call would turn a change that has committed
  * into an error if the database became unavailable in between.
  */
