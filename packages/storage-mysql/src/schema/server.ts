@@ -1,7 +1,7 @@
 /* Examines the server and the tables before the storage uses them. */
 import type { Database } from '../database/database.ts'
 import { errnoOf } from '../errors/server-errors.ts'
-import { literal, now, randomKey } from '../sql/literals.ts'
+import { literal, now } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { integer, integerOrNull, text } from '../sql/rows.ts'
 import { tableComment } from './tables.ts'
@@ -30,12 +30,9 @@ export const severalWritersRisk =
  */
 const notUnderstood: readonly number[] = [1064, 1193, 1231, 1235, 1305, 1046, 1370]
 
-/** Tries the functions beyond standard SQL that the storage needs. The lock is free again when the statement ends. */
-function trialStatement(): string {
-  const lock = `'litebus:trial:${String(randomKey())}'`
-  return `SELECT GET_LOCK(${lock}, 0), IS_USED_LOCK(${lock}), IS_FREE_LOCK(${lock}), RELEASE_LOCK(${lock}),
-    LAST_INSERT_ID(), ${now}, JSON_UNQUOTE(JSON_EXTRACT('[1]', '$[0]')), JSON_CONTAINS_PATH('[1]', 'one', '$[0]')`
-}
+/** Tries the functions beyond standard SQL that the storage needs. Named locks are left out, since senders and the CLI work without them. */
+const trialStatement = `SELECT LAST_INSERT_ID(), ${now}, JSON_UNQUOTE(JSON_EXTRACT('[1]', '$[0]')),
+  JSON_CONTAINS_PATH('[1]', 'one', '$[0]')`
 
 /** The fault of a server that reports this `VERSION()`, if it has one. */
 export function versionFault(version: string): string | undefined {
@@ -80,7 +77,7 @@ async function readFacts(database: Database, names: Names): Promise<ServerFacts>
     `SELECT VERSION() AS version, @@max_allowed_packet AS packet, @@log_bin AS has_log`,
   )
   const faults = [versionFault(text(server?.version))].filter((fault) => fault !== undefined)
-  if (faults.length === 0) await database.read(doing, trialStatement())
+  if (faults.length === 0) await database.read(doing, trialStatement)
   // Unlike a variable in a query, SHOW does not fail on a server that lacks the variable.
   const show = async (sql: string): Promise<ReadonlyMap<string, string>> =>
     new Map((await database.read(doing, sql)).map((row) => [text(row.Variable_name), text(row.Value)]))

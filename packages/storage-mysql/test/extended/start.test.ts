@@ -33,7 +33,6 @@ await describeMysql('the start of a bus', (server) => {
 
   it.each([
     ['UUID_SHORT(', 'UUID_SHORY'],
-    ['GET_LOCK(', 'GET_LOCY'],
     ['JSON_EXTRACT(', 'JSON_EXTRACY'],
   ])('fails on a server without the function %s), and names it', async (call, unknown) => {
     await using database = await server.createDatabase()
@@ -49,6 +48,19 @@ await describeMysql('the start of a bus', (server) => {
       await using shop = mysqlShop({ connection: proxy.through(url) })
       await expect(shop.bus.start()).rejects.toThrow(new RegExp(`can run the statements.*${unknown}`, 'i'))
     }
+  })
+
+  it('lets a sender work through a proxy that has no named locks', async () => {
+    await using database = await server.createDatabase()
+    await using worker = mysqlShop({ connection: database.url })
+    await worker.bus.start()
+    const { hostname: host, port } = new URL(database.url)
+    const rename = (bytes: Buffer): void => {
+      while (bytes.includes('_LOCK(')) bytes.write('_LOCY', bytes.indexOf('_LOCK('))
+    }
+    await using proxy = await startTcpProxy({ host, port: Number(port), tap: () => rename })
+    await using sender = mysqlShop({ connection: proxy.through(database.url) }, { migrate: false })
+    await expect(sender.bus.send(shipOrder, { id: '1' })).resolves.toMatchObject({ outcome: 'sent' })
   })
 
   it.each([
