@@ -7,6 +7,7 @@ import { freePort } from '../../../support/services/free-port.ts'
 import { until } from '../../../support/services/eventually.ts'
 import { mysqlShop, shipOrder, shopPrefix } from '../../../support/storages/mysql-shop.ts'
 import { mysqlStorage } from '@litebus/storage-mysql'
+import { litebus } from '../../../../packages/cli/test/run-litebus.ts'
 import { recordingLogger } from '../../../../packages/storage-mysql/test/recording-logger.ts'
 
 async function galera() {
@@ -26,7 +27,7 @@ function group(singlePrimary: 'ON' | 'OFF') {
   }
 }
 
-/** What the start of a shop logs, and what `doctor` finds with nothing but the URL while that shop runs. */
+/** What the start of a shop logs, and what `doctor` finds with nothing but the URL while that shop runs. Its exit code is always 0. */
 async function noticesOf(connection: string, options: { singleWriter?: boolean } = {}) {
   const logger = recordingLogger()
   await using shop = mysqlShop({ connection, ...options }, { logger })
@@ -37,6 +38,8 @@ async function noticesOf(connection: string, options: { singleWriter?: boolean }
   const operations = createOperations({ storage, credentials: { application: ['another'] } })
   await until(async () => (await operations.overview()).instances === 1)
   const problems = (await operations.doctor()).map(({ problem }) => problem)
+  const { code, out } = await litebus(['doctor', '--database', connection, '--service', 'shop'])
+  expect([code, out.includes('one node')]).toEqual([0, problems.length > 0])
   return [...logger.lines, ...problems].filter((text) => text.includes('one node'))
 }
 

@@ -11,7 +11,7 @@ import { commandsFor } from './remedies.ts'
 
 const recentHours = 24
 
-/** Prints the findings with their remedies, and returns whether there are none. */
+/** Prints the findings with their remedies, and returns whether there are none except notes. */
 export async function doctor(invocation: Invocation): Promise<boolean> {
   const { operations, terminal, json, settings } = invocation
   const findings = await operations.doctor()
@@ -72,7 +72,7 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
     )
   if (!json && findings.length === 0 && (await operations.overview()).instances === 0)
     terminal.err('No instance is running, so the pooler, retention and queues were not checked.')
-  return findings.length === 0
+  return findings.every(({ isNote }) => isNote === true)
 }
 
 /**

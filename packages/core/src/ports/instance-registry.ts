@@ -14,6 +14,8 @@ export interface Finding {
   readonly remedy: string
   /** Set if it only says that this login cannot run a check. The gauge of problems does not count it. @defaultValue false */
   readonly isUnchecked?: boolean
+  /** Set if it may describe a correct installation, so that `litebus doctor` prints it, but does not fail. @defaultValue false */
+  readonly isNote?: boolean
   /** Present if it reports a past event on the broker, which an operator can acknowledge. */
   readonly alarm?: {
     /** The stream or queue. */

@@ -92,6 +92,9 @@ async function checkCluster(
     {
       check: 'pooler',
       severity: 'warning',
+      // No login can see which nodes the other connections reach.
+      isUnchecked: true,
+      isNote: true,
       problem: `The server is a node of ${cluster}. All connections of the service must reach one node, or else ${severalWritersRisk}.`,
       remedy:
         'Route the connections of all instances, of their pools and of operators to one node. Then pass singleWriter: true to mysqlStorage, which ends this warning while all running instances have it.',
