@@ -5,7 +5,7 @@ import { job, openBilling } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/index.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 
-it('the stop of a bus that was never started closes its connections, and leaves its storage usable', async () => {
+it('the stop of a bus that was never started closes its connections, but not those of a storage that is used again', async () => {
   await using billing = await openBilling(databaseKind)
   await billing.assignTo('billing')
   const { name, url } = await billing.createLogin('write')
@@ -15,19 +15,22 @@ it('the stop of a bus that was never started closes its connections, and leaves 
       postgres: `select pid from pg_stat_activity where usename = '${name}'`,
       mysql: `SELECT id FROM information_schema.processlist WHERE user = '${name.replace(/@.*/u, '')}'`,
     })
-  const bus = createBus({ service: 'billing', storage, sends: [job], logger })
-  for (const text of ['first', 'after a stop']) {
-    await bus.send(job, text)
-    await bus.transaction(() => bus.send(job, text))
-    expect(await sessions()).not.toEqual([])
-    await bus.stop()
-    // The pools would close these connections themselves only after ten seconds.
-    await eventually(
-      async () => {
-        expect(await sessions()).toEqual([])
-      },
-      { expectation: 'the connections to close', timeoutMs: 8000 },
-    )
+  async function request(): Promise<unknown[]> {
+    await using bus = createBus({ service: 'billing', storage, sends: [job], logger })
+    await bus.send(job, 'alone')
+    await bus.transaction(() => bus.send(job, 'in a transaction'))
+    return await sessions()
   }
-  expect(await billing.storage.inbox.statusCounts()).toMatchObject({ awaiting: 4 })
+  expect(await request()).not.toEqual([])
+  // The pools would close these connections themselves only after ten seconds.
+  await eventually(
+    async () => {
+      expect(await sessions()).toEqual([])
+    },
+    { expectation: 'the connections to close', timeoutMs: 8000 },
+  )
+  const second = await request()
+  expect(second).not.toEqual([])
+  expect(await request()).toEqual(expect.arrayContaining(second))
+  expect(await billing.storage.inbox.statusCounts()).toMatchObject({ awaiting: 6 })
 })

@@ -55,6 +55,7 @@ export class Pool<T extends Pooled> {
   /** Replaces `size` for a while, after the server has refused a connection. */
   #limit = { size: 0, until: 0 }
   #failure: unknown
+  #hasClosedIdle = false
   #timer: NodeJS.Timeout | undefined
   #closing: PromiseWithResolvers<undefined> | undefined
 
@@ -118,9 +119,10 @@ export class Pool<T extends Pooled> {
     if (this.#busy.delete(connection)) this.#serve()
   }
 
-  /** Closes the connections that are not in use. */
+  /** Closes the connections that are not in use. Further calls do nothing, since they show that the pool is still needed. */
   closeIdle(): void {
-    this.#retireIdle(0)
+    if (!this.#hasClosedIdle) this.#retireIdle(0)
+    this.#hasClosedIdle = true
   }
 
   /** Refuses further callers. Connections that are still in use after `graceMs` are closed under their users. */

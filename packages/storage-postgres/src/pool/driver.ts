@@ -1,7 +1,7 @@
 /* Creates the pools and clients of `pg`. */
 import pg from 'pg'
 import { StoreUnavailableError } from '@litebus/core'
-import { limitHalfClose } from '@litebus/core/internal'
+import { limitHalfClose, processWide } from '@litebus/core/internal'
 import type { ResolvedOptions } from '../options.ts'
 import type { PostgresPool } from '../sql/postgres-client.ts'
 import { abandonStatement } from './abandon-statement.ts'
@@ -65,15 +65,18 @@ export function createPool(connection: PostgresConnection, defaults: pg.PoolConf
   return new pg.Pool({ ...config, Client: TidyClient })
 }
 
+const closedOnce = processWide('postgresPoolsClosedOnce', () => new WeakSet<PostgresPool>())
+
 /**
  * Closes the idle connections of a pool, unless it is the application's. `pg` has no method for that, but closes a
- * connection that is released with `true`.
+ * connection that is released with `true`. Further calls do nothing, since they show that the pool is still needed.
  */
 export async function closeIdle(source: {
   readonly pool: PostgresPool
   readonly ownsPool: boolean
 }): Promise<void> {
-  if (!source.ownsPool) return
+  if (!source.ownsPool || closedOnce.has(source.pool)) return
+  closedOnce.add(source.pool)
   const pool = source.pool as Pick<pg.Pool, 'idleCount' | 'connect'>
   for (let left = pool.idleCount; left > 0; left--) (await pool.connect()).release(true)
 }
