@@ -16,7 +16,8 @@ export interface ErasureResult {
   readonly relatives?: number
   /**
    * The ids of up to 1000 unfinished workflows of the selection that have not been cancelled. An erasure runs no cleanup, so
-   * cancel these first, and erase when they have ended. The list is empty while all clean up, and absent if none is unfinished.
+   * cancel these first, and read the plan again when they have ended. The list is empty while all that were
+   * examined clean up, and absent if none is unfinished.
    */
   readonly workflowsToCancel?: readonly string[]
   /** Where content may remain without being counted, which steps nothing will undo, and what follows for parents and child jobs. */

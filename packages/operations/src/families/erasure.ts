@@ -2,7 +2,7 @@
 import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
 import { isSelected, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
-import { openJobsOf, openWorkOf, warnOfOpenWork } from './erased-work.ts'
+import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'
 import { endsWithParent, idsOf, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
 import { noteOn } from './notes.ts'
@@ -58,13 +58,12 @@ export async function erasedFamilies(
       ({ parent, step }) => step.endedAt === undefined && isQueued(parent),
     )
     const isOtherParent = (parent: FamilyMember): boolean => isOther(parent) && isOfTenant(parent)
-    const open = await openWorkOf(
-      family,
-      trail.size === 0 ? await family.read(await openJobsOf(own, family, erasure)) : [...all],
-    )
+    const sample = trail.size === 0 ? await openJobsOf(own, family, erasure) : undefined
+    const open = await openWorkOf(family, sample?.jobs ?? [...all])
     return {
       children,
       open,
+      more: [...(sample?.more ?? [])],
       ended: ended.filter((one) => isOther(one) || !isErasable(one)),
       parents: waiting.map(({ parent }) => parent).filter(isOther),
       copies: await copiesOf(own, family, new Set([...named, ...erased.flatMap(idsOf)]), isOtherParent),
@@ -75,7 +74,9 @@ export async function erasedFamilies(
     children: new Set(found.flatMap(({ children }) => children)),
     copies,
     relatives: found.flatMap(({ ended }) => ended).length,
-    workflowsToCancel: found.some(({ open }) => open.members.some(isQueued))
+    workflowsToCancel: found.some(
+      ({ open, more }) => open.members.some(isQueued) || more.includes('unfinished'),
+    )
       ? found.flatMap(({ open }) => open.toCancel)
       : undefined,
     warnings: [
@@ -83,6 +84,7 @@ export async function erasedFamilies(
         found.flatMap(({ open }) => open.members),
         cancelUnfinished,
       ),
+      ...(found.some(({ more }) => more.length > 0) ? [partialWarning] : []),
       ...endNotes(
         found.flatMap(({ ended }) => ended),
         found.flatMap(({ parents }) => parents),
