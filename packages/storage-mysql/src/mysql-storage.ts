@@ -94,7 +94,10 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   /** Runs `work` in a savepoint of a transaction that the storage has opened. For any other, it returns undefined. */
   savepoint<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** Rejects if the library that was handed over cannot lend transactions to handlers. A bus calls this method. */
-  checkTransactions?(terms: { readonly isNeeded: boolean }): Promise<void>
+  checkTransactions?(terms: {
+    readonly isNeeded: boolean
+    readonly workers?: { readonly handlers: number; readonly steps: number; readonly signal: AbortSignal }
+  }): Promise<void>
   /**
    * Returns the storage of a named service, on the same connections. A bus calls this method. Without an explicit
    * `tablePrefix`, its tables have the prefix `litebus_<service>_`.

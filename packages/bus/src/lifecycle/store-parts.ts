@@ -1,6 +1,7 @@
 import { withTimeoutOr } from '@litebus/core/internal'
 import type { HealthReport, HostedPart, StopBudget } from '@litebus/host'
 import type { Assembly, Runtime } from '../runtime/runtime.ts'
+import type { BusStorage } from '../plan/bus-options.ts'
 import type { CompleteStorage } from '../plan/storage.ts'
 import { countBacklog, type Backlog } from './backlog.ts'
 import { describeInstance } from './describe-instance.ts'
@@ -33,6 +34,8 @@ export interface StoreParts<TTransaction> {
   /** Creates the parts. The relays wait for `topology`. */
   readonly stages: (topology: Precondition | undefined) => Stages
 }
+
+type TransactionTerms = Parameters<NonNullable<BusStorage<unknown>['checkTransactions']>>[0]
 
 interface Surroundings {
   readonly instanceId: string
@@ -110,14 +113,19 @@ export function createStoreParts<TTransaction>(
     },
   })
   let needsTransactions = false
-  const checkTransactions = async (): Promise<void> =>
-    storage.given.checkTransactions?.({ isNeeded: needsTransactions })
+  const checkTransactions = async (more: Pick<TransactionTerms, 'workers'> = {}): Promise<void> =>
+    storage.given.checkTransactions?.({ isNeeded: needsTransactions, ...more })
+  const workersStop = new AbortController()
   /** The start goes on if the check fails, since other handlers may work. The health check reports the fault. */
   const transactions: HostedPart = {
     name: 'transactions',
-    start() {
+    async start() {
       needsTransactions = plan.groups.some(({ handlers }) => handlers.some((one) => one.transactional))
-      return checkTransactions().catch(() => undefined)
+      const own = { ...concurrencyOf(runtime), signal: workersStop.signal }
+      await checkTransactions({ workers: own }).catch(() => undefined)
+    },
+    stop() {
+      workersStop.abort()
     },
   }
   const probe = async (): Promise<'degraded' | undefined> => {
@@ -154,6 +162,22 @@ export function createStoreParts<TTransaction>(
     ],
   })
   return { runtime, service, schema, ready, tasks, left: () => left, stages }
+}
+
+/** How many messages can run at once in the groups with transactional handlers, and in the other groups with steps. */
+function concurrencyOf<TTransaction>({
+  plan,
+  workers,
+}: Runtime<TTransaction>): Record<'handlers' | 'steps', number> {
+  const total = { handlers: 0, steps: 0 }
+  for (const { engine, group } of workers) {
+    const handlers = plan.groups.find(({ name }) => name === group)?.handlers ?? []
+    const { concurrency = 0, globalConcurrency = Infinity } = engine.report?.().limits ?? {}
+    const most = Math.min(concurrency, globalConcurrency)
+    if (handlers.some(({ transactional }) => transactional)) total.handlers += most
+    else if (handlers.some(({ acceptsSteps }) => acceptsSteps)) total.steps += most
+  }
+  return total
 }
 
 function schemaStep<TTransaction>(

@@ -84,14 +84,23 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    * Rejects if the storage is set up in such a way that it cannot open any transaction for a handler. An outage is no such
    * fault. A bus calls this method when its workers start, and in each health check. `isNeeded` is false unless it runs
    * transactional handlers; the storage then rejects only if it has already had to refuse a step.
+   *
+   * At the start, `workers` has the total concurrency of the groups with transactional `handlers`, and that of the other groups
+   * with `steps`. Its `signal` aborts when those workers stop.
    */
-  checkTransactions?(terms: { readonly isNeeded: boolean }): Promise<void>
+  checkTransactions?(terms: {
+    readonly isNeeded: boolean
+    readonly workers?: { readonly handlers: number; readonly steps: number; readonly signal: AbortSignal }
+  }): Promise<void>
   /**
    * Receives the logger of the bus when the bus is created, unless that is the default logger. A storage that has no logger
    * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
    */
   adoptLogger?(logger: Logger): void
-  /** Closes the idle connections that the storage has opened itself. The storage stays usable, and connects again if needed. */
+  /**
+   * Closes the idle connections that the storage has opened itself. The storage stays usable, and connects again if needed.
+   * It should ignore further calls, since they show that it outlives its buses, as with a bus for each request.
+   */
   closeIdleConnections?(): Promise<void>
   /** Creates and migrates the storage's tables. */
   readonly schema?: { migrate(): Promise<unknown> }

@@ -1,6 +1,7 @@
 /* Prepares the transactions that LiteBus opens for the application, before their work begins. */
 import { isLiteBusError, StoreUnavailableError, type Logger } from '@litebus/core'
 import { isTransactionEnded, untilAborted } from '@litebus/core/adapter'
+import { callingGroup } from '@litebus/core/internal'
 import type { ResolvedOptions } from '../options.ts'
 import type { Connections } from '../pool/connections.ts'
 import type { Session } from '../pool/sessions.ts'
@@ -26,7 +27,7 @@ export interface Opened {
 
 export interface Opener<TTransaction> {
   /** Waits until a handler may take a connection of the application's pool. Returns the function that ends its turn. */
-  awaitTurn(signal: AbortSignal | undefined): Promise<(() => void) | undefined>
+  awaitTurn(worker: string | undefined, signal: AbortSignal | undefined): Promise<(() => void) | undefined>
   /**
    * Takes charge of a transaction that the library has just begun. `probe` is an `emptyUpdate` of a table that its
    * completion is going to write.
@@ -72,17 +73,26 @@ export function createOpener<TTransaction extends object>(
     get verdict() {
       return verdict
     },
-    async awaitTurn(signal) {
+    async awaitTurn(worker, signal) {
       if (library.pool === undefined) return undefined
+      const reserve = reserveOf(library.pool)
+      // The transaction of a step is opened by a running handler, and that of a handler before it runs.
+      if (callingGroup.getStore() !== undefined) reserve.noteStep()
       const size = options.poolSize ?? (await sizeOfPool(signal))
       if (typeof size !== 'number' || !(size >= 1)) {
-        if (verdict === 'usable')
+        if (verdict === 'usable' && reserve.demand > 1)
           warnOnce(
             'the size of the pool that was handed over is unknown, so handlers can take all of its connections: pass it to mysqlStorage as poolSize',
           )
         return undefined
       }
-      return reserveOf(library.pool).take(size, signal)
+      const onLast = (): void => {
+        warnOnce(
+          'a handler takes the last connection of the pool, because the others have held theirs for longer than connectTimeoutMs and may be waiting for it: enlarge the pool, or lower the concurrency of transactional handlers',
+          { poolSize: size },
+        )
+      }
+      return reserve.take({ size, patienceMs: options.connectTimeoutMs, worker, onLast }, signal)
     },
     accept: (doing, handle, probe) =>
       join(doing, handle, {

@@ -8,7 +8,6 @@ import {
   untilAborted,
   withTimeoutOr,
 } from '@litebus/core/adapter'
-import { callingGroup } from '@litebus/core/internal'
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import { connectionLost } from '../pool/driver.ts'
@@ -17,6 +16,7 @@ import { asStore, createJoin, type Join } from './join.ts'
 import type { JoinedTransaction } from './joined-transaction.ts'
 import type { Library, Purpose } from './library.ts'
 import { createOpener, type Opened, type StorageParts } from './opener.ts'
+import { reserveOf, type Workers } from './pool-reserve.ts'
 
 /** The terms of a lent transaction. */
 interface Lending {
@@ -49,7 +49,7 @@ export interface Transactions<TTransaction> {
   /** Implements `MessageStore.ownsTransaction`. */
   readonly owns: (handle: object) => boolean
   /** Implements `BusStorage.checkTransactions`. */
-  readonly check: (terms: { readonly isNeeded: boolean }) => Promise<void>
+  readonly check: (terms: { readonly isNeeded: boolean; readonly workers?: Workers }) => Promise<void>
 }
 
 /** A transaction that is lent to the application. */
@@ -85,14 +85,18 @@ export function createTransactions<TTransaction extends object>(
   const opener = createOpener(library, join, parts)
   const checks: { running?: Promise<unknown> | undefined; isBlocked?: true; hasLogged?: true } = {}
 
-  /** Like `lend`, for a handler. A transaction that is opened within another one may use the reserve of the pool. */
-  async function lendInTurn(...[work, lending, purpose]: Parameters<typeof lend>): ReturnType<typeof lend> {
-    const endTurn = outerTransaction() === undefined ? await opener.awaitTurn(lending.signal) : undefined
+  /** Like `lend`, for a handler or step. A transaction that is opened within another one may use the reserve of the pool. */
+  async function completeWith(
+    work: (handle: TTransaction) => Promise<void>,
+    lending: Lending,
+  ): ReturnType<typeof lend> {
+    const endTurn =
+      outerTransaction() === undefined ? await opener.awaitTurn(lending.owner, lending.signal) : undefined
     try {
-      return await lend(work, lending, purpose)
+      return await lend(work, lending, 'handler')
     } finally {
       endTurn?.()
-      if (purpose === 'handler' && opener.verdict instanceof Error) checks.isBlocked = true
+      if (opener.verdict instanceof Error) checks.isBlocked = true
     }
   }
 
@@ -189,11 +193,10 @@ export function createTransactions<TTransaction extends object>(
 
   return {
     join,
-    completeWith: (work, lending) => lendInTurn(work, lending, 'handler'),
+    completeWith,
     async transaction<T>(work: (handle: TTransaction) => Promise<T>) {
       let result: T | undefined
-      // A handler that opens its own transaction must leave the reserve of the pool too.
-      await (callingGroup.getStore() === undefined ? lend : lendInTurn)(
+      await lend(
         async (handle) => void (result = await work(handle)),
         nothingToComplete,
         outerTransaction() === undefined ? 'request' : 'nested',
@@ -215,7 +218,8 @@ export function createTransactions<TTransaction extends object>(
       const own = lent.get(handle)
       return own !== undefined && own.joined.endedAs !== 'committed'
     },
-    async check({ isNeeded }) {
+    async check({ isNeeded, workers }) {
+      if (library.pool !== undefined && workers !== undefined) reserveOf(library.pool).addWorkers(workers)
       if (library.pool === undefined || opener.verdict === 'usable' || !(isNeeded || checks.isBlocked)) return
       checks.running ??= lend(() => Promise.resolve(), nothingToComplete, 'request')
         .catch(() => undefined)

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, defineTransactionalHandler, silentLogger } from '@litebus/core'
+import { createBus, defineWorkflow } from '@litebus/bus'
+import { defineContract, defineTransactionalHandler, silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { startApplication } from '../../../../support/mysql-libraries/application.ts'
 import { mysql2 } from '../../../../support/mysql-libraries/mysql2.ts'
@@ -20,7 +20,7 @@ await describeMysql('the pool of an application', (server) => {
   const database = useShopDatabase(server)
 
   /**
-   * Runs a burst in three groups, of which the last opens its transactions itself. The handlers hold their connections until
+   * Runs a burst in three groups, of which the last has transactional steps. The handlers hold their connections until
    * a request was served, and then take a second one. Returns the most handlers that had a transaction at a time.
    */
   async function burst(library: TestedLibrary, size: number, poolSize?: number): Promise<number> {
@@ -37,11 +37,15 @@ await describeMysql('the pool of an application', (server) => {
     }
     await using application = await startApplication(url, library, {
       size,
-      ofStorage: { isolation, ...(poolSize !== undefined && { poolSize }) },
+      ofStorage: { isolation, connectTimeoutMs: 600_000, ...(poolSize !== undefined && { poolSize }) },
       handlers: [
         defineTransactionalHandler({ contract: bill, handle }),
         defineTransactionalHandler({ contract: mail, group: 'mail', handle }),
-        defineHandler({ contract: book, group: 'book', handle: () => application.bus.transaction(handle) }),
+        defineWorkflow({
+          contract: book,
+          group: 'book',
+          handle: (_, { transactionalStep }) => transactionalStep('book', handle),
+        }),
       ],
     })
     for (const contract of [bill, mail, book])
@@ -70,11 +74,39 @@ await describeMysql('the pool of an application', (server) => {
       expect(await burst(library, size)).toBe(most)
     })
 
+    it.each(['default', 'mail'])(
+      'gives its last connection to a message of the group %s for which a handler waits',
+      async (group) => {
+        const steps: string[] = []
+        const mailed = Promise.withResolvers<void>()
+        await using application = await startApplication(database().url, library, {
+          size: 2,
+          ofStorage: { isolation, connectTimeoutMs: 2000 },
+          handlers: [
+            defineTransactionalHandler({
+              contract: bill,
+              async handle(): Promise<void> {
+                await application.bus.send(mail, null)
+                await mailed.promise
+                steps.push('billed')
+              },
+            }),
+            defineTransactionalHandler({ contract: mail, group, handle: () => void steps.push('mailed') }),
+          ],
+        })
+        await application.bus.send(bill, null)
+        await until(() => steps.length > 0).finally(mailed.resolve)
+        await until(() => steps.length === 2)
+        expect(steps).toEqual(['mailed', 'billed'])
+        expect(application.log).toContainEqual(expect.stringContaining('takes the last connection'))
+      },
+    )
+
     it('gives its last connection at once to an independent transaction of a handler', async () => {
       const name = newName()
       await using application = await startApplication(database().url, library, {
         size: 2,
-        ofStorage: { isolation },
+        ofStorage: { isolation, connectTimeoutMs: 600_000 },
         handlers: [
           defineTransactionalHandler({
             contract: bill,
@@ -91,6 +123,41 @@ await describeMysql('the pool of an application', (server) => {
       await until(async () => (await database().stored(name)).orders === 3)
       expect(application.log).toEqual([])
     })
+  })
+
+  it.each([
+    ['has no reserve if it is large enough for the groups that use transactions', 2, 1],
+    ['gives its reserve to bus.transaction in a handler', 3, 8],
+  ])('%s', async (_, size, concurrency) => {
+    const released = Promise.withResolvers<void>()
+    let running = 0
+    function handle(): Promise<void> {
+      running += 1
+      return released.promise
+    }
+    await using application = await startApplication(database().url, mysql2, {
+      size,
+      ofStorage: { isolation, connectTimeoutMs: 600_000 },
+      groups: { bill: { concurrency }, mail: { concurrency: 8, globalConcurrency: 1 } },
+      handlers: [
+        defineTransactionalHandler({ contract: bill, group: 'bill', handle }),
+        defineTransactionalHandler({ contract: mail, group: 'mail', handle }),
+        defineWorkflow({
+          contract: book,
+          handle: (_, { step }): Promise<void> => step('book', () => application.bus.transaction(handle)),
+        }),
+      ],
+    })
+    try {
+      for (const [index, contract] of [bill, mail, book].slice(0, size).entries()) {
+        await application.bus.send(contract, null)
+        await until(() => running === index + 1)
+      }
+    } finally {
+      released.resolve()
+    }
+    await application.bus.drain()
+    expect(application.log).toEqual([])
   })
 
   it('counts as having the size in the option poolSize', async () => {
