@@ -18,7 +18,7 @@ const ofOneCopy = [
   'inbox/src/batches.ts',
   'saga/src/compat/read-saga.ts',
   'storage-memory/src/partition.ts',
-  'storage-mysql/src/{lease/abandoned,lease/tidy,settle/complete}.ts',
+  'storage-mysql/src/{database/lease-facts,lease/abandoned,lease/tidy,pool/driver}.ts',
   'storage-mysql/src/libraries/{drizzle,mikro-orm,mysql2,prisma}.ts',
   'storage-mysql/src/transaction/{calls,hooks,mariadb-gate,mysql2-gate,scopes,transactions}.ts',
   'storage-postgres/src/append/write-batch.ts',
