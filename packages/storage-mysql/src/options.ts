@@ -36,8 +36,8 @@ export interface MysqlStorageOptions {
    */
   readonly isolation?: 'read committed' | 'repeatable read'
   /**
-   * The number of connections in the pool or ORM that you hand over. The handlers of all groups together leave one of them
-   * to your requests.
+   * The number of connections in the pool or ORM that you hand over. If transactional handlers and steps could exceed it,
+   * they leave one connection to your requests.
    * @defaultValue the size that the library reports
    */
   readonly poolSize?: number
