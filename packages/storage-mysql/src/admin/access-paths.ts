@@ -7,7 +7,7 @@ import { Line } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, text, type Read } from '../sql/rows.ts'
-import { joined } from './selection-sql.ts'
+import { joined } from '../database/selection-sql.ts'
 
 /** One range of an index. It may have more rows than are wanted. */
 export interface Path {

@@ -7,7 +7,7 @@ import {
   selectionOfFilter,
   type MessageAdministration,
 } from '@litebus/core/adapter'
-import { awaitingReplica } from '../append/await-replica.ts'
+import { awaitingReplica } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
@@ -15,7 +15,7 @@ import { Line, State } from '../schema/tables.ts'
 import { literal } from '../sql/literals.ts'
 import { forget } from './forget.ts'
 import { keepFailure } from './past-failures.ts'
-import { conditionOf, sourceOf, stateName } from './selection-sql.ts'
+import { conditionOf, sourceOf, stateName } from '../database/selection-sql.ts'
 
 export function createChanges(context: Context): Pick<MessageAdministration, 'requeue' | 'purge'> {
   const { axis, t, logger, maintenance: database } = context

@@ -13,7 +13,7 @@ import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { literal, now } from '../sql/literals.ts'
 import { dateOf, integer, integerOrNull, text, type Row } from '../sql/rows.ts'
-import { conditionOf, isDead, joined, sourceOf, stateName } from './selection-sql.ts'
+import { conditionOf, isDead, joined, sourceOf, stateName } from '../database/selection-sql.ts'
 
 export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
 

@@ -12,13 +12,13 @@ import {
 } from '@litebus/core/adapter'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, queueRowOf, type QueueRow } from '../database/queue-row.ts'
-import { homeOf } from '../jobs/job-rows.ts'
+import { homeOf } from '../database/job-rows.ts'
 import { State } from '../schema/tables.ts'
 import { allOf, binary, bySize, inChunks, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, textOrNull, uuid, type Read } from '../sql/rows.ts'
 import { Paths, type Path } from './access-paths.ts'
 import { recordOf } from './query.ts'
-import { conditionOf, joined, stateName } from './selection-sql.ts'
+import { conditionOf, joined, stateName } from '../database/selection-sql.ts'
 
 /** A message as it was read. */
 export interface SeenMessage {

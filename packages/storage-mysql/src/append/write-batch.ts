@@ -13,7 +13,7 @@ import { assertStorable, type AppendResult, type NewMessage } from '@litebus/cor
 import { binary, bySize, deleteFrom, inChunks, isAmong, literal, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { nameOrNull, uuid, type Run } from '../sql/rows.ts'
-import { awaitingReplica } from './await-replica.ts'
+import { awaitingReplica } from '../database/await-replica.ts'
 import {
   insertIntoQueue,
   messageValues,

@@ -6,7 +6,7 @@ import {
   type DedupStore,
 } from '@litebus/core/adapter'
 import { deleteNamed } from '../admin/forget.ts'
-import { awaitingReplica } from '../append/await-replica.ts'
+import { awaitingReplica } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'
 import { ifBusy } from '../errors/server-errors.ts'

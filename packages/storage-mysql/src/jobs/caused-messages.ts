@@ -20,7 +20,7 @@ import { sagaNameOf } from '../sagas/saga-name.ts'
 import { State } from '../schema/tables.ts'
 import { binary, isAmong, literal } from '../sql/literals.ts'
 import { text, textOrNull, uuid, type Read } from '../sql/rows.ts'
-import { readRows } from './job-rows.ts'
+import { readRows } from '../database/job-rows.ts'
 
 /** The first id of a cause's series that no row of a table has in `column`. `keysOf` gives the values that stand for an id. */
 export async function firstFreeId(

@@ -18,7 +18,7 @@ import type { Unit } from '../database/unit.ts'
 import { State } from '../schema/tables.ts'
 import { keepFailure } from '../admin/past-failures.ts'
 import { binary, inChunks, jsonLiteral, literal, micros, nameOf } from '../sql/literals.ts'
-import { homeOf, readRows, readSteps, readUnreceived } from './job-rows.ts'
+import { homeOf, readRows, readSteps, readUnreceived } from '../database/job-rows.ts'
 
 /** A step that has been written, without its value. */
 export interface SavedStep extends Omit<StepRecord, 'value'> {

@@ -18,7 +18,7 @@ import {
   stopOrRest,
   type SavedStep,
 } from './families.ts'
-import { homeOf, mailboxOf } from './job-rows.ts'
+import { homeOf, mailboxOf } from '../database/job-rows.ts'
 
 export const inboxRules: Rules = {
   async left(unit, row) {

@@ -1,5 +1,5 @@
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
-import { awaitingReplica, awaitReplicaAlone } from '../append/await-replica.ts'
+import { awaitingReplica, awaitReplicaAlone } from '../database/await-replica.ts'
 import { keyNameOf } from '../append/slots.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, failuresOf, isQueued } from '../database/queue-row.ts'
@@ -8,7 +8,7 @@ import { binary, isAmong, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { uuid, type Read } from '../sql/rows.ts'
 import { endAsCancelled, storeCancellation } from './families.ts'
-import { readRows, type SeenRow } from './job-rows.ts'
+import { readRows, type SeenRow } from '../database/job-rows.ts'
 
 type KeyOfJob = Parameters<Required<JobStore>['findByKey']>
 

@@ -23,7 +23,7 @@ import { findContested, queueFor } from '../transaction/new-rows.ts'
 import { ownMessages } from '../transaction/own-rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { writeIn } from '../transaction/write-in.ts'
-import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from './job-rows.ts'
+import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from '../database/job-rows.ts'
 import { findByKey } from './job-store.ts'
 
 /** The cell of a job's signals. */

@@ -14,7 +14,7 @@ import type { Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { emptyUpdate } from '../transaction/writable.ts'
 import { afterStep, type SavedStep } from './families.ts'
-import { homeOf, readRows, readSteps } from './job-rows.ts'
+import { homeOf, readRows, readSteps } from '../database/job-rows.ts'
 import { createWorkflowStore } from './workflow-store.ts'
 
 const doing = 'save a step'

@@ -16,7 +16,7 @@ import { binary, inChunks, isAmong, literal, micros, now, unionOf } from '../sql
 import { parsed, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { cancelChildren, endAsCancelled, rewriteStep, stepsOf, watchChildren } from './families.ts'
-import { homeOf, readRows } from './job-rows.ts'
+import { homeOf, readRows } from '../database/job-rows.ts'
 import { createSignals } from './signals.ts'
 
 /** The lines whose rows are due or running once their place has passed. */

@@ -1,6 +1,6 @@
 import { cancelledByOperator, type ActivityWindow, type Cohort } from '@litebus/core/adapter'
 import { operatorsReader } from '../admin/seen-messages.ts'
-import { isCancelled, isDone } from '../admin/selection-sql.ts'
+import { isCancelled, isDone } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { literal, micros } from '../sql/literals.ts'
 import { integer } from '../sql/rows.ts'

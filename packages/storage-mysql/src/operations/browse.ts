@@ -26,7 +26,7 @@ import {
   stateName,
   unfinishedLines,
   sourceOf,
-} from '../admin/selection-sql.ts'
+} from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued, messageOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'

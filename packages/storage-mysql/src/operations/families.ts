@@ -11,7 +11,7 @@ import {
 } from '@litebus/core/adapter'
 import { requeue } from '../admin/change-messages.ts'
 import { firstMessages, operatorsReader } from '../admin/seen-messages.ts'
-import { hasJson } from '../admin/selection-sql.ts'
+import { hasJson } from '../database/selection-sql.ts'
 import { lockCell, saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import {
@@ -25,7 +25,7 @@ import {
 } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { cancelChildren, recordChildren, rewriteStep, stepsOf } from '../jobs/families.ts'
-import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from '../jobs/job-rows.ts'
+import { homeOf, mailboxOf, readRows, readSteps, readUnreceived, type SeenRow } from '../database/job-rows.ts'
 import type { Mailbox } from '../jobs/signals.ts'
 import { State } from '../schema/tables.ts'
 import { binary, deleteFrom, inChunks, isAmong, literal, nameOf, now } from '../sql/literals.ts'

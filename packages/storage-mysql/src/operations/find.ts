@@ -8,7 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import type { NamedColumn } from '../admin/access-paths.ts'
 import { bareSummaryOf, operatorsReader, readFound, withOutcome } from '../admin/seen-messages.ts'
-import { hasJson } from '../admin/selection-sql.ts'
+import { hasJson } from '../database/selection-sql.ts'
 import { keyNamesOfAllTenants } from '../append/slots.ts'
 import type { Context } from '../database/context.ts'
 import { allOf, binary, isAmong, literal, nameOf, unionOf } from '../sql/literals.ts'

@@ -5,7 +5,7 @@
 import { cancelledByOperator, historyRetentionMs, type Axis, type WorkStore } from '@litebus/core/adapter'
 import { groupsOf } from '../admin/groups.ts'
 import { operatorsReader } from '../admin/seen-messages.ts'
-import { isCancelled, isDead, isDone } from '../admin/selection-sql.ts'
+import { isCancelled, isDead, isDone } from '../database/selection-sql.ts'
 import { lockCell, saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import { looseEnds } from '../lease/tidy.ts'

@@ -10,7 +10,7 @@ import {
 } from '@litebus/core/adapter'
 import type { Path, Paths } from '../admin/access-paths.ts'
 import { operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
-import { hasJson, isOrCopies } from '../admin/selection-sql.ts'
+import { hasJson, isOrCopies } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { messageOf } from '../database/queue-row.ts'
 import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../sql/literals.ts'

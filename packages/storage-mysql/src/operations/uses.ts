@@ -1,7 +1,7 @@
 /* Counts the stored content by its encryption key, and by its contract version. */
 import { keyIdOf, keyIdsOf, type Axis, type KeyUse, type VersionUse } from '@litebus/core/adapter'
 import { headOfMember, operatorsReader, scanMessages } from '../admin/seen-messages.ts'
-import { hasJson, isDead, isDone } from '../admin/selection-sql.ts'
+import { hasJson, isDead, isDone } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { endingIn, isDeadLetter, isQueued, storedFailuresOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'

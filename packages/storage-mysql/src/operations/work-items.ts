@@ -15,7 +15,7 @@ import {
   withStep,
   type SeenMessage,
 } from '../admin/seen-messages.ts'
-import { isSetAside } from '../admin/selection-sql.ts'
+import { isSetAside } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isCancelledByOperator, isQueued, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'

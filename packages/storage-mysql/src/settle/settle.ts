@@ -2,7 +2,7 @@
 import type { MessageStore } from '@litebus/core'
 import { runTimeOf, type Lease, type NewMessage, type RenewResult } from '@litebus/core/adapter'
 import { appendIn } from '../jobs/caused-messages.ts'
-import { readRows, type SeenRow } from '../jobs/job-rows.ts'
+import { readRows, type SeenRow } from '../database/job-rows.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { factsOf } from '../database/lease-facts.ts'
 import { endingOf, isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'

@@ -1,4 +1,4 @@
-import { awaitingReplica } from '../append/await-replica.ts'
+import { awaitingReplica } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { rowsOf, type Read, type Run } from '../sql/rows.ts'
 import type { JoinedTransaction } from './joined-transaction.ts'

@@ -10,7 +10,7 @@ import {
   type ReplaySurvey,
 } from '@litebus/core/adapter'
 import { operatorsReader } from '../../admin/seen-messages.ts'
-import { isDead, isDone } from '../../admin/selection-sql.ts'
+import { isDead, isDone } from '../../database/selection-sql.ts'
 import type { Context } from '../../database/context.ts'
 import type { Unit } from '../../database/unit.ts'
 import { Line, State } from '../../schema/tables.ts'

@@ -9,7 +9,7 @@ import {
   type SurveyedMessages,
 } from '@litebus/core/adapter'
 import { Paths } from '../../admin/access-paths.ts'
-import { conditionOf, hasJson, isDead, isDone, isOrCopies } from '../../admin/selection-sql.ts'
+import { conditionOf, hasJson, isDead, isDone, isOrCopies } from '../../database/selection-sql.ts'
 import { messageOf } from '../../database/queue-row.ts'
 import { allOf, binary, inChunks, isAmong, literal, nameOf, unionOf } from '../../sql/literals.ts'
 import type { Tables } from '../../sql/names.ts'

@@ -1,7 +1,7 @@
 /* Reads jobs with their steps and signals, without locks. Steps and signals belong to the home of a job. */
 import type { MessageState, SignalRecord, StepRecord } from '@litebus/core/adapter'
-import { stateName } from '../admin/selection-sql.ts'
-import { queueRowOf, type QueueRow } from '../database/queue-row.ts'
+import { stateName } from './selection-sql.ts'
+import { queueRowOf, type QueueRow } from './queue-row.ts'
 import { binary, inChunks, isAmong, literal, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { parsed, text, type Read } from '../sql/rows.ts'

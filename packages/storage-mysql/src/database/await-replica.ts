@@ -9,7 +9,7 @@
  * wait for the replica. The replica receives the log in order, so it then has the earlier row too.
  */
 import { randomUUID } from 'node:crypto'
-import type { Context } from '../database/context.ts'
+import type { Context } from './context.ts'
 import { errors, ifServerSays } from '../errors/server-errors.ts'
 import { binary, deleteFrom } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
