@@ -64,9 +64,9 @@ export function useShop(
     const wire = scope.use(await startWire(url))
     const opened = scope.adopt(await library.open(wire.url), ({ close }) => close())
     const claimed: string[] = []
-    const { wrap } = tracePaths(
-      (path, json = '') => void (path === 'claim' && claimed.push(JSON.parse(json) as string)),
-    )
+    const { wrap } = tracePaths((path, json = '') => {
+      if (path === 'claim') claimed.push(JSON.parse(json) as string)
+    })
     const storage = wrap(opened.storage(mysqlStorage({ connection: url, leaseOnWrite })))
     const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship], ...options }))
     await bus.start()

@@ -13,7 +13,7 @@ it('reads only some jobs of a large tenant, and advises cancelling their parent'
       state: 'delayed',
       isWorkflow: true,
       steps: [{ name: 'items', kind: 'children', children }],
-    }) as Partial<FamilyMember> as FamilyMember
+    }) as unknown as FamilyMember
   const [parent, children] = [uuidV7(), Array.from({ length: 5000 }, () => uuidV7())]
   const read = new Set<string>()
   const families: Partial<FamilyStore> = {

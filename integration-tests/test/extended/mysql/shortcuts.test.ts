@@ -168,7 +168,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
         defineWorkflow({
           contract: parent,
           storage,
-          handle: async (text, { runAll }) => void (await runAll('all', child, [text], { timeoutMs: never })),
+          handle: async (text, { runAll }) => {
+            await runAll('all', child, [text], { timeoutMs: never })
+          },
         }),
       ],
     })
@@ -196,20 +198,25 @@ await describeMysql('the shortcuts of the storage', (server) => {
 
     it('claims what a request, a handler and a send without a transaction commit', async () => {
       const forward = defineContract<string>({ name: 'forward', version: 1 })
-      const { bus, sendUntil } = await start({
+      const { bus, sendUntil, handled } = await start({
         ofStorage,
         more: (storage) => [
           handlersFor(storage).defineTransactionalHandler({
             contract: forward,
-            handle: async (text, { send }) => void (await send(job, text)),
+            handle: async (text, { send }) => {
+              await send(job, text)
+            },
           }),
         ],
       })
-      await sendUntil('claim')
-      await sendUntil('claim', (text) =>
-        bus.transaction((transaction) => bus.send(job, text, { transaction })),
-      )
-      await sendUntil('claim', (text) => bus.send(forward, text))
+      const claimed = [
+        await sendUntil('claim'),
+        await sendUntil('claim', (text) =>
+          bus.transaction((transaction) => bus.send(job, text, { transaction })),
+        ),
+        await sendUntil('claim', (text) => bus.send(forward, text)),
+      ]
+      expect(handled).toEqual(expect.arrayContaining(claimed))
     })
 
     it('gives the handler the message that a lease call would read', async () => {
@@ -224,8 +231,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
       }
       const claimed = Promise.withResolvers<unknown>()
       const request = { owner: 'w', group: 'direct', limit: 5, leaseMs: 30_000, maxAttempts: 3, freeSlots: 5 }
-      const lease = async (claim: object) =>
+      const lease = async (claim: object) => {
         claimed.resolve((await inbox.lease({ ...request, claim })).envelopes[0]?.message)
+      }
       await inbox.append([{ ...message, id: uuidV7() }])
       const { envelopes } = await inbox.lease({ ...request, offer: { freeSlots: () => 5, lease } })
       await storage.transaction((transaction) => inbox.append([message], { transaction }))

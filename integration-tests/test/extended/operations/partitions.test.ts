@@ -203,7 +203,7 @@ it('pauses a healthy partition while another one is silent', async () => {
   await using site = await openIncident()
   const isHeard = Promise.withResolvers<void>()
   const storage = site.open(site.urls)
-  for (const [name, { operations }] of storage.partitions.stores)
+  for (const [name, { operations }] of storage.partitions?.stores ?? [])
     if (name === 'us') Object.assign(operations ?? {}, { awaitStandby: () => isHeard.promise })
   const healthy = operationsOf(combinePartitions(storage, { only: 'eu' }))
   const pausing = operationsOf(storage).pause(note)

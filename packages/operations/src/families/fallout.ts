@@ -8,7 +8,7 @@ import { noteOn, noteOnDenial, noteOnSteps } from './notes.ts'
 import { mayHaveHadEffect } from './uncertain-steps.ts'
 
 /** They are held in memory with their steps. */
-export const maxMembers = 100_000
+const maxMembers = 100_000
 
 interface Fallout {
   /** The descendants that end with each message, unless they are selected themselves. */
