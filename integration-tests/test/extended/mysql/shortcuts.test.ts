@@ -180,17 +180,20 @@ await describeMysql('the shortcuts of the storage', (server) => {
     expect(await count("litebus_inbox_queue where contract in ('parent', 'child') and state = 4")).toBe(2)
   })
 
-  it('does not end a drain on a hint, while the row of another process is due', async () => {
-    const { bus, storage, handled, sendUntil } = await start()
-    await sendUntil('hint')
-    await otherProcess().inbox.append([aMessage()])
-    await bus.transaction(async (transaction) => {
+  // An empty batch ends a drain.
+  it('looks if a hint has named a row that is gone', async () => {
+    const storage = scope.use(mysqlStorage({ connection: database.url }))
+    const request = { owner: 'w', limit: 5, leaseMs: 30_000, maxAttempts: 3, freeSlots: 5 }
+    const due = aMessage()
+    const gone = { ...aMessage(), orderingKey: 'key' }
+    await storage.inbox.lease(request)
+    await otherProcess().inbox.append([due])
+    await storage.transaction(async (transaction) => {
       await transaction.query('savepoint before_send')
-      await storage.inbox.append([aMessage()], { transaction })
+      await storage.inbox.append([gone], { transaction })
       await transaction.query('rollback to savepoint before_send')
     })
-    await bus.drain()
-    expect(handled.at(-1)).toBe('x')
+    expect((await storage.inbox.lease(request)).envelopes.map(({ message }) => message.id)).toContain(due.id)
   })
 
   describe('with leaseOnWrite', () => {
