@@ -196,6 +196,33 @@ await describeMysql('the shortcuts of the storage', (server) => {
     expect((await storage.inbox.lease(request)).envelopes.map(({ message }) => message.id)).toContain(due.id)
   })
 
+  it.each([
+    ['its own row would take the last slot', { freeSlots: 1, idlePollMs: never, busySeconds: 0 }],
+    ['its worker has had no time to peek', { freeSlots: 5, idlePollMs: 10, busySeconds: 0.02 }],
+  ])('prefers the urgent row of another process if %s', async (_, { freeSlots, idlePollMs, busySeconds }) => {
+    const storage = scope.use(mysqlStorage({ connection: database.url, idlePollMs }))
+    const request = { owner: 'w', limit: freeSlots, leaseMs: 30_000, maxAttempts: 3, freeSlots }
+    const urgent = { ...aMessage(), priority: 'high' as const }
+    await storage.inbox.lease(request)
+    await otherProcess().inbox.append([urgent])
+    await storage.transaction(async (transaction) => {
+      await storage.inbox.append([{ ...aMessage(), priority: 'low' }], { transaction })
+      await transaction.query('do sleep(?)', [busySeconds])
+    })
+    expect((await storage.inbox.lease(request)).envelopes[0]?.message.id).toBe(urgent.id)
+  })
+
+  it.each(['high', 'normal', 'low'] as const)(
+    'starts a delayed job of priority %s without a peek',
+    async (priority) => {
+      const { bus, handled } = await start()
+      await bus.send(job, 'much later', { afterMs: never })
+      await bus.send(job, 'delayed', { priority, afterMs: 200 })
+      await until(() => handled.length === 1)
+      expect(handled).toEqual(['delayed'])
+    },
+  )
+
   describe('with leaseOnWrite', () => {
     const ofStorage = { leaseOnWrite: true }
 

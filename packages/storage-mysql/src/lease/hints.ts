@@ -3,8 +3,9 @@
  * the group. Such a hint replaces only the look: a unit still locks the row, and `selection.ts` decides as usual.
  *
  * A call uses hints only if nothing else has woken the group since the previous call, that call has left no row behind, and
- * the processor can start all the rows at once. A hint thus overtakes only what a look would find by chance: the rows of
- * other processes that the next peek is going to report, and lost leases. For those, a call looks at least once a second.
+ * the processor keeps a free slot after it has started all the rows. A hint thus overtakes only what a look would find by
+ * chance: the rows of other processes that the next peek is going to report, and lost leases. For the latter, a call looks
+ * at least once a second.
  */
 import { claimantOf, defaultGroup, matchesFilter, type LeaseRequest } from '@litebus/core/adapter'
 import type { NamedRow } from '../signal/work-signal.ts'
@@ -28,7 +29,7 @@ export class Hints {
     this.forget(group)
     const isEnough =
       rows.length > 0 &&
-      rows.length <= Math.min(limit, freeSlots) &&
+      rows.length < Math.min(limit, freeSlots) &&
       rows.every((row) => matchesFilter(request, row)) &&
       last?.terms === termsOf(request) &&
       performance.now() < Math.min(last.at + lookEveryMs, last.dueAt)

@@ -63,21 +63,27 @@ const slowMs = 8
 const overlap = 1_000_000
 const maxPositions = 1000
 
-/** In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, a note, and a count of leases. */
-const [clockRow, orphanRow, noteRow, heldRow] = [-1, -2, -3, -4]
+const priorityLines = [Line.high, Line.normal, Line.low]
+
+/**
+ * In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, a note, a count of
+ * leases, and the first row of a line that is not due yet.
+ */
+const [clockRow, orphanRow, noteRow, heldRow, delayedRow] = [-1, -2, -3, -4, -5]
 
 /** The times of one look, in microseconds. */
 interface Clock {
   readonly time: number
-  /** Until the next row is due, or 0. */
+  /** Until the next row is due, or infinite. */
   readonly untilDue: number
   /** What the scans have taken on the server. A slow network or a busy process must not make them skip late rows. */
   readonly duration: number
 }
 
 function clockIn(rows: readonly Candidate[]): Clock {
-  const { seq = 0, place = 0, priority = 0 } = rows.find(({ line }) => line === clockRow) ?? {}
-  return { time: place, untilDue: priority, duration: seq }
+  const { seq: duration = 0, place: time = 0 } = rows.find(({ line }) => line === clockRow) ?? {}
+  const delayed = rows.filter(({ line }) => line === delayedRow)
+  return { time, untilDue: Math.min(...delayed.map(({ place }) => place - time)), duration }
 }
 
 export function createLook({ database, t, axis, rules }: Context): {
@@ -102,7 +108,7 @@ export function createLook({ database, t, axis, rules }: Context): {
       `${columns} WHERE ${inLine(line)} AND place BETWEEN ${literal(least)} AND ${now} AND ${filter}
       ORDER BY place, seq LIMIT ${literal(count)}`
     return [
-      ...[Line.high, Line.normal, Line.low].map((line) => front(line, from)),
+      ...priorityLines.map((line) => front(line, from)),
       ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
       `${columns} WHERE ${allOf([inLine(Line.leased), isRecent])} AND place <= ${now}
         AND COALESCE((SELECT renewed_until FROM ${t.side} s WHERE s.seq = q.seq), 0) <= ${now} LIMIT 1000`,
@@ -127,10 +133,14 @@ export function createLook({ database, t, axis, rules }: Context): {
             WHERE ${inLine(Line.leased)} AND session IS NOT NULL AND ${isSessionDead(t, 'q.session')} LIMIT 1000`,
           ]
         : []),
-      // A `Clock`. NOW is the start of the statement and SYSDATE the present time, so this query has to be the last.
-      `SELECT TIMESTAMPDIFF(MICROSECOND, NOW(6), SYSDATE(6)), NULL, ${literal(clockRow)}, ${now},
-        (SELECT ${endsAtItsBound} place - ${now} FROM ${t.queue} q FORCE INDEX (line)
-        WHERE ${inLine(Line.normal)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1), NULL`,
+      ...priorityLines.map(
+        (
+          line,
+        ) => `SELECT ${endsAtItsBound} 0, NULL, ${literal(delayedRow)}, place, 0, NULL FROM ${t.queue} q FORCE INDEX (line)
+        WHERE ${inLine(line)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1`,
+      ),
+      // NOW is the start of the statement and SYSDATE the present time, so this query has to be the last.
+      `SELECT TIMESTAMPDIFF(MICROSECOND, NOW(6), SYSDATE(6)), NULL, ${literal(clockRow)}, ${now}, 0, NULL`,
     ]
   }
 
@@ -172,7 +182,7 @@ export function createLook({ database, t, axis, rules }: Context): {
           deadSession: line === orphanRow ? place : undefined,
         })),
       held: new Map(rows.filter(({ line }) => line === heldRow).map(({ tenant, place }) => [tenant, place])),
-      nextDueInMs: untilDue <= 0 ? undefined : Math.ceil(untilDue / 1000),
+      nextDueInMs: untilDue === Infinity ? undefined : Math.ceil(untilDue / 1000),
     }
   }
   return {

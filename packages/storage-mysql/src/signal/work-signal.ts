@@ -36,7 +36,8 @@ export interface WorkSignals {
   raiseSoon(axis: Axis, group: string): void
   /**
    * To be called when a processor of the group starts a lease call, and so will find what was raised before. Returns the
-   * rows that were named since the last call, or none if the group was also woken for another reason.
+   * rows that were named since the last call. It returns none, which makes the call look, if the group was also woken for
+   * another reason, or has been too busy to take part in the last peek.
    */
   lower(axis: Axis, group?: string): readonly NamedRow[]
   close(): void
@@ -53,6 +54,8 @@ interface Watched {
   soon?: NodeJS.Timeout | undefined
   /** The sum that the last peek has found. */
   mark: string | null
+  /** When a peek or a look has last searched for the commits of other processes, by `performance.now`. */
+  searchedAt: number
 }
 
 const pauseAfterErrorMs = 1000
@@ -77,6 +80,7 @@ export function createWorkSignals(database: Database, names: Names, peekEveryMs:
       isRaised: false,
       named: undefined,
       mark: null,
+      searchedAt: 0,
     }
     groups.set(key, entry)
     return entry
@@ -112,6 +116,7 @@ export function createWorkSignals(database: Database, names: Names, peekEveryMs:
       const mark = textOrNull(row?.[`m${String(index)}`])
       if (mark !== null && mark !== entry.mark) wake(entry)
       entry.mark = mark
+      entry.searchedAt = performance.now()
     }
   }
 
@@ -166,7 +171,9 @@ export function createWorkSignals(database: Database, names: Names, peekEveryMs:
     },
     lower(axis, group) {
       const entry = watched(axis, group)
-      const { named = [] } = entry
+      const time = performance.now()
+      const named = time - entry.searchedAt < peekEveryMs ? (entry.named ?? []) : []
+      if (named.length === 0) entry.searchedAt = time
       Object.assign(entry, { isRaised: false, named: [] })
       return named
     },
