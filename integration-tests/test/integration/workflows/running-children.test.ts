@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, isStepError, sendSignal, type BusOptions } from '@litebus/bus'
 import { defineHandler, defineJob, reject, silentLogger as logger, type HandlerContext } from '@litebus/core'
+import type { WorkflowStore } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { until } from '../../../support/services/index.ts'
 import { by, hour, note, parent, succeeded, workflow } from '../../../support/storages/resumable-service.ts'
@@ -82,6 +83,30 @@ async function checkout(
 }
 
 describe.each(storageKinds)('a running child in %s', (kind) => {
+  it('that ends before its parent can watch it continues the parent in the same run', async () => {
+    await using scope = new AsyncDisposableStack()
+    const storage = scope.use(await testStorage(kind)).open()
+    const workflows = storage.inbox.steps?.workflows as WorkflowStore
+    const watchChildren = workflows.watchChildren.bind(workflows)
+    workflows.watchChildren = async (id, children) => {
+      await bus.jobOf(payment, String(children[0])).wait({ timeoutMs: 20_000 })
+      return watchChildren(id, children)
+    }
+    let runs = 0
+    const flow = workflow(({ run }) => {
+      runs += 1
+      return run('pay', payment, 1)
+    })
+    const handlers = [flow, ...plain(() => Promise.resolve('paid'))]
+    const bus = scope.use(createBus({ storage, logger, handlers }))
+    await bus.start()
+    const { id } = await bus.send(parent, 1)
+    expect([await bus.jobOf(parent, id).wait({ timeoutMs: 20_000 }), runs]).toMatchObject([
+      succeeded(succeeded('paid')),
+      1,
+    ])
+  })
+
   describe.each([
     ['a plain job', plain],
     ['a workflow in a step', withStep('step')],

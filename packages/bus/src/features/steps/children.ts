@@ -18,7 +18,7 @@ const childrenPerRead = 250
  *
  * - `watched`: the store will wake the parent when the children end. The parent's own check is needed only if
  *   the row of a child was deleted while database triggers were disabled, since that wakes nobody.
- * - `missed`: some child could not be set up to wake the parent, for example because it has just ended.
+ * - `missed`: some child could not be set up to wake the parent, for example because it has just ended, while the last one still runs.
  * - `withoutWakeUps`: the storage is too old to wake parents.
  */
 const checkMs = { watched: 86_400_000, missed: 500, withoutWakeUps: 2000 }
@@ -211,11 +211,11 @@ async function awaitCleanup<TTransaction>(
  * Asks the store to wake the parent when one of these children ends. Returns the time at which the parent has
  * to check the children itself.
  */
-async function watch<TTransaction>(
-  { id, workflows, clock, reach }: Parts<TTransaction>,
-  children: readonly string[],
-): Promise<number> {
+async function watch<TTransaction>(parts: Parts<TTransaction>, children: readonly string[]): Promise<number> {
+  const { id, workflows, clock, reach } = parts
   const areWatched = await reach(workflows?.watchChildren(id, children))
+  // A quick child can end before it is watched.
+  if (areWatched === false && (await mayHaveEnded(parts, children))) return clock.now()
   return (
     clock.now() +
     (areWatched === undefined ? checkMs.withoutWakeUps : areWatched ? checkMs.watched : checkMs.missed)
