@@ -27,7 +27,7 @@ import type { Failure } from '@litebus/core'
 import { isAsleep, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'
-import { binary, isAmong, literal, micros, unionOf } from '../sql/literals.ts'
+import { binary, endsAtItsBound, isAmong, literal, micros, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull } from '../sql/rows.ts'
 import type { Counters } from './group-limits.ts'
 import type { Proposal } from './look.ts'
@@ -112,9 +112,10 @@ export class Selection {
     const share = Math.max(4, Math.ceil(request.limit / toRead.length))
     const depthOf = (lane: string): number =>
       Math.min(maxPerKeyOf(request), request.limit, Math.max(share, proposed.get(lane)?.length ?? 0))
+    // If the index covered this query, MySQL would scan all of it while its statistics say that the table is nearly empty.
     const first = (lane: string, states: readonly number[], count: number): string =>
-      `SELECT seq, lane, turn FROM ${this.#unit.t.queue} FORCE INDEX (lane)
-      WHERE lane = ${binary(lane)} AND ${isAmong('turn', states, literal)} ORDER BY turn, seq LIMIT ${literal(count)}`
+      `SELECT ${endsAtItsBound} seq, lane, turn FROM ${this.#unit.t.queue} q FORCE INDEX (lane)
+      WHERE lane = ${binary(lane)} AND ${isAmong('turn', states, literal)} AND size >= 0 ORDER BY turn, seq LIMIT ${literal(count)}`
     const queries = toRead.flatMap((lane) => [
       // One row more than a run can take, which is the one that has to sleep until the run ends.
       first(lane, [State.leased, State.waiting], depthOf(lane) + 1),

@@ -95,6 +95,8 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
             messageOf({ tenantId: n % 2 === 0 ? 'a' : 'c', ...(n % 3 === 0 && { orderingKey: String(n) }) }),
           ),
         )
+        // The server can sample the table at any moment by itself. Among deleted rows, it finds almost none.
+        await admin.query(`ANALYZE TABLE ${queue}`)
         const request = { ...plain, ...terms }
         const least = { rows: Infinity, pages: Infinity }
         for (let call = 0; call < 12; call += 1) {
