@@ -38,6 +38,14 @@ describe('a derived default', () => {
   })
 })
 
+it('says that a number was given as text', () => {
+  const shape = { size: optional.integer(1, { min: 1 }), pollMs: optional.duration(100) }
+  expect(resolveOptions('test', { size: '4', pollMs: '100' }, { shape }).checks.faults).toEqual([
+    'expected size to be an integer of at least 1, found 4 as text',
+    'expected pollMs to be milliseconds from 0 to 2147483647, found 100 as text',
+  ])
+})
+
 describe('the range of a rule', () => {
   const rules = {
     mode: optional.oneOf('a', ['a', 'b', 'c']),

@@ -230,12 +230,12 @@ export function checkOptions(): OptionChecks {
     faults,
     integer(name, value, { min, max = Number.MAX_SAFE_INTEGER }) {
       if (!Number.isSafeInteger(value) || !within(value, min, max)) {
-        faults.push(`expected ${name} to be an integer ${rangeText(min, max)}, found ${String(value)}`)
+        faults.push(`expected ${name} to be an integer ${rangeText(min, max)}, found ${numberText(value)}`)
       }
     },
     duration(name, value, { min = 0, max = 2 ** 31 - 1 } = {}) {
       if (typeof value !== 'number' || !Number.isFinite(value) || !within(value, min, max)) {
-        faults.push(`expected ${name} to be milliseconds ${rangeText(min, max)}, found ${String(value)}`)
+        faults.push(`expected ${name} to be milliseconds ${rangeText(min, max)}, found ${numberText(value)}`)
       }
     },
     text(name, value) {
@@ -261,4 +261,9 @@ function rangeText(min: number, max: number): string {
   return max === Number.MAX_SAFE_INTEGER
     ? `of at least ${String(min)}`
     : `from ${String(min)} to ${String(max)}`
+}
+
+/** A value from the environment looks like a valid number in a message. */
+function numberText(value: unknown): string {
+  return typeof value === 'string' ? `${value} as text` : String(value)
 }
