@@ -21,8 +21,12 @@ describe('every command, with a paid order in every state', () => {
       (typed[kind] ?? []).map((rest) => ({ name, line: `litebus ${name} ${rest}`.trim() })),
     )
   const ordersFor = (line: string) => (line.includes('$') ? orders : [undefined])
-  /** An operator who reads one of these in a plan does not make the change. Any other change has to be harmless. */
-  const warnsOfHarm = /nothing will undo|charged again|a second time\. Before|may have compensated/u
+  /**
+   * An operator who reads one of these in a plan does not make the change. Any other change has to be harmless. A plan
+   * says nothing about a job that it has left out, and the held job runs for a moment whenever it looks for a new release.
+   */
+  const warnsOfHarm =
+    /nothing will undo|charged again|a second time\. Before|may have compensated|left out: they are running/u
 
   async function type(shop: Shop, line: string, order?: Order) {
     const output = await shop.run(line, order)
