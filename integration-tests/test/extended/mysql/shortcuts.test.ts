@@ -180,6 +180,28 @@ await describeMysql('the shortcuts of the storage', (server) => {
     expect(await count("litebus_inbox_queue where contract in ('parent', 'child') and state = 4")).toBe(2)
   })
 
+  it.each([
+    ['the row that has ended', 'min'],
+    ['the next row of its key', 'max'],
+  ])('signals work again if it could not continue a key, because of a lock on %s', async (_, which) => {
+    const { inbox } = scope.use(mysqlStorage({ connection: database.url, idlePollMs: never }))
+    const other = otherProcess()
+    const request = { owner: 'w', limit: 1, leaseMs: 30_000, maxAttempts: 3 }
+    const next = { ...aMessage(), orderingKey: 'key' }
+    await other.inbox.append([{ ...aMessage(), orderingKey: 'key' }, next])
+    for (const { lease } of (await other.inbox.lease(request)).envelopes)
+      await other.inbox.completeInTransaction(lease, () => Promise.resolve())
+    const [{ seq } = {}] = await query(`select ${which}(seq) as seq from litebus_inbox_queue`)
+    await other.transaction(async (transaction) => {
+      await transaction.query('select 1 from litebus_inbox_queue where seq = ? for update', [seq])
+      expect((await inbox.lease(request)).envelopes).toEqual([])
+    })
+    const patience = AbortSignal.timeout(20_000)
+    await inbox.waitForWork(patience, never)
+    expect(patience.aborted).toBe(false)
+    expect((await inbox.lease(request)).envelopes[0]?.message.id).toBe(next.id)
+  })
+
   // An empty batch ends a drain.
   it('looks if a hint has named a row that is gone', async () => {
     const storage = scope.use(mysqlStorage({ connection: database.url }))

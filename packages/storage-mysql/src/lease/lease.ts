@@ -30,7 +30,7 @@ import { Hints } from './hints.ts'
 import { createLook, type Proposal } from './look.ts'
 import { Selection, type Terms } from './selection.ts'
 import { TenantTurns, type FairSight } from './tenant-turns.ts'
-import { tidy } from './tidy.ts'
+import { tidy, type LooseEnd } from './tidy.ts'
 
 /** The lease calls of one store. */
 export interface Leasing {
@@ -118,7 +118,11 @@ export function createLeasing(context: Context, { sessions, signals, claims }: L
     let sight = await look(request, count, order)
     // A transaction is found by its lease, so it has to end first.
     if (sight.looseEnds.some(({ isLost }) => isLost)) await endAbandoned()
-    if (await tidy(context, sight.looseEnds)) sight = await look(request, count, order)
+    // The wake-up that an end or a note has caused is used up, and whoever has locked the row causes no other.
+    const comeBack = (locked: readonly LooseEnd[]): void => {
+      if (locked.some(({ isLost }) => isLost !== true)) context.wakeSoon(request.group ?? defaultGroup)
+    }
+    if (await tidy(context, sight.looseEnds, comeBack)) sight = await look(request, count, order)
     const isFair = request.fairTenants === true || request.tenantLimits !== undefined
     return isFair ? tenants.arrange(request, sight, order, count) : { ...sight, waitsMs: [] }
   }

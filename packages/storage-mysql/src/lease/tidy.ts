@@ -30,8 +30,15 @@ const faultPauseMs = 60_000
 /** For each store, the rows that are left alone, and until when. */
 const faulty = new WeakMap<Context, Map<number, number>>()
 
-/** Returns whether a row may have become ready. What another transaction has locked is left for a later call. */
-export async function tidy(context: Context, given: readonly LooseEnd[]): Promise<boolean> {
+/**
+ * Returns whether a row may have become ready. What another transaction has locked is left for a later call, and passed
+ * to `onLocked`.
+ */
+export async function tidy(
+  context: Context,
+  given: readonly LooseEnd[],
+  onLocked?: (ends: readonly LooseEnd[]) => void,
+): Promise<boolean> {
   const paused = faulty.get(context) ?? new Map<number, number>()
   faulty.set(context, paused)
   for (const [seq, until] of paused) if (until <= performance.now()) paused.delete(seq)
@@ -40,17 +47,22 @@ export async function tidy(context: Context, given: readonly LooseEnd[]): Promis
   if (first === undefined) return false
   try {
     const options = { doing: `tidy the ${context.axis}`, isSingle: true }
-    return (await Unit.run(context, options, (unit) => tidyIn(unit, new Map(ends)))).size > 0
+    const unit = await Unit.run(context, options, (own) => tidyIn(own, new Map(ends)).then(() => own))
+    onLocked?.(ends.flatMap(([seq, own]) => (unit.get(seq) === undefined ? own : [])))
+    return unit.woken.size > 0
   } catch (error) {
     if (isOutage(error)) throw error
     if (ends.length > 1) {
       // One row that meets a lock, or whose rule throws, must not hold up the others.
       const halves = [ends.splice(0, ends.length >> 1), ends].map((half) => half.flatMap(([, own]) => own))
       let hasWoken = false
-      for (const half of halves) hasWoken = (await tidy(context, half)) || hasWoken
+      for (const half of halves) hasWoken = (await tidy(context, half, onLocked)) || hasWoken
       return hasWoken
     }
-    if (isBusy(error)) return false
+    if (isBusy(error)) {
+      onLocked?.(first[1])
+      return false
+    }
     paused.set(first[0], performance.now() + faultPauseMs)
     context.logger.error(
       'the consequences of the end of a message could not be stored, so its ordering key waits: they are tried again every minute',
@@ -67,7 +79,7 @@ function isOutage(error: unknown): boolean {
   return errnoOf(error) === undefined || condition === 'outage' || condition === 'denied'
 }
 
-async function tidyIn(unit: Unit, ends: ReadonlyMap<number, readonly LooseEnd[]>): Promise<Unit['woken']> {
+async function tidyIn(unit: Unit, ends: ReadonlyMap<number, readonly LooseEnd[]>): Promise<void> {
   const [rows] = await Promise.all([
     unit.lock([...ends.keys()], 'SKIP LOCKED'),
     unit.lockLanes([...ends.values()].flat().flatMap(({ endedIn }) => endedIn ?? [])),
@@ -81,7 +93,6 @@ async function tidyIn(unit: Unit, ends: ReadonlyMap<number, readonly LooseEnd[]>
   if (noted.length > 0) await unit.context.rules?.applyNotes(unit, noted)
   await endLostLeases(unit, rows.filter(isLost))
   for (const row of rows) if (row.line === Line.ended) unit.leave(row, row.state, row.endedAt ?? unit.now)
-  return unit.woken
 }
 
 /**
