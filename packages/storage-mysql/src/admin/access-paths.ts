@@ -3,7 +3,7 @@
  * order of its primary key to avoid sorting a few rows, and its statistics of a queue are often stale.
  */
 import { defaultGroup, isUuid, type RowSelection } from '@litebus/core/adapter'
-import { Line } from '../schema/tables.ts'
+import { Line, priorityLines } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { integer, text, type Read } from '../sql/rows.ts'
@@ -104,7 +104,7 @@ export class Paths {
   async ofTenants(tenants: readonly string[]): Promise<readonly Path[]> {
     const from = joined(this.#t, 'tenant')
     const groups = await this.#groups()
-    const isReady = isAmong('ready_line', [Line.high, Line.normal, Line.low], literal)
+    const isReady = isAmong('ready_line', priorityLines, literal)
     return [
       {
         from,

@@ -5,9 +5,10 @@
 import type { Priority } from '@litebus/core'
 import { claimantOf, defaultGroup, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
-import { Line } from '../schema/tables.ts'
+import { Line, priorityLines } from '../schema/tables.ts'
 import { isSessionDead } from '../signal/owner-session.ts'
-import { allOf, endsAtItsBound, isAmong, literal, now, unionOf } from '../sql/literals.ts'
+import { latestCommitMs } from '../signal/work-signal.ts'
+import { allOf, endsAtItsBound, isAmong, literal, micros, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { countsLeases, type Held } from './group-limits.ts'
 import { looseEnds, type LooseEnd } from './tidy.ts'
@@ -47,8 +48,9 @@ export type Look = (request: LeaseRequest, count: number, order: readonly Priori
 /**
  * Where the scans of one processor begin. Reading a line from its start is slow behind index entries that an old snapshot
  * keeps from being purged, and behind rows that the processor's filter excludes. While that is so, scans begin shortly
- * before the first candidate of the last scan, and look only for the group's recent loose ends. A sweep reads from the start,
- * and finds the rest, such as rows that were committed late. It runs once a second, but for at most a tenth of the time.
+ * before the first candidate of the last scan, and look only for the group's recent loose ends. They still cover every row
+ * for which a peek wakes the processor. A sweep reads from the start, and finds the rest, such as the rows of transactions
+ * that were open for longer than `latestCommitMs`. It runs once a second, but for at most a tenth of the time.
  */
 interface Position {
   readonly from: number
@@ -62,8 +64,6 @@ const slowMs = 8
 /** How far before the first candidate the next scan begins, in microseconds. */
 const overlap = 1_000_000
 const maxPositions = 1000
-
-const priorityLines = [Line.high, Line.normal, Line.low]
 
 /**
  * In the column `line` of the answer, these mark the row with the time, a lease whose owner has died, a note, a count of
@@ -107,6 +107,9 @@ export function createLook({ database, t, axis, rules }: Context): {
     const front = (line: number, least: number): string =>
       `${columns} WHERE ${inLine(line)} AND place BETWEEN ${literal(least)} AND ${now} AND ${filter}
       ORDER BY place, seq LIMIT ${literal(count)}`
+    const firstDelayed = (line: number): string =>
+      `SELECT ${endsAtItsBound} 0, NULL, ${literal(delayedRow)}, place, 0, NULL FROM ${t.queue} q FORCE INDEX (line)
+      WHERE ${inLine(line)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1`
     return [
       ...priorityLines.map((line) => front(line, from)),
       ...[Line.lost, ...(onKeyDeadLetter === 'block' ? [] : [Line.blocked])].map((line) => front(line, 0)),
@@ -133,12 +136,7 @@ export function createLook({ database, t, axis, rules }: Context): {
             WHERE ${inLine(Line.leased)} AND session IS NOT NULL AND ${isSessionDead(t, 'q.session')} LIMIT 1000`,
           ]
         : []),
-      ...priorityLines.map(
-        (
-          line,
-        ) => `SELECT ${endsAtItsBound} 0, NULL, ${literal(delayedRow)}, place, 0, NULL FROM ${t.queue} q FORCE INDEX (line)
-        WHERE ${inLine(line)} AND place > ${now} AND size >= 0 ORDER BY place LIMIT 1`,
-      ),
+      ...priorityLines.map(firstDelayed),
       // NOW is the start of the statement and SYSDATE the present time, so this query has to be the last.
       `SELECT TIMESTAMPDIFF(MICROSECOND, NOW(6), SYSDATE(6)), NULL, ${literal(clockRow)}, ${now}, 0, NULL`,
     ]
@@ -163,9 +161,10 @@ export function createLook({ database, t, axis, rules }: Context): {
       .sort(
         (a, b) => ranks.indexOf(a.priority) - ranks.indexOf(b.priority) || a.place - b.place || a.seq - b.seq,
       )
+    const firstPlace = candidates.reduce((least, { place }) => Math.min(least, place), time)
     if (positions.size >= maxPositions) positions.clear()
     positions.set(claimant, {
-      from: Math.max(0, candidates.reduce((least, { place }) => Math.min(least, place), time) - overlap),
+      from: Math.max(0, Math.min(firstPlace - overlap, time - micros(latestCommitMs))),
       sweepAt: isSweep ? started + Math.max(sweepEveryMs, 10 * sweepMs) : position.sweepAt,
       durationsMs: from > 0 ? position.durationsMs : [...position.durationsMs, duration / 1000].slice(-8),
     })

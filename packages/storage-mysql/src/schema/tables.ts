@@ -40,6 +40,8 @@ export const Line = {
   stripped: 11,
 } as const
 
+export const priorityLines: readonly number[] = [Line.high, Line.normal, Line.low]
+
 /** The ordering keys of a store share this many mutexes. The table has one more row, which is for timers. */
 export const mutexCount = 4096
 

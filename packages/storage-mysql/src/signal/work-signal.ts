@@ -6,7 +6,7 @@
  */
 import { clampTimerMs, defaultGroup, inFreshContext, type Axis } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { Line } from '../schema/tables.ts'
+import { priorityLines } from '../schema/tables.ts'
 import { endsAtItsBound, isAmong, literal, micros, now } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { textOrNull } from '../sql/rows.ts'
@@ -62,7 +62,7 @@ const pauseAfterErrorMs = 1000
 const gatheringMs = 250
 const mostNamed = 16
 /** A row that is committed later than this after it was written may be found only by the processor's next poll. */
-const latestCommitMs = 5000
+export const latestCommitMs = 5000
 
 export function createWorkSignals(database: Database, names: Names, peekEveryMs: number): WorkSignals {
   const recentMicros = micros(latestCommitMs + peekEveryMs)
@@ -100,7 +100,7 @@ export function createWorkSignals(database: Database, names: Names, peekEveryMs:
 
   function markOf({ axis, group }: Watched, index: number): string {
     return `(SELECT SUM(seq) FROM (SELECT ${endsAtItsBound} seq FROM ${names[axis].queue} q FORCE INDEX (line)
-      WHERE ${isAmong('line', [Line.high, Line.normal, Line.low], literal)} AND grp = ${literal(group)}
+      WHERE ${isAmong('line', priorityLines, literal)} AND grp = ${literal(group)}
         AND place BETWEEN ${now} - ${literal(recentMicros)} AND ${now} AND size >= 0 LIMIT 100) recent) AS m${String(index)}`
   }
 

@@ -137,6 +137,23 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
       expect(new Set(envelopes.map(({ message }) => message.tenantId))).toEqual(new Set(['a', 'c']))
     })
 
+    it('finds a row that commits late with the next call, although the rows of others make its scans slow', async () => {
+      await admin.query(`TRUNCATE ${queue}`)
+      await admin.query(ballast(State.waiting, Line.normal, past))
+      await using storage = mysqlStorage({ connection: url })
+      const { inbox } = storage
+      const request = { ...plain, contracts: ['late'] }
+      for (let call = 0; call < 10; call += 1) await inbox.lease(request)
+      for (let round = 0; round < 3; round += 1) {
+        await storage.transaction(async (transaction) => {
+          await transaction.query('SET timestamp = UNIX_TIMESTAMP(SYSDATE(6)) - 2')
+          await inbox.append([messageOf({ contractName: 'late' })], { transaction })
+          await transaction.query('SET timestamp = DEFAULT')
+        })
+        expect((await inbox.lease(request)).envelopes).toHaveLength(1)
+      }
+    }, 300_000)
+
     it.each(cases)(
       'reads no more rows beside 200,000 $beside',
       async ({ statements, hasSnapshot }) => {
