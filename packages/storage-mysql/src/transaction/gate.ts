@@ -178,7 +178,9 @@ export class Gate implements JoinedGate {
   interrupt(joined: JoinedTransaction, reason: Error): boolean {
     if (joined !== this.#joined || this.#isCommitting) return false
     this.#end('rolledBack', reason)
-    this.#link.destroy?.()
+    // The library releases the connection after its ROLLBACK, and a pool lends it again unless it knows of the loss.
+    const closed = this.#link.destroy()
+    this.#turns.enqueue(() => closed)
     return true
   }
 

@@ -28,8 +28,8 @@ export interface Statement {
 export interface Link {
   /** Runs a statement of LiteBus, ahead of the gate's queue and regardless of the application's driver options. */
   readonly run: Run
-  /** Closes the socket. Without this method, the socket closes when the storage has ended the session on the server. */
-  destroy?(): void
+  /** Closes a connection that may be running a statement. It never rejects, and resolves once the driver knows of the loss. */
+  destroy(): Promise<void>
   /** Closes a connection that has no transaction, in such a way that its pool does not lend it again. */
   retire(): void
 }

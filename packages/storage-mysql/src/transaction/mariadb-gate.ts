@@ -30,14 +30,18 @@ export function trackMariadbPool(pool: unknown, source: object): void {
 function gateFor(checkout: Checkout): Gate {
   const { info } = checkout
   const query = checkout.query.bind(checkout)
+  // The server answers with an error, or not at all. The pool then fails to reset the connection, and drops it.
+  const destroy = async (): Promise<void> => {
+    await query({ sql: 'KILL CONNECTION_ID()' }).catch(() => undefined)
+  }
   return new Gate({
     run: (sql) =>
       query({ sql, ...asBytes, metaAsArray: false }).then(
         (result) => ({ ...answerOf(result), status: info.status }),
         (error: unknown) => Promise.reject(withoutStatement(error)),
       ),
-    // The server answers with an error, or not at all. The pool then fails to reset the connection, and drops it.
-    retire: () => void query({ sql: 'KILL CONNECTION_ID()' }).catch(() => undefined),
+    destroy,
+    retire: () => void destroy(),
   })
 }
 

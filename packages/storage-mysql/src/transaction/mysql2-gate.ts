@@ -70,9 +70,13 @@ export function seal(connection: unknown): void {
 /** `addCommand` is internal, but it is the only place that all queries, prepared statements and streams pass. */
 function install(connection: DriverConnection): Gate {
   const add = connection.addCommand.bind(connection)
+  const closed = Promise.withResolvers<undefined>()
   const gate = new Gate({
     run: async (sql) => answerOf(await query(connection, { sql, ...asBytes }, add)),
-    destroy: () => connection.stream.destroy(),
+    destroy() {
+      connection.stream.destroy()
+      return closed.promise
+    },
     retire() {
       connection.destroy()
     },
@@ -82,6 +86,7 @@ function install(connection: DriverConnection): Gate {
   connection.stream.once('close', () => {
     gate.disconnect(connectionLost())
     onClose?.()
+    closed.resolve(undefined)
   })
   function forward(command: Command, sql: string): Command {
     const onAnswer = gate.notice(sql)

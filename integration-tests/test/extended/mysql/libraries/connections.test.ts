@@ -9,6 +9,7 @@ import { libraries } from '../../../../support/mysql-libraries/tested-libraries.
 import { ignore } from '../../../../support/mysql-libraries/tested-library.ts'
 import { until } from '../../../../support/services/eventually.ts'
 import { describeMysql } from '../../../../support/services/mysql/describe-mysql.ts'
+import { startTcpProxy } from '../../../../support/services/tcp-proxy.ts'
 
 const job = defineJob<null, number>({ name: 'job', version: 1 })
 const flow = defineJob<null>({ name: 'flow', version: 1 })
@@ -84,6 +85,36 @@ await describeMysql('a connection of the application', (server) => {
         await expect(sending).rejects.toThrow('read-only')
         expect(await inSession('do 0')).toBe(id)
       })
+
+    it('is not lent again after a handler has timed out, although the KILL of the storage is late', async () => {
+      const { url, query } = database()
+      await using proxy = await startTcpProxy({ port: Number(new URL(url).port) })
+      const session = Promise.withResolvers<unknown>()
+      await using application = await start({
+        ofStorage: { connection: proxy.through(url) },
+        worker: { abortWaitMs: 50 },
+        handlers: [
+          defineTransactionalHandler({
+            contract: job,
+            maxAttempts: 1,
+            timeoutMs: 1000,
+            async handle(_, { transaction }): Promise<number> {
+              const mark = newName()
+              await application.run(transaction, `do get_lock('${mark}', 0)`)
+              proxy.stall()
+              session.resolve((await query('select is_used_lock(?) as id', [mark]))[0]?.id)
+              return new Promise(ignore)
+            },
+          }),
+        ],
+      })
+      await application.bus.send(job, null)
+      const timedOut = await session.promise
+      const next = await application.inSession('do 0').finally(() => {
+        proxy.resume()
+      })
+      expect(next).not.toBe(timedOut)
+    })
 
     it('holds no lock on the queue while its first handler runs', async () => {
       await using application = await start({
