@@ -49,8 +49,8 @@ export type Look = (request: LeaseRequest, count: number, order: readonly Priori
  * Where the scans of one processor begin. Reading a line from its start is slow behind index entries that an old snapshot
  * keeps from being purged, and behind rows that the processor's filter excludes. While that is so, scans begin shortly
  * before the first candidate of the last scan, and look only for the group's recent loose ends. They still cover every row
- * for which a peek wakes the processor. A sweep reads from the start, and finds the rest, such as the rows of transactions
- * that were open for longer than `latestCommitMs`. It runs once a second, but for at most a tenth of the time.
+ * that is committed within `latestCommitMs` of its write. A sweep reads from the start, and finds the rest, such as rows
+ * that were committed later. It runs once a second, but for at most a tenth of the time.
  */
 interface Position {
   readonly from: number
