@@ -1,7 +1,7 @@
 import { planBus } from './assembly.ts'
 import type { BusOptions } from './plan/bus-options.ts'
 import type { LiteBus, MessageBus } from './bus-types.ts'
-import { guardBus } from './features/steps/check/guard-bus.ts'
+import { guardBus } from './features/workflows/check/guard-bus.ts'
 import { createLifecycle, type Lifecycle } from './lifecycle/lifecycle.ts'
 import { withRunOnce } from './lifecycle/run-once.ts'
 

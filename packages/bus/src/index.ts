@@ -42,12 +42,12 @@ export {
   type ResumableContext,
   type StepContext,
   type StepValue,
-} from './features/steps/types.ts'
+} from './features/workflows/definition/types.ts'
 export {
   defineWorkflow,
   type WorkflowDefinition,
   type WorkflowOptions,
-} from './features/steps/define-workflow.ts'
+} from './features/workflows/definition/define-workflow.ts'
 export type {
   CallOptions,
   NoQueryResult,
@@ -58,10 +58,18 @@ export type {
   WorkflowChildOptions,
   RevisedWorkflowContext,
   WorkflowContext,
-} from './features/steps/workflow-types.ts'
-export { checkWorkflows } from './features/steps/check/check-workflows.ts'
-export type { CheckWorkflowsOptions, WorkflowFinding, WorkflowReport } from './features/steps/check/types.ts'
-export { isStepError, type StepError } from './features/steps/step-error.ts'
-export { sendSignal, type SignalByKeyOptions, type SignalOptions } from './features/steps/send-signal.ts'
+} from './features/workflows/definition/workflow-types.ts'
+export { checkWorkflows } from './features/workflows/check/check-workflows.ts'
+export type {
+  CheckWorkflowsOptions,
+  WorkflowFinding,
+  WorkflowReport,
+} from './features/workflows/check/types.ts'
+export { isStepError, type StepError } from './features/workflows/definition/step-error.ts'
+export {
+  sendSignal,
+  type SignalByKeyOptions,
+  type SignalOptions,
+} from './features/workflows/signals/send-signal.ts'
 export { type SignalOutcome } from '@litebus/core/adapter'
 export { waitForProgress } from './features/jobs/wait-for-progress.ts'

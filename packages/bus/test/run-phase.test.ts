@@ -1,6 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { RunEnd } from '../src/features/steps/run-end.ts'
-import { isOpen, isOver, nextPhase, type Phase, type RunEvent } from '../src/features/steps/run-phase.ts'
+import { RunEnd } from '../src/features/workflows/run/run-end.ts'
+import {
+  isOpen,
+  isOver,
+  nextPhase,
+  type Phase,
+  type RunEvent,
+} from '../src/features/workflows/run/run-phase.ts'
 
 const end = RunEnd.postponed(0)
 const events = {

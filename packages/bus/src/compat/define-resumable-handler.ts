@@ -1,7 +1,7 @@
 import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
-import type { OpenTransaction, ResumableContext } from '../features/steps/types.ts'
+import type { OpenTransaction, ResumableContext } from '../features/workflows/definition/types.ts'
 import { earlierRunnerOf } from './step-entries.ts'
-import { withSteps } from '../features/steps/with-steps.ts'
+import { withSteps } from '../features/workflows/definition/with-steps.ts'
 
 /**
  * Options of {@link defineResumableHandler}. `timeoutMs` limits each run of the function, and the count for

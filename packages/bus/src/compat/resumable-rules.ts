@@ -5,11 +5,16 @@
 import { isLiteBusError, reject, type HandlerContext } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
 import { executionOf, isRetryOrReject, isUnfinished, missingKeyOf } from '@litebus/core/internal'
-import { RunEnd, StepResult } from '../features/steps/run-end.ts'
-import type { RunParts, StepRules } from '../features/steps/run-parts.ts'
-import { causesOf, failuresOf, plainFieldsOf, type StoredFailure } from '../features/steps/step-error.ts'
-import type { NewStep, StepLog } from '../features/steps/step-log.ts'
-import { tryWork } from '../features/steps/step-work.ts'
+import { RunEnd, StepResult } from '../features/workflows/run/run-end.ts'
+import type { RunParts, StepRules } from '../features/workflows/run/run-parts.ts'
+import {
+  causesOf,
+  failuresOf,
+  plainFieldsOf,
+  type StoredFailure,
+} from '../features/workflows/definition/step-error.ts'
+import type { NewStep, StepLog } from '../features/workflows/log/step-log.ts'
+import { tryWork } from '../features/workflows/calls/step-work.ts'
 
 /** Creates the rules for one run. */
 export function resumableRules<TTransaction>(parts: RunParts<TTransaction>): StepRules<TTransaction> {

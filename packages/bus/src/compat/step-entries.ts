@@ -1,6 +1,6 @@
 /* Resumable handlers, and the workflows of packages up to 1.2, reach their bus through a function on their context. */
 import { InvalidOperationError, type HandlerContext } from '@litebus/core'
-import type { Steps, WorkflowCall } from '../features/steps/run-parts.ts'
+import type { Steps, WorkflowCall } from '../features/workflows/run/run-parts.ts'
 import { resumableRules } from './resumable-rules.ts'
 
 const keys: Readonly<Record<'resumable' | 'workflow', symbol>> = {

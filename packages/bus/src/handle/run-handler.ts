@@ -19,7 +19,7 @@ import type { Jobs } from '../features/jobs/jobs.ts'
 import { refuseProgress } from '../features/jobs/progress.ts'
 import type { Reruns } from '../features/reruns/reruns.ts'
 import type { OmittedVersions } from '../features/sql/omitted-versions.ts'
-import type { Steps } from '../features/steps/run-parts.ts'
+import type { Steps } from '../features/workflows/run/run-parts.ts'
 import type { BusPlan } from '../plan/plan.ts'
 
 type Contexts<TTransaction> = readonly HandlerContext<TTransaction>[]

@@ -26,8 +26,8 @@ import { sagaRule, withSagas } from '../features/sagas/saga-plan.ts'
 import { createSagas } from '../features/sagas/sagas.ts'
 import { reportOmittedVersions } from '../features/sql/omitted-versions.ts'
 import { routeWithSql, sqlRule, withSqlHandlers } from '../features/sql/sql-plan.ts'
-import { createSignalSender } from '../features/steps/send-signal.ts'
-import { createSteps } from '../features/steps/steps.ts'
+import { createSignalSender } from '../features/workflows/signals/send-signal.ts'
+import { createSteps } from '../features/workflows/run/steps.ts'
 import { createStreams } from '../features/streams/streams.ts'
 import type { TopologyWatch } from '../features/streams/topology-watch.ts'
 import { createScheduler, type Scheduler } from '../features/timers/scheduler.ts'
@@ -35,8 +35,12 @@ import { createTimerWriter, type TimerWriter } from '../features/timers/timer-wr
 import { createTimers } from '../features/timers/timers.ts'
 import { createUniqueWrite } from '../features/timers/unique-sends.ts'
 import { createVersions, warnOfVersions } from '../features/versions/versions.ts'
-import { checkMethodOf } from '../features/steps/check/check-stores.ts'
-import { heldInDryRuns, jobsOutsideDryRuns, sendsOutsideDryRuns } from '../features/steps/check/dry-writes.ts'
+import { checkMethodOf } from '../features/workflows/check/check-stores.ts'
+import {
+  heldInDryRuns,
+  jobsOutsideDryRuns,
+  sendsOutsideDryRuns,
+} from '../features/workflows/check/dry-writes.ts'
 import { createHandlerWrapper, type HandlerPartition } from '../handle/run-handler.ts'
 import { warnOfUnmetNeeds } from '../plan/handler-needs.ts'
 import { warnOfRepeatedSingleAttempts } from '../plan/single-attempts.ts'

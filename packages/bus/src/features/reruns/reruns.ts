@@ -16,7 +16,7 @@
  *   and counts the withheld messages.
  *
  * This file creates the scope, and stores its counts. `send/rerun-sends.ts` applies the scope to each send. A
- * workflow can also be rerun from a step; `features/steps/reruns.ts` then gives a scope to each step that
+ * workflow can also be rerun from a step; `workflows/log/reruns.ts` then gives a scope to each step that
  * repeats.
  *
  * Invariant. While a scope applies, only the listed contracts are sent, whether the handler calls `context.send` or

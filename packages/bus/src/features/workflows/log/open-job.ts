@@ -14,8 +14,8 @@ import {
   type DataKey,
   type StepHost,
 } from '@litebus/core/internal'
-import type { CompleteSteps } from '../../plan/storage.ts'
-import { RunEnd } from './run-end.ts'
+import type { CompleteSteps } from '../../../plan/storage.ts'
+import { RunEnd } from '../run/run-end.ts'
 
 /** A loaded job, with its stored values decrypted. */
 export interface Job extends Omit<OpenedJob, 'accepted'> {

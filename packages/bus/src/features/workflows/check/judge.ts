@@ -22,7 +22,7 @@ import {
 } from '@litebus/core/internal'
 import type { HandlerGroup } from '../../../plan/groups.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
-import { decryptSteps } from '../open-job.ts'
+import { decryptSteps } from '../log/open-job.ts'
 import { dryRun, type DryRun } from './dry-run.ts'
 import {
   afterGuess,

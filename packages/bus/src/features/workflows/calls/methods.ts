@@ -1,15 +1,15 @@
 /* The methods `step`, `transactionalStep`, `sleep`, `run` and `runAll` of a workflow's context. */
 import { boundedDelayMs, type StepRecord } from '@litebus/core/adapter'
 import { parseJobValue } from '@litebus/core/internal'
-import { isInStep } from '../../send/step-sends.ts'
+import { isInStep } from '../../../send/step-sends.ts'
 import { asSignal, checkCallOptions, checkName } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
-import { runChildren } from './children.ts'
-import { recordingCurrentStep } from './current-step.ts'
-import { Aborted, invalidStep } from './run-end.ts'
-import type { ChildrenCall, RunParts, StepRules, Work } from './run-parts.ts'
-import type { NewStep } from './step-log.ts'
-import type { CallOptions } from './workflow-types.ts'
+import { runChildren } from '../children/children.ts'
+import { recordingCurrentStep } from '../log/current-step.ts'
+import { Aborted, invalidStep } from '../run/run-end.ts'
+import type { ChildrenCall, RunParts, StepRules, Work } from '../run/run-parts.ts'
+import type { NewStep } from '../log/step-log.ts'
+import type { CallOptions } from '../definition/workflow-types.ts'
 
 /** Runs a call under its step name. `work` gets the stored step, or a new step if none is stored. */
 export type Named = <T>(

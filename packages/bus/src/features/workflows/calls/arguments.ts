@@ -6,8 +6,8 @@ import {
   rangeFaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { invalidStep } from './run-end.ts'
-import type { CallOptions } from './workflow-types.ts'
+import { invalidStep } from '../run/run-end.ts'
+import type { CallOptions } from '../definition/workflow-types.ts'
 
 const maxNameLength = 200
 

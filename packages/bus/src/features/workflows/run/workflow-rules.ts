@@ -6,14 +6,14 @@
 import { reject } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { abortCodes, isAbortedStep, keepsWorkflowWaiting } from '@litebus/core/internal'
-import { checkTimeout } from './arguments.ts'
-import { runAttempts } from './attempts.ts'
-import type { Call, StepOutcome } from './call.ts'
+import { checkTimeout } from '../calls/arguments.ts'
+import { runAttempts } from '../calls/attempts.ts'
+import type { Call, StepOutcome } from '../calls/call.ts'
 import { invalidStep, RunEnd } from './run-end.ts'
 import type { ChildrenCall, ChildrenPlan, StepRules, WorkflowParts } from './run-parts.ts'
-import { causesOf, failuresOf, stepError, type StoredFailure } from './step-error.ts'
-import type { NewStep } from './step-log.ts'
-import type { WorkflowChildOptions } from './workflow-types.ts'
+import { causesOf, failuresOf, stepError, type StoredFailure } from '../definition/step-error.ts'
+import type { NewStep } from '../log/step-log.ts'
+import type { WorkflowChildOptions } from '../definition/workflow-types.ts'
 
 /** Creates the rules for one run. */
 export function workflowRules<TTransaction>(parts: WorkflowParts<TTransaction>): StepRules<TTransaction> {

@@ -1,15 +1,15 @@
 import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import type { ChildEnds } from '@litebus/core/internal'
-import { isAborted, rejectionOf, type Call } from './call.ts'
+import { isAborted, rejectionOf, type Call } from '../calls/call.ts'
 import { ChildBatch } from './child-batch.ts'
 import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
-import { formerChildren } from './reruns.ts'
-import { invalidStep, RunEnd } from './run-end.ts'
-import type { ChildrenCall, RunParts, StepRules } from './run-parts.ts'
-import { causesOf } from './step-error.ts'
-import type { NewStep } from './step-log.ts'
-import type { ChildOutcome } from './types.ts'
+import { formerChildren } from '../log/reruns.ts'
+import { invalidStep, RunEnd } from '../run/run-end.ts'
+import type { ChildrenCall, RunParts, StepRules } from '../run/run-parts.ts'
+import { causesOf } from '../definition/step-error.ts'
+import type { NewStep } from '../log/step-log.ts'
+import type { ChildOutcome } from '../definition/types.ts'
 
 const maxChildren = 10_000
 const childrenPerRead = 250

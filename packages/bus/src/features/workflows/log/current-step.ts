@@ -7,7 +7,7 @@ import {
   type Timer,
 } from '@litebus/core/adapter'
 import { isRetryOrReject } from '@litebus/core/internal'
-import type { RunParts, StepRules } from './run-parts.ts'
+import type { RunParts, StepRules } from '../run/run-parts.ts'
 
 /**
  * The interval at which a run writes the name of its running step to the store, if that name has changed. A run that

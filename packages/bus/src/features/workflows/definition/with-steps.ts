@@ -16,7 +16,7 @@ import {
 } from '@litebus/core/adapter'
 import { wiringKey, wiringOf, workflowTerms } from '@litebus/core/internal'
 import { errorClassFaults, listedClasses, type ErrorClasses } from './error-classes.ts'
-import type { WorkflowCall } from './run-parts.ts'
+import type { WorkflowCall } from '../run/run-parts.ts'
 import type { OpenTransaction } from './types.ts'
 
 const termsShape: OptionShape<WorkflowTerms> = {

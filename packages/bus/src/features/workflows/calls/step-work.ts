@@ -1,9 +1,9 @@
 import { isLiteBusError } from '@litebus/core'
 import { encodeJobValue, isRetryOrReject, jsonLossesButDates, parseJobValue } from '@litebus/core/internal'
-import { RunEnd, StepResult } from './run-end.ts'
-import type { RunParts } from './run-parts.ts'
+import { RunEnd, StepResult } from '../run/run-end.ts'
+import type { RunParts } from '../run/run-parts.ts'
 import type { StepOutcome } from './call.ts'
-import type { NewStep, TransactionTerms } from './step-log.ts'
+import type { NewStep, TransactionTerms } from '../log/step-log.ts'
 
 /**
  * Calls the step's function `work` once, and stores its value. For a transactional step, `terms` holds the

@@ -1,14 +1,14 @@
 import type { MessageContract } from '@litebus/core'
 import { createContractRegistry, type OptionShape, type SignalRecord } from '@litebus/core/adapter'
 import { recordAccepted, restoreAccepted, withGenerated, type Accepted } from '@litebus/core/internal'
-import { callShape, checkOptions, checkTimeout } from './arguments.ts'
-import { isAborted, type Call, type StepOutcome } from './call.ts'
-import type { Named } from './methods.ts'
-import { invalidStep } from './run-end.ts'
-import type { WorkflowParts } from './run-parts.ts'
+import { callShape, checkOptions, checkTimeout } from '../calls/arguments.ts'
+import { isAborted, type Call, type StepOutcome } from '../calls/call.ts'
+import type { Named } from '../calls/methods.ts'
+import { invalidStep } from '../run/run-end.ts'
+import type { WorkflowParts } from '../run/run-parts.ts'
 import type { StoredSignal } from './send-signal.ts'
-import type { NewStep } from './step-log.ts'
-import type { Received, ReceiveOptions } from './workflow-types.ts'
+import type { NewStep } from '../log/step-log.ts'
+import type { Received, ReceiveOptions } from '../definition/workflow-types.ts'
 
 /**
  * How long a `receive` whose timeout is due waits before it checks again, if a signal may still be on its way.

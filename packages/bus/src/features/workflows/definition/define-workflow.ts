@@ -1,6 +1,6 @@
 import type { ContractReturning, JobReturn, MessageHandler, MessageStore, Returning } from '@litebus/core'
 import { executionOf } from '@litebus/core/internal'
-import { earlierRunnerOf } from '../../compat/index.ts'
+import { earlierRunnerOf } from '../../../compat/index.ts'
 import type { OpenTransaction } from './types.ts'
 import { withSteps, type RunSteps } from './with-steps.ts'
 import type { RevisedWorkflowContext, WorkflowContext } from './workflow-types.ts'

@@ -55,12 +55,19 @@
 import type { Clock, HandlerContext } from '@litebus/core'
 import type { StepRecord, Timer } from '@litebus/core/adapter'
 import { isRetryOrReject, onNextTurn } from '@litebus/core/internal'
-import { CallPromise, isAborted, type Call, type CallTerms, type StepOutcome, type Wait } from './call.ts'
+import {
+  CallPromise,
+  isAborted,
+  type Call,
+  type CallTerms,
+  type StepOutcome,
+  type Wait,
+} from '../calls/call.ts'
 import { Outcomes } from './outcomes.ts'
 import { Replay, type Change } from './replay.ts'
 import { RunEnd, type Aborted } from './run-end.ts'
 import { isOpen, isOver, nextPhase, type Phase, type RunEvent, type RunOutcome } from './run-phase.ts'
-import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } from './waits.ts'
+import { keepHeadStart, nextAborted, nextPollAt, pendingWaits, type Waiting } from '../calls/waits.ts'
 
 /**
  * If the workflow's function does not call a step that an earlier run has stored, its code may have changed. With

@@ -9,10 +9,10 @@ import {
   type StepRecord,
 } from '@litebus/core/adapter'
 import { announceCommit, idleTransactionError, isIdleTransaction, type DataKey } from '@litebus/core/internal'
-import type { CompleteSteps } from '../../plan/storage.ts'
-import { withoutAccepted } from './child-results.ts'
-import { invalidStep, RunEnd } from './run-end.ts'
-import type { OpenTransaction } from './types.ts'
+import type { CompleteSteps } from '../../../plan/storage.ts'
+import { withoutAccepted } from '../children/child-results.ts'
+import { invalidStep, RunEnd } from '../run/run-end.ts'
+import type { OpenTransaction } from '../definition/types.ts'
 
 const maxSteps = 1000
 const bytesPerChild = 36

@@ -8,13 +8,13 @@ import type {
   WorkflowTerms,
 } from '@litebus/core/adapter'
 import type { Cipher, StepAttempts, StepHost } from '@litebus/core/internal'
-import type { Call, StepOutcome } from './call.ts'
-import type { ErrorClass } from './error-classes.ts'
+import type { Call, StepOutcome } from '../calls/call.ts'
+import type { ErrorClass } from '../definition/error-classes.ts'
 import type { RunEnd } from './run-end.ts'
 import type { WorkflowRun } from './run.ts'
-import type { NewStep, StepLog } from './step-log.ts'
-import type { StepTelemetry } from './step-telemetry.ts'
-import type { OpenTransaction, StepContext } from './types.ts'
+import type { NewStep, StepLog } from '../log/step-log.ts'
+import type { StepTelemetry } from '../calls/step-telemetry.ts'
+import type { OpenTransaction, StepContext } from '../definition/types.ts'
 
 /** The arguments with which the bus runs a workflow or resumable handler for one message. */
 export interface WorkflowCall<TTransaction> {

@@ -16,13 +16,13 @@ import {
 } from '@litebus/core/internal'
 import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
-import { classNamesOf, findClass, type ErrorClass } from './error-classes.ts'
-import { RunEnd, StepResult } from './run-end.ts'
-import type { StepCall, WorkflowParts } from './run-parts.ts'
-import { identifyingFieldsOf, type StoredFailure } from './step-error.ts'
-import type { NewStep } from './step-log.ts'
+import { classNamesOf, findClass, type ErrorClass } from '../definition/error-classes.ts'
+import { RunEnd, StepResult } from '../run/run-end.ts'
+import type { StepCall, WorkflowParts } from '../run/run-parts.ts'
+import { identifyingFieldsOf, type StoredFailure } from '../definition/step-error.ts'
+import type { NewStep } from '../log/step-log.ts'
 import { tryWork } from './step-work.ts'
-import type { StepOptions } from './workflow-types.ts'
+import type { StepOptions } from '../definition/workflow-types.ts'
 
 const loggedAttempts = 10
 const shape: OptionShape<StepOptions> = {

@@ -13,7 +13,7 @@ import { InvalidOperationError, uuidV7, type MessageSender } from '@litebus/core
 import { ambientTransactions, processWide } from '@litebus/core/internal'
 import type { MessageBus } from '../../../bus-types.ts'
 import { signalKey } from '../../../send/methods.ts'
-import { CallPromise } from '../call.ts'
+import { CallPromise } from '../calls/call.ts'
 
 /** Tells a dry run how its function depends on writes. */
 export interface WriteListener {

@@ -5,7 +5,7 @@
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, hasCondition, missingKeyOf, withWiring } from '@litebus/core/internal'
-import type { BusPlan } from '../../plan/plan.ts'
+import type { BusPlan } from '../../../plan/plan.ts'
 import type { Change } from './replay.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'

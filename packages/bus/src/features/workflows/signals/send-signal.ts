@@ -24,13 +24,13 @@ import {
   type SignalOutcome,
 } from '@litebus/core/adapter'
 import { cipherOf, isUnfinished } from '@litebus/core/internal'
-import { pick } from '../../plan/bus-options.ts'
-import type { BusPlan } from '../../plan/plan.ts'
-import { signalKey } from '../../send/methods.ts'
-import type { Outgoing } from '../../send/outgoing.ts'
-import type { Send } from '../../send/send.ts'
-import { valueLimits } from '../job-values.ts'
-import type { ChildJobs } from './run-parts.ts'
+import { pick } from '../../../plan/bus-options.ts'
+import type { BusPlan } from '../../../plan/plan.ts'
+import { signalKey } from '../../../send/methods.ts'
+import type { Outgoing } from '../../../send/outgoing.ts'
+import type { Send } from '../../../send/send.ts'
+import { valueLimits } from '../../job-values.ts'
+import type { ChildJobs } from '../run/run-parts.ts'
 
 const maxSignals = 1000
 const shape = {

@@ -5,8 +5,8 @@
  */
 import type { HandlerContext } from '@litebus/core'
 import { executionOf, type RerunScope } from '@litebus/core/internal'
-import { RunEnd } from './run-end.ts'
-import type { RunParts } from './run-parts.ts'
+import { RunEnd } from '../run/run-end.ts'
+import type { RunParts } from '../run/run-parts.ts'
 import type { NewStep } from './step-log.ts'
 
 /**
