@@ -1,0 +1,55 @@
+/* The histories of the simulation of key order; see docs/contributing/model-test.md. */
+import { fc } from '../random/fast-check.ts'
+
+export const brokers = ['quorum 3', 'quorum 4', 'classic', 'sessions', 'groups', 'log'] as const
+
+const on = fc.integer({ min: 0, max: 2 })
+const command = fc.oneof(
+  {
+    weight: 5,
+    arbitrary: fc.record({
+      publish: fc.constantFrom('a', 'a', 'a', 'b'),
+      count: fc.integer({ min: 1, max: 4 }),
+      /** Version 2 waits for a deployment. */
+      version: fc.constantFrom(1, 1, 1, 1, 1, 2),
+    }),
+  },
+  {
+    weight: 5,
+    arbitrary: fc.record({
+      on,
+      network: fc.constantFrom('cut', 'cut', 'abandon', 'stallRequests', 'stallAnswers', 'heal'),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      on,
+      store: fc.constantFrom('up', 'up', 'slow', 'down', 'hangs', 'losesAnswers', 'refuses'),
+    }),
+  },
+  { weight: 1, arbitrary: fc.record({ on, isPaused: fc.boolean() }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ on, restart: fc.constantFrom('crash', 'stop', 'hurry'), deploys: fc.boolean() }),
+  },
+)
+const step = fc.record({ command, thenMs: fc.constantFrom(0, 1, 2, 3, 10, 100, 1100, 1100, 6000, 20_000) })
+
+export function historiesOn(broker: (typeof brokers)[number]) {
+  return fc.record({
+    broker: fc.constant(broker),
+    receiver: fc.constantFrom('ingress', 'consumer'),
+    instances: fc.constantFrom(2, 3),
+    slots: fc.constantFrom(8, 1, 2, 3),
+    /** How many deliveries a consumer prefetches beyond its slots. */
+    ahead: fc.constantFrom(0, 4),
+    holdLimitMs: fc.constantFrom(600_000, 3000),
+    hasIds: fc.constantFrom(true, true, false),
+    /** The seed of jitter, and of the broker's choices. */
+    seed: fc.nat(),
+    steps: fc.array(step, { maxLength: 24, size: 'max' }),
+  })
+}
+
+export type History = ReturnType<typeof historiesOn> extends fc.Arbitrary<infer Value> ? Value : never
