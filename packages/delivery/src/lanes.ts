@@ -23,7 +23,7 @@ export interface LaneWork {
 export interface DeliveryLanes {
   /** Runs a delivery in its turn, or requeues it if it would overtake an earlier, requeued one. */
   run(key: string, delivery: Delivery, work: LaneWork): Promise<SettlementTerminal>
-  /** The subscription was lost: unsettled deliveries will be redelivered. */
+  /** The subscription was lost: unsettled deliveries will be redelivered, here or to another instance. */
   lost(): void
   /** Requeues all waiting deliveries. */
   cut(): void

@@ -192,14 +192,24 @@ describe('a delivery prefetched from an ordered source behind a requeued one of 
     await pipeline.stop()
   })
 
-  it('is handled in order after a lost connection, whatever the order of redelivery', async () => {
+  it('is handled at once after a lost connection, since another instance may have handled the first', async () => {
     const { pipeline, deliver, done, advance, lose } = await bench()
     deliver({ name: 'first' }, { name: 'second' })
     await advance(1)
     lose()
-    deliver(again('second'), { name: 'third' }, again('first'))
+    deliver(again('second'), { name: 'third' })
     await advance(1)
-    expect(done).toEqual(['<first', 'first', 'second', 'third'])
+    expect(done).toEqual(['<first', 'second', 'third'])
+    await pipeline.stop()
+  })
+
+  it('is not taken for the awaited redelivery of another message without an id', async () => {
+    const { pipeline, deliver, done, advance } = await bench()
+    deliver({ name: 'first', hasId: false })
+    await advance(1)
+    deliver({ name: 'second', times: 2, hasId: false }, { name: 'first', times: 2, hasId: false })
+    await advance(1)
+    expect(done).toEqual(['<first', 'first', 'second'])
     await pipeline.stop()
   })
 
