@@ -45,6 +45,12 @@ export function historiesOn(broker: (typeof brokers)[number]) {
     /** How many deliveries a consumer prefetches beyond its slots. */
     ahead: fc.constantFrom(0, 4),
     holdLimitMs: fc.constantFrom(600_000, 3000),
+    /** Arguments of a RabbitMQ queue. A short timeout makes the transport return what it has held for too long. */
+    queue: fc.constantFrom(
+      {},
+      { 'x-consumer-timeout': 9000 },
+      { 'x-consumer-timeout': 9000, 'x-expires': 3_600_000 },
+    ),
     hasIds: fc.constantFrom(true, true, false),
     /** The seed of jitter, and of the broker's choices. */
     seed: fc.nat(),

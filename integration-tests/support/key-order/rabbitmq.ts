@@ -26,6 +26,7 @@ interface Consumer {
 
 export function simulatedRabbitmq(
   kind: 'quorum 3' | 'quorum 4' | 'classic',
+  queueArguments: Readonly<Record<string, unknown>>,
   { clock, random }: BrokerSetup,
 ): Broker {
   const fresh: Stored[] = []
@@ -182,7 +183,16 @@ export function simulatedRabbitmq(
     connect: (network) =>
       amqpTransport({
         connect: () => Promise.resolve(driverOf(network.connect())),
-        topology: { queues: [{ name: source, ordered: true, kind: kind === 'classic' ? kind : 'quorum' }] },
+        topology: {
+          queues: [
+            {
+              name: source,
+              ordered: true,
+              kind: kind === 'classic' ? kind : 'quorum',
+              arguments: queueArguments,
+            },
+          ],
+        },
         logger: silentLogger,
         clock,
         random,

@@ -10,10 +10,10 @@ import { simulatedRabbitmq } from './rabbitmq.ts'
 /** Longer than every backoff and hold limit of a history. */
 const endWithinS = 1200
 
-function brokerOf({ broker }: History, setup: BrokerSetup): Broker {
+function brokerOf({ broker, queue }: History, setup: BrokerSetup): Broker {
   return broker === 'sessions' || broker === 'groups' || broker === 'log'
     ? simulatedLockingBroker(broker, setup)
-    : simulatedRabbitmq(broker, setup)
+    : simulatedRabbitmq(broker, queue, setup)
 }
 
 /**

@@ -15,10 +15,6 @@ const smallRun = 1000
 const smallBytes = 64 * 1024
 const raiseAfterMs = 60_000
 
-/** How long the held deliveries may take to be settled before their channel closes. */
-const settleWaitMs = 5000
-const settleCheckMs = 10
-
 /**
  * RabbitMQ limits the prefetch in messages, and a consumer's limit cannot change. So a subscription starts with the high limit,
  * and replaces its channel if large bodies pile up. Replacing only the consumer would let another instance overtake them.
@@ -30,7 +26,6 @@ export function createAdaptivePrefetch(
 ): AdaptivePrefetch {
   const high = Math.max(low, maxInFlightIfSmall)
   let current = high
-  let closing: ConsumeChannel | undefined
   let changedAt = 0
   let smallInRow = 0
 
@@ -39,27 +34,19 @@ export function createAdaptivePrefetch(
     if (current === high) return (subscription.maxInFlight ?? low) < high && held() >= low ? low : high
     return smallInRow >= smallRun && clock.monotonic() >= changedAt + raiseAfterMs ? high : low
   }
-  const closeWhenSettled = (channel: ConsumeChannel): void => {
-    clock.schedule(settleCheckMs, () => {
-      if (!channel.open) return
-      if (held() > 0 && clock.monotonic() < changedAt + settleWaitMs) closeWhenSettled(channel)
-      else void channel.close()
-    })
-  }
   return {
     get current() {
       return current
     },
     admits(channel, bytes) {
-      if (channel === closing) return false
+      if (channel.isRetiring) return false
       smallInRow = bytes <= smallBytes ? smallInRow + 1 : 0
       const next = wanted()
       if (next === current) return true
       current = next
-      closing = channel
       changedAt = clock.monotonic()
       onChange(current)
-      closeWhenSettled(channel)
+      channel.retire(held)
       return false
     },
   }

@@ -43,7 +43,7 @@ export function amqpCapabilities(
     deliveryCount: kind === 'quorum',
     ...(deliveryLimit === undefined ? {} : { deliveryLimit }),
     ...(deliveryLimit !== undefined || atWorst === undefined ? {} : { undeclaredDeliveryLimit: atWorst }),
-    maxHoldMs: Math.min(defaultHoldMs, declaredHoldMs(queue)),
+    maxHoldMs: maxHoldMs(queue),
     batchPublish: true,
     maxBatchMessages: options.publishWindow,
     maxBatchBytes: options.publishWindowBytes,
@@ -56,6 +56,11 @@ export function amqpCapabilities(
 
 /** Below the server's default consumer timeout of 30 minutes, which closes the channel and requeues its deliveries. */
 const defaultHoldMs = 20 * 60_000
+
+/** How long a delivery of a queue may stay unsettled. */
+export function maxHoldMs(queue: AmqpQueue | undefined): number {
+  return Math.min(defaultHoldMs, declaredHoldMs(queue))
+}
 
 /** Two thirds of the consumer timeout that a queue declares; unlimited if it declares none. */
 export function declaredHoldMs(queue: AmqpQueue | undefined): number {

@@ -18,6 +18,8 @@ type ChannelSettlement = 'ack' | 'requeue' | 'release' | 'discard'
 export interface ConsumeChannel {
   /** False once it closed. */
   readonly open: boolean
+  /** True once it is about to close, which requeues whatever it delivers from now on. */
+  readonly isRetiring: boolean
   /** Number of consumers on the channel. */
   readonly consumers: number
   /** Starts a consumer; false if all consumers were cancelled while it was starting. */
@@ -28,6 +30,8 @@ export interface ConsumeChannel {
   cancelSpare(): Promise<void>
   /** Sends a settlement; `settled` once its frame has left on the open channel. */
   settle(message: AmqpDriverMessage, how: ChannelSettlement): Promise<SendResult>
+  /** Closes the channel as soon as `held` returns 0, and at the latest after five seconds. */
+  retire(held: () => number): void
   /** Closes the channel; the broker redelivers its unsettled messages. */
   close(): Promise<void>
 }
@@ -60,6 +64,10 @@ interface ConsumeChannelSetup extends ConsumeEvents {
   readonly recorded: boolean | undefined
 }
 
+/** How long the held deliveries may take to be settled before a retiring channel closes. */
+const settleWaitMs = 5000
+const settleCheckMs = 10
+
 /** Opens a channel to consume on. */
 export async function openConsumeChannel(
   connection: OpenConnection,
@@ -71,6 +79,7 @@ export async function openConsumeChannel(
   const settled = createSettledTags()
   let gathering: GatheredAcks | undefined
   let open = true
+  let isRetiring = false
   let consumerTags: readonly string[] = []
   /** Counts cancellations of all consumers, so that a consumer starting during one is cancelled too. */
   let cancels = 0
@@ -140,6 +149,9 @@ export async function openConsumeChannel(
     get open() {
       return open
     },
+    get isRetiring() {
+      return isRetiring
+    },
     get consumers() {
       return consumerTags.length
     },
@@ -178,7 +190,19 @@ export async function openConsumeChannel(
       if (tag !== undefined) await driver.cancel(tag)
     },
     settle: (message, how) => (how === 'ack' ? acknowledge(message) : refuse(message, how)),
+    retire(held) {
+      if (isRetiring) return
+      isRetiring = true
+      const deadline = clock.monotonic() + settleWaitMs
+      const closeWhenSettled = (): void => {
+        if (!open) return
+        if (held() > 0 && clock.monotonic() < deadline) clock.schedule(settleCheckMs, closeWhenSettled)
+        else void channel.close()
+      }
+      clock.schedule(settleCheckMs, closeWhenSettled)
+    },
     async close() {
+      isRetiring = true
       await closeQuietly(driver)
       // Abandon the channel even if the close was not answered; the next channel replaces it.
       end(undefined)

@@ -1,5 +1,7 @@
-import type { Delivery, SubscribeRequest } from '@litebus/core/adapter'
+import type { Delivery, DeliveryFacts, SubscribeRequest } from '@litebus/core/adapter'
 import type { AmqpConnection } from './connection.ts'
+import type { ConsumeChannel } from './consume-channel.ts'
+import type { AmqpDriverMessage } from './driver.ts'
 import type { ResolvedAmqpOptions } from './options.ts'
 import type { DeadLetters } from './topology/dead-letters.ts'
 import type { DefaultLimit } from './topology/default-limit.ts'
@@ -17,8 +19,22 @@ export interface SubscriptionSetup {
   readonly deadLetters: DeadLetters
   /** The server's default delivery limit. */
   readonly defaultLimit: Pick<DefaultLimit, 'of' | 'atWorst'>
+  /** The number of local requeues of each message. It outlasts channels and subscriptions, like the broker's count. */
+  readonly requeueCounts: Map<string, number>
   /** Options of this subscription. */
   readonly request: SubscribeRequest
   /** Receives the deliveries. */
   readonly onDelivery: (delivery: Delivery) => void
+}
+
+/** A delivery and its channel; the delivery tag is valid only on that channel. */
+export interface Held {
+  /** The channel. */
+  readonly channel: ConsumeChannel
+  /** The message. */
+  readonly message: AmqpDriverMessage
+  /** What was last handed out; kept only for local requeues. */
+  facts: DeliveryFacts | undefined
+  /** When the broker delivered it, by the monotonic clock; kept only for local requeues. */
+  receivedAtMs: number | undefined
 }

@@ -6,12 +6,13 @@ import type { OpenConnection } from './connection.ts'
 import { openConsumeChannel, type ConsumeChannel } from './consume-channel.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { closedTransport } from './errors.ts'
+import { createLocalRequeues, needsLocalRequeues } from './local-requeues.ts'
 import { createOrderCheck } from './order-check.ts'
 import type { ServerClose } from './server-close.ts'
-import { createSettlements, type Held } from './settlements.ts'
+import { createSettlements } from './settlements.ts'
 import { checkSource, createLimitCheck, tellOfClose, tellOfSource } from './source-check.ts'
 import { createSpareRoom } from './spare-room.ts'
-import type { SubscriptionSetup } from './subscription-setup.ts'
+import type { Held, SubscriptionSetup } from './subscription-setup.ts'
 import { isSingleActiveConsumer, keepsItsOrder, needsConsumer } from './topology/topology.ts'
 
 /** Delayed requeues that may be held per `maxInFlight` slot. */
@@ -36,11 +37,17 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   const keepsQueue = declared !== undefined && needsConsumer(declared)
   const checkOrder = declared !== undefined && keepsItsOrder(declared) ? undefined : createOrderCheck(setup)
   const checkLimit = declared === undefined ? createLimitCheck(setup) : undefined
+  const local =
+    declared !== undefined && needsLocalRequeues(setup, declared)
+      ? createLocalRequeues(setup, declared, () => subscription)
+      : undefined
   let open: OpenConnection | undefined
   let channel: ConsumeChannel | undefined
   /** The broker cancelled the consumers of the current channel. */
   let cancelled = false
   let pausedHold: Timer | undefined
+  /** Pending while a paused subscription replaces its channel. */
+  let replacing: Promise<void> | undefined
 
   const isOver = (): boolean => subscription.ending.aborted
   const release = (held: readonly Held[]): void => {
@@ -55,6 +62,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     subscription.cancelled()
   }
   const onEnd = (on: ConsumeChannel, close: ServerClose | undefined): void => {
+    local?.ended(on)
     if (channel !== on) return
     channel = undefined
     const revoked = subscription.lost()
@@ -70,7 +78,9 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         const kept = request.scans ? { fields: message.fields, content: noBody, properties: {} } : message
         const facts = readDelivery(message, source, declared?.kind)
         checkLimit?.(facts)
-        subscription.add({ channel, message: kept }, facts)
+        const held = { channel, message: kept, facts: undefined, receivedAtMs: undefined }
+        if (local === undefined) subscription.add(held, facts)
+        else local.add(held, facts)
       },
       onCancelled,
       onEnd,
@@ -108,6 +118,13 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     }
   }
 
+  /** Returns the deliveries in their order, and consumes again before the queue expires. */
+  const replaceChannel = async (): Promise<void> => {
+    await channel?.close()
+    // If this fails, the subscription attaches when it resumes.
+    await attach(subscription.ending).catch(() => undefined)
+    if (isOver()) await channel?.close()
+  }
   /** Limits the hold during a pause: a consumer timeout would close the channel and raise all its delivery counts. */
   const holdWhilePaused = (): void => {
     pausedHold = clock.schedule(Math.min(options.pausedHoldMs, declaredHoldMs(declared)), () => {
@@ -116,13 +133,14 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         void channel?.close()
         return
       }
-      release(subscription.takeUnstarted())
-      // The consumer is still attached, so the messages are redelivered at once: restart the timer.
+      if (local === undefined) release(subscription.takeUnstarted())
+      else replacing ??= replaceChannel().finally(() => (replacing = undefined))
+      // A consumer stays attached, so the messages are redelivered at once: restart the timer.
       if (keepsQueue) holdWhilePaused()
     })
   }
 
-  const subscription = createSubscription<Held>({
+  const subscription: ManagedSubscription<Held> = createSubscription<Held>({
     request,
     onDelivery: setup.onDelivery,
     driver: {
@@ -131,7 +149,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         if (open === undefined) throw closedTransport()
         return open.lost
       },
-      attach,
+      attach: (signal) => replacing?.then(() => attach(signal)) ?? attach(signal),
       detach: () => channel?.cancel(),
       close: () => channel?.close(),
       giveBack(held) {
@@ -143,7 +161,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         pausedHold?.cancel()
         if (state === 'paused') holdWhilePaused()
       },
-      ...createSettlements({ ...setup, declared, keepsOrder, isOver }),
+      ...createSettlements({ ...setup, declared, keepsOrder, local, isOver }),
     },
     // On an ordered queue a delayed requeue keeps its slot, since later messages must wait for it.
     maxWaitingReturns: keepsOrder ? 0 : waitingReturnsPerSlot * request.maxInFlight,

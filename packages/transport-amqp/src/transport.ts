@@ -64,6 +64,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   const consuming = createAmqpConnection(options, 'consume', (driver) => prepare(driver, 'consume'))
   const deadLetters = createDeadLetters({ ...options, problemOf: topology.problemOf })
   const publisher = createAmqpPublisher(options, publishing, topology)
+  const requeueCounts = new Map<string, number>()
   const consumer = createTransportConsumer('AMQP', (request, onDelivery) =>
     startAmqpSubscription({
       options,
@@ -71,6 +72,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
       topology,
       deadLetters,
       defaultLimit,
+      requeueCounts,
       request,
       onDelivery,
     }),

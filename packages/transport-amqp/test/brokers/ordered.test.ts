@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { silentLogger, type LogFields } from '@litebus/core'
+import type { Delivery } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpQueue } from '@litebus/transport-amqp'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
@@ -107,3 +108,86 @@ await describeWithServices('several consumers of one queue', ['rabbitmq'], ({ ra
     expect(warnings[0]).toMatchObject({ source: names.plain, consumers: 2 })
   })
 })
+
+await describeWithServices(
+  'a message of an ordered quorum queue that is requeued',
+  ['rabbitmq'],
+  ({ rabbitmq }) => {
+    async function arrange(resources: AsyncDisposableStack, declared: Partial<AmqpQueue> = {}) {
+      const vhost = resources.use(await rabbitmq.createVhost())
+      const [source, dead] = [`${vhost.prefix}ordered`, `${vhost.prefix}dead`]
+      const queues = [
+        { name: source, ordered: true, deadLetter: { routingKey: dead }, ...declared },
+        { name: dead },
+      ]
+      const transport = resources.use(amqpTransport({ url: vhost.url, topology: { queues } }))
+      const receive = async (from = source) => {
+        const deliveries: Delivery[] = []
+        const subscription = await transport.consumer.subscribe(
+          { source: from, maxInFlight: 10 },
+          (delivery) => {
+            deliveries.push(delivery)
+          },
+        )
+        const until = async (count: number): Promise<Delivery> => {
+          await eventually(
+            () => {
+              expect(deliveries.length).toBeGreaterThanOrEqual(count)
+            },
+            { expectation: `${String(count)} deliveries` },
+          )
+          return deliveries[count - 1] as Delivery
+        }
+        const seen = () =>
+          deliveries.map((one) => `${one.message.messageId ?? ''}×${String(one.deliveryCount ?? 1)}`)
+        return { subscription, until, seen }
+      }
+      await transport.publisher.publish(
+        ['a', 'b'].map((messageId) => ({
+          destination: source,
+          messageId,
+          body: new Uint8Array(),
+          headers: {},
+        })),
+      )
+      return { receive, dead }
+    }
+
+    it('keeps its position and its count for the next subscription', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { receive } = await arrange(resources)
+      const first = await receive()
+      await first.until(2)
+      await (await first.until(1)).returnToQueue()
+      await first.until(3)
+      await first.subscription.stop({ budgetMs: 0 })
+      const second = await receive()
+      await second.until(2)
+      expect([first.seen(), second.seen()]).toEqual([
+        ['a×1', 'b×1', 'a×2'],
+        ['a×3', 'b×2'],
+      ])
+    })
+
+    it('is dead-lettered at the delivery limit of the queue, and the message behind it is not', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { receive, dead } = await arrange(resources, { deliveryLimit: 2 })
+      const [receiver, deadLetters] = [await receive(), await receive(dead)]
+      await receiver.until(2)
+      for (const nth of [1, 3, 4]) await (await receiver.until(nth)).returnToQueue()
+      expect((await deadLetters.until(1)).message.messageId).toBe('a')
+      expect(receiver.seen()).toEqual(['a×1', 'b×1', 'a×2', 'a×3'])
+      expect(await (await receiver.until(2)).accept()).toBe('settled')
+    })
+
+    it('goes back to the broker with those behind it before the consumer timeout', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { receive } = await arrange(resources, { arguments: { 'x-consumer-timeout': 300 } })
+      const receiver = await receive()
+      await receiver.until(2)
+      await (await receiver.until(1)).returnToQueue()
+      await receiver.until(5)
+      expect(receiver.seen().slice(0, 5)).toEqual(['a×1', 'b×1', 'a×2', 'a×3', 'b×2'])
+    })
+  },
+)
