@@ -175,7 +175,10 @@ export function createCommands(history: History, system: System) {
       await system.drain()
     } else if ('lag' in command) {
       if (command.lag === 'wire') instance.process.jitterMs = command.ms
-      else {
+      else if (command.lag === 'outcome') {
+        journal.isCalm = journal.isInstant = false
+        instance.process.nextLeaseMs = command.ms
+      } else {
         journal.isInstant = false
         instance.process.lagMs.set(command.lag, command.ms)
       }

@@ -178,7 +178,7 @@ const command = (mix: Mix) =>
       2 * mix.contention,
       record({
         on: index,
-        lag: fc.constantFrom('wire', 'settle', 'lease', 'renew', 'release'),
+        lag: fc.constantFrom('wire', 'settle', 'lease', 'renew', 'release', 'outcome'),
         ms: fc.constantFrom(20, 500),
       }),
     ],

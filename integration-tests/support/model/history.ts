@@ -120,9 +120,12 @@ export type Command = { readonly on: number } & (
   | { readonly overload: 'bulk' | 'steady' }
   /** Ends all faults, and waits until all work has finished. */
   | { readonly drain: true }
-  /** Delays each call of one storage method, or random writes to the database. */
+  /**
+   * Delays each call of one storage method, or random writes to the database. With `outcome`, the next lease of the instance
+   * ends after `ms`, and its outcomes arrive only after that.
+   */
   | {
-      readonly lag: 'settle' | 'lease' | 'renew' | 'saveInTransaction' | 'release' | 'wire'
+      readonly lag: 'settle' | 'lease' | 'renew' | 'saveInTransaction' | 'release' | 'wire' | 'outcome'
       readonly ms: number
     }
   /** More jobs than a few leases take, each with a key of its own or none. */

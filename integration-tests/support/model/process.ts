@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import type { BusStorage } from '@litebus/bus'
 import { StoreUnavailableError, type Clock } from '@litebus/core'
+import type { LeaseBatch } from '@litebus/core/adapter'
 
 type Method = (...values: unknown[]) => unknown
 
@@ -14,12 +15,18 @@ const transactional = new Set([
 ])
 const synchronous = new Set(['ownsTransaction', 'isWorkSignalDegraded', 'recordedBy', 'explainError', 'bind'])
 
+/** Long enough for the instance to lease the messages again. */
+const lateOutcomeMs = 9000
+
 /** Stands between a bus and its storage and clock, to delay, crash or freeze it as if it had a process of its own. */
 export class SimulatedProcess {
   jitterMs = 0
   onLostClaim: ((messageId: string) => void) | undefined
   /** How long the calls of a storage method take to arrive. */
   readonly lagMs = new Map<string, number>()
+  /** How long the next lease that finds messages lasts. The next settlement then takes `lateOutcomeMs`. */
+  nextLeaseMs: number | undefined
+  #isOutcomeLate = false
   /** The stores that it cannot reach. */
   readonly unreachable = new Set<string>()
   /** It crashes after this many further storage calls. The last one takes effect, but its answer is lost. */
@@ -86,7 +93,7 @@ export class SimulatedProcess {
     const wrapped = Object.entries(target).map(([name, value]: [string, unknown]) => {
       if (typeof value === 'object' && value !== null) return [name, this.connect(value, store)]
       if (typeof value !== 'function' || synchronous.has(name) || name === 'waitForWork') return [name, value]
-      const method = (value as Method).bind(target)
+      const method = this.#withLateOutcomes(name, (value as Method).bind(target))
       if (name === 'forService')
         return [name, (profile: unknown) => this.connect(method(profile) as object, store)]
       const guard = (work: unknown): unknown =>
@@ -100,6 +107,25 @@ export class SimulatedProcess {
       ]
     })
     return { ...target, ...Object.fromEntries(wrapped) } as T
+  }
+
+  #withLateOutcomes(name: string, method: Method): Method {
+    if (name === 'settle')
+      return (...values) => {
+        if (!this.#isOutcomeLate) return method(...values)
+        this.#isOutcomeLate = false
+        return this.sleep(lateOutcomeMs).then(() => method(...values))
+      }
+    if (name !== 'lease') return method
+    return (request, ...rest) => {
+      const { nextLeaseMs: leaseMs } = this
+      if (leaseMs === undefined) return method(request, ...rest)
+      return Promise.resolve(method({ ...(request as object), leaseMs }, ...rest)).then((batch) => {
+        if ((batch as LeaseBatch).envelopes.length > 0)
+          [this.nextLeaseMs, this.#isOutcomeLate] = [undefined, true]
+        return batch
+      })
+    }
   }
 
   #guarded(method: Method, lagMs = 0): Method {

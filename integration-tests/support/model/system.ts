@@ -120,6 +120,7 @@ export function createSystem(history: History, world: World, broker: Broker) {
     for (const { process } of instances) {
       process.callsLeft = Infinity
       process.lagMs.clear()
+      process.nextLeaseMs = undefined
       process.thaw()
     }
     await replaceCrashed()

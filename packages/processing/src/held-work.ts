@@ -93,9 +93,9 @@ export class HeldWork {
   /** True if this processor leased the row again while still holding it. */
   leasedAgain = false
   /**
-   * True once the row is being released, is scheduled for a retry, or is replaced by another `HeldWork` for the
-   * same message. If this processor later leases the message again, that lease starts a new run instead of
-   * continuing this one.
+   * True once the row is being released, is scheduled for a retry, becomes a dead letter of an ordering key, or is
+   * replaced by another `HeldWork` for the same message. If this processor later leases the message again, that lease
+   * starts a new run instead of continuing this one.
    */
   isReturning = false
   /** Monotonic start of the dispatch. */

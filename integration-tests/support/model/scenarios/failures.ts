@@ -153,6 +153,12 @@ export const failures = [
   scenario('no write escapes a ROLLBACK in a shared commit', ['transactions'], mail('sharedCommit'), [
     request(transaction(job, { ...job, fails: ['rollback'] }, job, job)),
   ]),
+  scenario('a dead letter that is written after its lease blocks its key', ['order'], mail('plain'), [
+    { on, lag: 'outcome', ms: 500 },
+    request(transaction({ ...keyed, fails: ['reject'] }, keyed)),
+    wait(20_000),
+    redrive,
+  ]),
   scenario(
     'a frozen instance loses its keys to another',
     ['lastEffects'],
