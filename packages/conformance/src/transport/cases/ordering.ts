@@ -136,6 +136,42 @@ export const orderCases: readonly TransportCase[] = concern('ordering', [
     },
   })),
   {
+    title: 'two consumers that hand a busy key back and forth each receive it in order',
+    needs: needsKind('ordered'),
+    timeoutMs: 180_000,
+    async run(fixture, scope) {
+      const target = await fixture.createDestination('ordered')
+      const barrier = await openBarrier(fixture, scope, await fixture.createDestination('plain'))
+      const [one, other] = [scope.use(fixture.connect()), scope.use(fixture.connect())]
+      const batch = messages(target, 'turn', 20)
+      const ids = batch.map(({ messageId }) => messageId)
+      await publishAll(one, inOrder(batch))
+      for (const [turn, transport] of [one, other, one, other].entries()) {
+        // Each consumer accepts two new messages, requeues the third, and leaves while it holds the later ones.
+        const requeued = 2 * (turn + 1)
+        let returning: Promise<unknown> | undefined
+        const receiver = await receive(transport, target.source, {
+          handle: (delivery) => {
+            const position = ids.indexOf(delivery.message.messageId ?? '')
+            if (position < requeued) void delivery.accept()
+            else if (position === requeued) returning ??= barrier.pass().then(() => delivery.returnToQueue())
+          },
+        })
+        await eventually('a requeue', () => returning !== undefined, { until: (isAsked) => isAsked })
+        await returning
+        await barrier.pass()
+        await receiver.subscription.stop({ budgetMs: 0 })
+        const firsts = [...new Set(receiver.ids())]
+        const from = Math.min(2 * turn, ids.indexOf(firsts[0] ?? ''))
+        expectEqual(
+          firsts,
+          ids.slice(from, from + firsts.length),
+          `first deliveries of turn ${String(turn + 1)}`,
+        )
+      }
+    },
+  },
+  {
     title: 'what follows a rejected message of its key is not sent, and other keys go on',
     async run(fixture, scope) {
       const target = await fixture.createDestination('plain')
