@@ -21,6 +21,7 @@ const entryPointCounts: Readonly<Record<LaterRelease, number>> = {
   eighth: 39,
   ninth: 39,
   tenth: 48,
+  eleventh: 48,
 }
 
 /** Oldest first. */

@@ -19,6 +19,7 @@ export const releases = {
   eighth: 'c4fe66025a9cbb92315a73868941d4eb1a00cbc5',
   ninth: '4bc524fed5c83167663cc2ed9b6414c67b9ea9d6',
   tenth: '60891a78a7e8a34680f6dd64b694d6070bb1da02',
+  eleventh: '53b8a56ccd7b00116083dd30e0a8c1a083fce503',
 } as const
 
 /** The packages, examples and documentation of a release, in a folder that tests share and must not change. */

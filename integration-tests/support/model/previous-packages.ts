@@ -16,7 +16,7 @@ export function previousPackages(): Promise<Packages> {
 }
 
 async function load(): Promise<Packages> {
-  const release = await checkOutRelease(releases.tenth)
+  const release = await checkOutRelease(releases.eleventh)
   const entryOf = (name: string) =>
     import(join(release.folder, 'packages', name, 'src/index.ts')) as Promise<Packages>
   return { ...(await entryOf('bus')), ...(await entryOf('storage-postgres')) }

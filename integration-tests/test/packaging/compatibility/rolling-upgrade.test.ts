@@ -13,7 +13,7 @@ const code = await readFile(
 const timeoutMs = 400_000
 
 await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) => {
-  it.each(['sixth', 'seventh', 'eighth', 'ninth', 'tenth'] as const)(
+  it.each(['sixth', 'seventh', 'eighth', 'ninth', 'tenth', 'eleventh'] as const)(
     'of the %s release handle each message and step once and in order through a rolling upgrade and its rollback',
     async (release) => {
       await using scope = new AsyncDisposableStack()

@@ -71,6 +71,7 @@ it.each([
   ['eighth', 'unkeyed paid'],
   ['ninth', 'unkeyed paid'],
   ['tenth', 'unkeyed paid'],
+  ['eleventh', 'unkeyed paid'],
 ] as const)(
   'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
   async (name, unkeyed) => {

@@ -5,11 +5,6 @@ import { createExampleProject } from '../../../support/readmes/example-project.t
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
-const program = await readFile(
-  new URL('../../../fixtures/released-programs/fourth-service.ts', import.meta.url),
-  'utf8',
-)
-
 const casesOf = (storage: keyof typeof servers, skipped: number) =>
   Object.entries(releases)
     .slice(skipped)
@@ -20,20 +15,31 @@ const casesOf = (storage: keyof typeof servers, skipped: number) =>
 // The fourth release is the first with all of these features, and the tenth is the first with MySQL.
 const cases = [...casesOf('postgres', 3), ...casesOf('mysql', 9)]
 
+/** Runs a program of `fixtures/released-programs` on one release, then on the other, and returns what it printed last. */
+async function handOver(
+  file: string,
+  { commit, storage, isRollback }: (typeof cases)[number],
+): Promise<unknown> {
+  const program = await readFile(
+    new URL(`../../../fixtures/released-programs/${file}`, import.meta.url),
+    'utf8',
+  )
+  const code = program.replaceAll('postgres', storage)
+  const release = await checkOutRelease(commit)
+  await using released = await createExampleProject(release.folder)
+  await using current = await createExampleProject()
+  for (const project of [released, current]) await project.add({ name: 'service', code })
+  const [before, after] = isRollback ? [current, released] : [released, current]
+  await using database = await servers[storage].createDatabase()
+  const ids = await before.run('service', { DATABASE_URL: database.url })
+  return JSON.parse(await after.run('service', { DATABASE_URL: database.url, JOB_IDS: ids.trim() }))
+}
+
 test.each(cases)(
   'encrypted messages, jobs, timers and sagas continue after $title release on $storage',
-  async ({ commit, storage, isRollback }) => {
-    const code = program.replaceAll('postgres', storage)
-    const release = await checkOutRelease(commit)
-    await using released = await createExampleProject(release.folder)
-    await using current = await createExampleProject()
-    for (const project of [released, current]) await project.add({ name: 'service', code })
-    const [before, after] = isRollback ? [current, released] : [released, current]
-    await using database = await servers[storage].createDatabase()
-    const ids = await before.run('service', { DATABASE_URL: database.url })
-    const printed = await after.run('service', { DATABASE_URL: database.url, JOB_IDS: ids.trim() })
+  async (change) => {
     const failed = { state: 'failed', failure: { code: 'NEGATIVE' } }
-    expect(JSON.parse(printed)).toMatchObject({
+    expect(await handOver('fourth-service.ts', change)).toMatchObject({
       steps: ['first', 'second', 'third'],
       reminders: ['timer', 'tick', 'tick'],
       failures: [-2],
@@ -42,6 +48,18 @@ test.each(cases)(
         ['opened', '100', 'due'],
         ['opened', 'noted', '100', 'due'],
       ],
+    })
+  },
+  150_000,
+)
+
+test.each([...casesOf('postgres', 10), ...casesOf('mysql', 10)])(
+  'jobs sent by hand, repaired workflows and leases on write continue after $title release on $storage',
+  async (change) => {
+    expect(await handOver('eleventh-service.ts', change)).toMatchObject({
+      isRepeat: true,
+      ran: ['claimed 9', 'manual 7', 'ship 1', 'ship 2'],
+      jobs: [7, [0, 1, 1], [2, 2, 2], 9].map((result) => ({ state: 'succeeded', result })),
     })
   },
   150_000,

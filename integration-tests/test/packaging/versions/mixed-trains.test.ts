@@ -95,6 +95,7 @@ describe.each([
   { name: '1.4', commit: releases.ninth, managers: packageManagers, results: ['held'] },
   { name: 'the current code', commit: undefined, managers: packageManagers, results: ['held'] },
   { name: '1.5', commit: releases.tenth, managers: packageManagers, results: ['held'] },
+  { name: '1.6', commit: releases.eleventh, managers: packageManagers, results: ['held'] },
 ])('a project on $name, after a later train is published,', ({ commit, managers, results }) => {
   const resultsOfRollback = commit === undefined ? results : [...results, 'refused']
   const projects = new Map<PackageManager, string>()
