@@ -28,6 +28,8 @@ const command = fc.oneof(
       store: fc.constantFrom('up', 'up', 'slow', 'down', 'hangs', 'losesAnswers', 'refuses'),
     }),
   },
+  // Publishes messages, and cuts off the instance that begins to store the first.
+  { weight: 4, arbitrary: fc.record({ handOver: fc.integer({ min: 1, max: 3 }) }) },
   { weight: 1, arbitrary: fc.record({ on, isPaused: fc.boolean() }) },
   {
     weight: 2,

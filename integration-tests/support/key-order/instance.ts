@@ -44,6 +44,7 @@ interface InstanceSetup extends BrokerSetup {
   readonly broker: Broker
   /** Whether it knows version 2 of the contract. */
   readonly isDeployed: boolean
+  readonly onWrite: (network: Network) => void
   readonly onEffect: (event: Event) => void
 }
 
@@ -59,6 +60,7 @@ export function startInstance(setup: InstanceSetup): Instance {
   let isDead = false
 
   const write = async (events: readonly Event[]): Promise<void> => {
+    if (events.length > 0) setup.onWrite(network)
     await new Promise<void>((resolve) => clock.schedule(store === 'slow' ? 400 : 1, resolve))
     while (store === 'hangs') await changed.promise
     if (isDead || store === 'down') throw new StoreUnavailableError('the store is down')

@@ -27,12 +27,20 @@ export async function runHistory(history: History): Promise<string[]> {
   const published = new Map<string, number[]>()
   const effects = new Map<string, Set<number>>()
   const everStarted: Instance[] = []
+  let cutsNextWriter = false
   const start = (isDeployed: boolean): Instance & { readonly isDeployed: boolean } => {
     const instance = startInstance({
       ...setup,
       history,
       broker,
       isDeployed,
+      onWrite(network) {
+        if (cutsNextWriter)
+          clock.schedule(0, () => {
+            network.inflict('cut')
+          })
+        cutsNextWriter = false
+      },
       onEffect: ({ key, number }) => effects.set(key, (effects.get(key) ?? new Set<number>()).add(number)),
     })
     everStarted.push(instance)
@@ -59,7 +67,10 @@ export async function runHistory(history: History): Promise<string[]> {
   for (const { command, thenMs } of history.steps) {
     if ('publish' in command)
       for (let at = 0; at < command.count; at++) publish(command.publish, command.version)
-    else {
+    else if ('handOver' in command) {
+      cutsNextWriter = true
+      for (let at = 0; at < command.handOver; at++) publish('a', 1)
+    } else {
       const index = command.on % instances.length
       const instance = instances[index] as Instance
       if ('network' in command) instance.network.inflict(command.network)
