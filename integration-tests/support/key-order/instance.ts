@@ -10,7 +10,7 @@ import {
   type InboxReceipt,
   type WriteItem,
 } from '@litebus/core'
-import { createIngress } from '@litebus/ingress'
+import { createIngress, type Ingress } from '@litebus/ingress'
 import { source, type Broker, type BrokerSetup } from './broker.ts'
 import type { History } from './history.ts'
 import { simulatedNetwork, type Network } from './network.ts'
@@ -77,10 +77,13 @@ export function startInstance(setup: InstanceSetup): Instance {
     accept: async (_contract, message) => (await acceptBatch([{ message }]))[0] as InboxReceipt,
   }
   const handle = (event: Event) =>
-    write([event]).catch((error: unknown) => {
-      if (store === 'refuses') return postpone({ afterMs: 1000 })
-      throw error
-    })
+    write([event]).then(
+      () => undefined,
+      (error: unknown) => {
+        if (store === 'refuses') return postpone({ afterMs: 1000 })
+        throw error
+      },
+    )
 
   const common = { transport, source, logger: silentLogger, holdLimitMs: history.holdLimitMs, clock, random }
   const { slots, ahead } = history
@@ -131,7 +134,7 @@ export function startInstance(setup: InstanceSetup): Instance {
       changed = Promise.withResolvers()
     },
     setPaused(isPaused) {
-      if ('pause' in receiver) receiver[isPaused ? 'pause' : 'resume']()
+      if (history.receiver === 'ingress') (receiver as Ingress)[isPaused ? 'pause' : 'resume']()
     },
     crash() {
       isDead = true
