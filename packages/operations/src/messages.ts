@@ -4,6 +4,7 @@ import {
   type Axis,
   type MessageSummary,
   type RedriveRecord,
+  type StepOutline,
   type StepRecord,
   type WorkItem,
   type WaitReason,
@@ -27,7 +28,7 @@ import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
 import { isWorkflow } from './families/family.ts'
-import { isFinalFailure } from './families/later-steps.ts'
+import { isFinalFailure, laterSteps } from './families/later-steps.ts'
 import { isDenial } from './families/notes.ts'
 import { withStepIds } from './workflows/step-ids.ts'
 
@@ -167,12 +168,14 @@ async function unroutedWarning(
   )
 }
 
+const maxNamedSteps = 10
+
 /** Explains a dead letter whose failed step or expired wait a redrive would not repeat. */
 function explainFinalFailure(
   steps: readonly StepRecord[],
   message: MessageSummary,
   reason: WaitReason | undefined,
-): Pick<MessageDetails, 'reason' | 'rerunFrom'> {
+): Pick<MessageDetails, 'reason' | 'rerunFrom' | 'timedOutWait'> {
   const { state, failures, step: current } = message
   if (reason === undefined || state !== 'parked' || failures.at(-1)?.code === cancelledByOperator.code)
     return {}
@@ -186,9 +189,32 @@ function explainFinalFailure(
     return { reason: { ...reason, text: describeDeadLetter(message, final.name) }, rerunFrom: final.name }
   const wait =
     current?.activity === 'failed' || repairOf(message) !== 'redrive' ? undefined : lastTimeout(steps)
-  if (wait === undefined) return {}
-  const text = `Its step "${wait.name}" has timed out without its signal, and the workflow has then failed. A redrive keeps that timeout, so it helps only if the failure had another cause. If the work is still wanted, choose the step from which to rerun it: a later step may have undone an earlier one.`
-  return { reason: { ...reason, text }, rerunFrom: wait.name }
+  return wait === undefined ? {} : explainTimeout(steps, wait, reason)
+}
+
+/** A timeout may be the cause of the failure, or the normal course of the workflow. Only the operator knows which. */
+function explainTimeout(
+  steps: readonly StepRecord[],
+  wait: StepRecord,
+  reason: WaitReason,
+): Pick<MessageDetails, 'reason' | 'rerunFrom' | 'timedOutWait'> {
+  const outline = (step: StepRecord): StepOutline => ({ ...step, hasValue: step.value !== undefined })
+  const succeeded = laterSteps(steps.map(outline), outline(wait))
+    .filter((step) => step.kind === 'step' && step.endedAt !== undefined && !isAbortedStep(step))
+    .map(({ name }) => `"${name}"`)
+  const unnamed = succeeded.length - maxNamedSteps
+  const names =
+    succeeded.slice(0, maxNamedSteps).join(', ') + (unnamed > 0 ? ` and ${String(unnamed)} more` : '')
+  const rerun =
+    succeeded.length === 0
+      ? 'To wait for the signal again, rerun it from that step.'
+      : `A rerun from that step waits again, and repeats the steps that have succeeded since, if the workflow calls them again: ${names}. If one of them has undone an earlier step, rerun it from that earlier step.`
+  const text = `Its step "${wait.name}" has timed out without its signal, and the workflow has then failed. If the failure had another cause, fix that and redrive it: a redrive keeps the timeout, and repeats no finished step. ${rerun}`
+  return {
+    reason: { ...reason, text },
+    timedOutWait: wait.name,
+    ...(succeeded.length === 0 && { rerunFrom: wait.name }),
+  }
 }
 
 /** The wait that has ended last, if it has ended without its signal. A `receive` with `timeoutMs: 0` does not wait. */

@@ -141,8 +141,10 @@ export interface MessageDetails {
   readonly isWorkflow?: boolean
   /** Present if it is an unfinished workflow whose cancellation is stored. */
   readonly isCleaningUp?: boolean
-  /** For a dead letter: a failed step, or a wait that has timed out, that only a rerun from it repeats. */
+  /** For a dead letter: a failed step that only a rerun from it repeats, or its `timedOutWait` if no step has succeeded since. */
   readonly rerunFrom?: string
+  /** For a dead letter: its last wait, if that has timed out. A redrive keeps the timeout, and a rerun from the wait waits again. */
+  readonly timedOutWait?: string
 }
 
 /** One step of a message. */

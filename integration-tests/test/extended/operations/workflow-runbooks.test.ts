@@ -247,3 +247,22 @@ test('show names the rerun for a final failure, and a correction starts from the
   await bus.jobOf(parent, id).wait({ timeoutMs: 60_000 })
   expect(done).toEqual(['charge 1011', 'label 1011', 'label 10115'])
 })
+
+test('show offers both repairs after a timeout, and names the step that a rerun would repeat', async () => {
+  await using shop = await openShop()
+  const objection = defineContract<null>({ name: 'objection', version: 1 })
+  const bus = await shop.start({
+    handlers: [
+      workflow(async ({ step, receive }) => {
+        await receive('objection', objection, { timeoutMs: 1 })
+        await step('pay', () => 1)
+        return reject({ code: 'BUG' })
+      }),
+    ],
+  })
+  const { id } = await bus.send(parent, 1)
+  await bus.jobOf(parent, id).wait({ timeoutMs: 60_000 })
+  const { out } = await shop.run(`litebus show ${id}`)
+  for (const text of [`redrive --message ${id}`, `rerun ${id} --from-step STEP`, '"pay"'])
+    expect(out).toContain(text)
+})

@@ -7,7 +7,7 @@ import type {
   MessageSummary,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry, repairOf } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/core/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'
@@ -15,7 +15,7 @@ import { UsageError } from '../usage-error.ts'
 import { lossOf, purgeOf } from './audit.ts'
 import { fullPage, printPage, timeOf, type Invocation, type Service } from './invocation.ts'
 import { idempotencyColumn, lastErrorOf, placeOf, stateOf } from './message-columns.ts'
-import { commandsFor } from './remedies.ts'
+import { commandsFor, offersRedrive } from './remedies.ts'
 import { criteriaOf, type SelectionOptions } from './selection.ts'
 import { operationsOptionsOf } from './options.ts'
 import { signalCommands, stepLines } from './steps.ts'
@@ -84,7 +84,7 @@ async function adviceOnKey(
 ): Promise<string> {
   // A role that may list keys need not be allowed to read the steps of a workflow.
   const letter = await operations.message(axis, id).catch(() => undefined)
-  return letter !== undefined && repairOf(letter.message, letter.rerunFrom) === 'redrive'
+  return letter !== undefined && offersRedrive(letter)
     ? `After fixing the cause: ${commandLine('dead-letters redrive', undefined, { key, tenant, reason: 'TEXT', ...scope })}`
     : `For the cause and the remedy: ${commandLine('show', id, scope)}`
 }

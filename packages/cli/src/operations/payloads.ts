@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { pathToFileURL } from 'node:url'
 import { silentLogger, type MessageContract } from '@litebus/core'
-import { isEncrypted, repairOf } from '@litebus/core/internal'
+import { isEncrypted } from '@litebus/core/internal'
 import { createServiceOperations, type MessageDetails } from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { redrive } from '../dead-letters/change.ts'
@@ -13,6 +13,7 @@ import { lossOf } from './audit.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
 import { perform, type ActionOptions } from './perform.ts'
+import { offersRedrive } from './remedies.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
 import { planAfterCorrection, stepRequestOf, type StepOptions } from './step-reruns.ts'
 import { loadEncryption } from '../load-encryption.ts'
@@ -63,7 +64,7 @@ export async function payload(
   const flags = {
     outbox: options.outbox,
     file: 'FILE',
-    redrive: state === 'parked' && repairOf(details.message, details.rerunFrom) === 'redrive',
+    redrive: state === 'parked' && offersRedrive(details),
     reason: 'TEXT',
     ...scope,
   }

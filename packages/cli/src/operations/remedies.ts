@@ -15,7 +15,7 @@ import type { Service } from './invocation.ts'
 import { kindOf } from './message-columns.ts'
 import { stepPlaceholder } from './step-reruns.ts'
 
-type Subject = ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'steps'>
+type Subject = ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'timedOutWait' | 'steps'>
 
 /** The commands that apply to a message, as alternatives. */
 export async function commandsFor(service: Service, item: Subject): Promise<readonly string[]> {
@@ -95,18 +95,27 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
   }
 }
 
+/** Whether a redrive may help a dead letter. After a wait has timed out, it does if the failure had another cause. */
+export function offersRedrive({ message, rerunFrom, timedOutWait }: Subject): boolean {
+  return timedOutWait !== undefined || repairOf(message, rerunFrom) === 'redrive'
+}
+
 /** The commands that make a dead letter run again. */
 function repairsOf(letter: Subject, scope: Flags): string[] {
-  const { message, reason, rerunFrom } = letter
+  const { message, reason, rerunFrom, timedOutWait } = letter
   const repair = repairOf(message, rerunFrom)
   if (repair === 'none') return []
-  if (repair === 'chooseStep') return [...newSignalFor(letter, scope), rerunFromChosenStep(message.id, scope)]
-  return [
-    ...newSignalFor(letter, scope),
-    // Its key or its saga has gone on without a dead letter that is set aside.
+  // Its key or its saga has gone on without a dead letter that is set aside.
+  const redrive =
     reason?.detail === 'setAside'
       ? planLine('dead-letters redrive', undefined, { message: message.id }, scope)
-      : commandLine('dead-letters redrive', undefined, { message: message.id, reason: 'TEXT', ...scope }),
+      : commandLine('dead-letters redrive', undefined, { message: message.id, reason: 'TEXT', ...scope })
+  return [
+    ...newSignalFor(letter, scope),
+    ...(offersRedrive(letter) ? [redrive] : []),
+    ...(repair === 'chooseStep' || timedOutWait !== undefined
+      ? [rerunFromChosenStep(message.id, scope)]
+      : []),
   ]
 }
 

@@ -29,7 +29,12 @@ export function offer(visit: Visit, name: ActionName, query: Query): Content {
 /** The actions that get a message out of its present state. */
 export function messageActions(
   visit: Visit,
-  { message, reason, rerunFrom }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom'>,
+  {
+    message,
+    reason,
+    rerunFrom,
+    timedOutWait,
+  }: ExplainedMessage & Pick<MessageDetails, 'rerunFrom' | 'timedOutWait'>,
 ): Content[] {
   const { axis, id, state, orderingKey } = message
   const on = (name: ActionName): Content => offer(visit, name, { axis, id })
@@ -41,11 +46,12 @@ export function messageActions(
       ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
       : []
   const repair = repairOf(message, rerunFrom)
-  const fromStep = repair === 'chooseStep' && stepRerunUrl(visit, message, unchosenStep)
+  const hasBoth = timedOutWait !== undefined
+  const fromStep = (hasBoth || repair === 'chooseStep') && stepRerunUrl(visit, message, unchosenStep)
   if (state === 'parked')
     return [
       fromStep && button(fromStep, 'Rerun from a step…'),
-      repair === 'redrive' && redriveLink(visit, message),
+      (hasBoth || repair === 'redrive') && redriveLink(visit, message),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { reject } from '@litebus/core'
+import { defineContract, reject } from '@litebus/core'
 import {
   child,
   hour,
@@ -40,6 +40,29 @@ it('leads from a final failure to its rerun, which needs its permission and happ
   for (const status of [303, 409]) expect((await post(target, { reason: 'fixed' })).status).toBe(status)
   await service.bus.runUntilIdle()
   expect([await job.status(), calls]).toEqual([succeeded(1), { ship: 2, tidy: 1 }])
+})
+
+it.each([
+  [[], 'objection', 'To wait for the signal again'],
+  [['pay', 'mail'], undefined, /repeats the steps.*pay.*mail/u],
+])('offers both repairs after a timeout and the steps %j', async (names, rerunFrom, advice) => {
+  const objection = defineContract<null>({ name: 'objection', version: 1 })
+  await using service = await open(
+    storageKind,
+    workflow(async ({ step, receive }) => {
+      await step('prepare', () => 1)
+      await receive('objection', objection, { timeoutMs: hour })
+      for (const name of names) await step(name, () => 1)
+      return reject({ code: 'BUG' })
+    }),
+  )
+  const { id } = await service.start()
+  await service.bus.advance(2 * hour)
+  const page = await openConsole({ storage: service.bus.storage }).html(`?page=message&axis=inbox&id=${id}`)
+  for (const expected of ['Redrive…', 'Rerun from a step…', advice]) expect(page).toMatch(expected)
+  const details = await service.operations.message('inbox', id)
+  expect([details?.timedOutWait, details?.rerunFrom]).toEqual(['objection', rerunFrom])
+  expect(details?.reason?.text).not.toContain('prepare')
 })
 
 it('redrives a compensated child only after that choice', async () => {
