@@ -346,6 +346,7 @@ export {
   withOpening,
   type WakeFacts,
   type WorkflowRecord,
+  type WorkflowRecordWithPath,
 } from './store-kit/jobs/workflow-rules.ts'
 export {
   isOutdatedCall,
@@ -565,6 +566,7 @@ export type { StepStore } from './ports/step-store.ts'
 export type {
   AcceptedPayload,
   OpenedJob,
+  RepairedPath,
   WorkflowLifetime,
   WorkflowOpening,
   WorkflowTerms,

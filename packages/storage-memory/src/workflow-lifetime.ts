@@ -49,6 +49,10 @@ export function createMemoryLifetime({
       change(lease, (row) => {
         endAsCancelled(state, row, clock.now())
       }),
+    saveRepairedPath: (lease, path) =>
+      change(lease, ({ workflow }) => {
+        if (workflow !== undefined) workflow.isRepaired = path
+      }),
     releaseKey: (lease) =>
       change(lease, (row) => {
         state.releaseKey(row)

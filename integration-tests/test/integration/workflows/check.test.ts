@@ -195,15 +195,18 @@ describe('checkWorkflows', () => {
     expect(handle).not.toHaveBeenCalled()
   })
 
-  it('counts a repaired job as unchecked, and passes if another job could be checked', async () => {
+  it('counts a repaired job as unchecked until it has run, and passes if another job could be checked', async () => {
     await using service = await open('memory', workflow(checkout()))
     const [{ id }] = [await service.start(1), await service.start(2)]
     await operatorOf(service.bus.storage).stepReruns.act({ ids: [id], fromStep: 'charge' }, by)
-    await service.bus.runUntilIdle()
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({
       hasPassed: true,
       findings: [{ severity: 'unchecked', ids: [id], problem: expect.stringContaining('repaired') }],
     })
+    await service.bus.runUntilIdle()
+    expect(await check(service.bus, workflow(checkout()))).toMatchObject({ hasPassed: true, findings: [] })
+    const changed = workflow(({ step }) => step('bill', () => 1))
+    expect(await check(service.bus, changed)).toMatchObject({ hasPassed: false, conflicts: 2 })
   })
 
   it('does not pass the steps of a resumable handler, whose order the engine does not check', async () => {

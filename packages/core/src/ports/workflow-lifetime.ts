@@ -29,6 +29,16 @@ export interface WorkflowOpening {
   readonly accepted?: AcceptedPayload | undefined
 }
 
+/** How the runs since the latest repair of a job have departed from the steps that it had stored before that repair. */
+export interface RepairedPath {
+  /** The ids of the reruns that the job had had by then. The path does not apply after another rerun. */
+  readonly rerunIds: readonly string[]
+  /** The steps that no run has called since the repair. */
+  readonly uncalled: readonly string[]
+  /** The steps that are now called after another outcome, each with its new `follows`. */
+  readonly moved: readonly Pick<StepRecord, 'name' | 'follows'>[]
+}
+
 /** A job with steps, as a run finds it. */
 export interface OpenedJob {
   /** As from `StepStore.read`. */
@@ -41,6 +51,8 @@ export interface OpenedJob {
   readonly cancelledAt?: number | undefined
   /** Whether an operator has corrected it, or has rerun it from a step. Its function may then take another path. */
   readonly isRepaired: boolean
+  /** What `saveRepairedPath` has stored. */
+  readonly repairedPath?: RepairedPath | undefined
   /** The accepted payload, if one is stored. */
   readonly accepted?: AcceptedPayload | undefined
 }
@@ -80,4 +92,10 @@ export interface WorkflowLifetime {
   endAsCancelled(lease: Lease): Promise<SettleResult>
   /** Lets the later messages of a row's ordering key run, for good. The message keeps its `orderingKey`. */
   releaseKey(lease: Lease): Promise<SettleResult>
+  /**
+   * Stores the path of a repaired job. A correction removes it, and a rerun from a step may. The job stays `isRepaired`.
+   *
+   * @defaultValue a repaired job is never again compared with its stored steps
+   */
+  saveRepairedPath?(lease: Lease, path: RepairedPath): Promise<SettleResult>
 }

@@ -139,6 +139,10 @@ function createLifetime(context: Context): WorkflowLifetime {
         ),
       ),
     endAsCancelled: (lease) => change('end a cancelled job', lease, endAsCancelled),
+    saveRepairedPath: (lease, path) =>
+      change('save the path of a repaired job', lease, (_, { job }) => {
+        job.workflow &&= { ...job.workflow, isRepaired: path }
+      }),
     releaseKey: (lease) =>
       change('release the ordering key of a job', lease, (unit, row) => unit.releaseKey(row)),
   }

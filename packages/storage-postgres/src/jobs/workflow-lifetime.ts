@@ -1,4 +1,4 @@
-import type { Lease, OpenedJob, StepRecord, WorkflowLifetime } from '@litebus/core/adapter'
+import type { Lease, OpenedJob, RepairedPath, StepRecord, WorkflowLifetime } from '@litebus/core/adapter'
 import { lockLanes } from '../admin/rewind-lanes.ts'
 import { withFlag } from '../schema/current/lifetime-parts.ts'
 import { isListedStep, stepFields, stepValue } from '../schema/current/step-rows.ts'
@@ -11,7 +11,8 @@ interface JobHeader {
   readonly revision?: number
   /** In microseconds. */
   readonly cancelledAt?: number
-  readonly isRepaired?: boolean
+  /** The path takes the place of `true`, so the trigger of a correction removes it. Earlier releases read it as true. */
+  readonly isRepaired?: true | RepairedPath
   readonly isRewound: boolean
   /** The version of the accepted payload. */
   readonly version: number | null
@@ -41,7 +42,8 @@ function jobOf([header, value]: Row, steps: readonly Row[]): OpenedJob {
     isWorkflow: job.isWorkflow,
     revision: job.revision ?? 1,
     cancelledAt: job.cancelledAt && job.cancelledAt / 1000,
-    isRepaired: job.isRepaired ?? (job.isWorkflow && job.isRewound),
+    isRepaired: job.isRepaired !== undefined || (job.isWorkflow && job.isRewound),
+    ...(typeof job.isRepaired === 'object' && { repairedPath: job.isRepaired }),
     accepted: job.version === null ? undefined : { version: job.version, value: String(value) },
   }
 }
@@ -123,6 +125,17 @@ export function createWorkflowLifetime({
       )
       wake()
       return ended.length > 0 ? 'applied' : 'leaseLost'
+    },
+    async saveRepairedPath(lease, path) {
+      const rows = await database.contended(
+        { doing: 'save the path of a repaired job', lock: lease.id },
+        (run) =>
+          run(
+            `update ${axis.queue} q set lifetime = coalesce(q.lifetime, '{}') || $4::text::jsonb where ${isLeased} returning null`,
+            [...leaseValues(lease), JSON.stringify({ isRepaired: path })],
+          ),
+      )
+      return rows.length > 0 ? 'applied' : 'leaseLost'
     },
     async releaseKey(lease) {
       const rows = await database.contended(

@@ -4,6 +4,7 @@ import type { StepRecord } from '../../ports/step-record.ts'
 import type {
   AcceptedPayload,
   OpenedJob,
+  RepairedPath,
   WorkflowOpening,
   WorkflowTerms,
 } from '../../ports/workflow-lifetime.ts'
@@ -20,6 +21,15 @@ export interface WorkflowRecord {
   accepted?: AcceptedPayload | undefined
 }
 
+/** The {@link WorkflowRecord} of a store that has `WorkflowLifetime.saveRepairedPath`. */
+export interface WorkflowRecordWithPath extends Omit<WorkflowRecord, 'isRepaired'> {
+  /**
+   * The path takes the place of `true`. So a repair removes it, even if a package that knows no paths makes that repair,
+   * and the workers of such a package still take the job for repaired.
+   */
+  isRepaired?: boolean | RepairedPath | undefined
+}
+
 /** What a waiting job can be woken by. */
 export interface WakeFacts {
   /** Whether the job has a signal with one of these names that no step has received. */
@@ -32,7 +42,7 @@ export interface WakeFacts {
 const copyResultsMs = 60_000
 
 /** The record of a job after `WorkflowLifetime.open`. A workflow with a lower revision than its job changes nothing. */
-export function withOpening<T extends WorkflowRecord>(
+export function withOpening<T extends WorkflowRecordWithPath>(
   record: T | undefined,
   steps: readonly StepRecord[],
   { terms, accepted }: WorkflowOpening,
@@ -41,18 +51,23 @@ export function withOpening<T extends WorkflowRecord>(
   const revision = hasBegun ? record?.terms.revision : terms.revision
   if ((terms.revision ?? 1) < (revision ?? 1)) return record
   const isNewVersion = accepted !== undefined && accepted.version !== record?.accepted?.version
-  return { ...record, terms: { ...terms, revision }, ...(isNewVersion && { accepted }) }
+  const opened = { terms: { ...terms, revision }, ...(isNewVersion && { accepted }) }
+  return record === undefined ? opened : { ...record, ...opened }
 }
 
 /** The result of `WorkflowLifetime.open`. */
-export function openedJobOf(record: WorkflowRecord | undefined, steps: readonly StepRecord[]): OpenedJob {
+export function openedJobOf(
+  record: WorkflowRecordWithPath | undefined,
+  steps: readonly StepRecord[],
+): OpenedJob {
   const { terms, cancelledAt, isRepaired = false, accepted } = record ?? {}
   return {
     steps,
     isWorkflow: record !== undefined,
     revision: terms?.revision ?? 1,
     cancelledAt,
-    isRepaired,
+    isRepaired: isRepaired !== false,
+    ...(typeof isRepaired === 'object' && { repairedPath: isRepaired }),
     accepted,
   }
 }

@@ -22,6 +22,7 @@ import {
 } from '@litebus/core/internal'
 import type { HandlerGroup } from '../../../plan/groups.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
+import { hasExemptSteps } from '../log/expected-steps.ts'
 import { decryptSteps } from '../log/open-job.ts'
 import { dryRun, type DryRun } from './dry-run.ts'
 import {
@@ -191,7 +192,7 @@ function verdictOf<TTransaction>(
     if (change !== undefined) return problems.failsAlready
   }
   if (change !== undefined) return omitsStep(change, false)
-  if (job.isRepaired) return problems.repaired
+  if (hasExemptSteps(job)) return problems.repaired
   if (job.steps.some(({ kind, writer }) => kind !== 'correction' && writer !== 'workflow'))
     return problems.resumable
   return resized === undefined ? 'fits' : hasOtherCount(resized)

@@ -85,14 +85,6 @@ export async function openJob<TTransaction>({
   return { ...job, key, accepted, steps: await decryptSteps(job.steps, cipher) }
 }
 
-/**
- * Lists the steps that a workflow has stored, which its function has to call again. The list is empty if an operator
- * has corrected the job or rerun it from a step, because the function may then rightly take another path.
- */
-export function expectedSteps({ steps, isRepaired }: Pick<OpenedJob, 'steps' | 'isRepaired'>): StepRecord[] {
-  return isRepaired ? [] : steps.filter(({ writer }) => writer === 'workflow')
-}
-
 /** Decrypts the values of steps. `wait` says how long to wait for the provider of a key. */
 export function decryptSteps(
   steps: readonly StepRecord[],

@@ -97,8 +97,11 @@ interface ChangeCheck {
   readonly warn: (change: Change) => void
   /** Called if a run has continued after a change, and has ended without calling a stored step. */
   readonly report: (change: Change) => void
-  /** Called with the name of each call, also after the end of the run. It takes back a report of that step. */
-  readonly withdraw: (step: string) => void
+  /**
+   * Called for each call, also after the end of the run. It takes back a report of that step. `follows` names the call
+   * whose outcome was delivered last.
+   */
+  readonly onCall: (step: string, follows: string | undefined) => void
   /**
    * Defined only if the workflow has `onChange: 'wait'`. Returns a `RunEnd` that postpones the job until a deployment
    * brings code that matches the stored steps.
@@ -243,7 +246,7 @@ export class WorkflowRun {
     const { signal, stopping } = this.#options.context
     this.#noteCall({ type: 'called' })
     this.#replay.noteCall(terms.name)
-    this.#options.changes.withdraw(terms.name)
+    this.#options.changes.onCall(terms.name, this.outcomes.lastDelivered)
     if (isOver(this.#phase)) this.#reportSkipped()
     if (signal.aborted) this.#interrupt(RunEnd.failed(signal.reason))
     if (this.isInterrupted && !terms.isReplay) this.#interrupt(RunEnd.postponed(0))

@@ -10,7 +10,7 @@ import {
   type MessageBusContext,
   type MessageSender,
 } from '@litebus/core'
-import type { Lease, WorkflowLifetime, WorkflowTerms } from '@litebus/core/adapter'
+import { errorType, type Lease, type WorkflowLifetime, type WorkflowTerms } from '@litebus/core/adapter'
 import {
   cipherOf,
   defaultGroup,
@@ -30,7 +30,8 @@ import { createCancellations } from './cancellations.ts'
 import { createChangeReports, type ChangeReports } from './change-reports.ts'
 import { namedCalls, runFunction } from '../calls/methods.ts'
 import { createObstacles, type Obstacles } from './obstacles.ts'
-import { decryptSteps, expectedSteps, openJob, type Job } from '../log/open-job.ts'
+import { expectedSteps, pathAfterRun } from '../log/expected-steps.ts'
+import { decryptSteps, openJob, type Job } from '../log/open-job.ts'
 import { watchOutsideSteps, type OutsideWatch } from './outside-steps.ts'
 import { receiveMethod } from '../signals/receive.ts'
 import { closeSends, limitSends } from '../log/reruns.ts'
@@ -52,6 +53,13 @@ interface Leased<TTransaction> {
   readonly obstacles: Obstacles
   /** Aborts if the job is a child that its parent has cancelled. */
   readonly halted: AbortSignal
+}
+
+/** What watches the run of a workflow. */
+interface Observers {
+  readonly outside?: OutsideWatch
+  /** Collects the calls of a repaired job for `pathAfterRun`. */
+  readonly calls?: Map<string, string | undefined> | undefined
 }
 
 /**
@@ -104,7 +112,12 @@ export function createSteps<TTransaction>(
       // A run that the stop has abandoned never ends.
       if (!leased.context.signal.aborted) obstacles.warn(text)
     })
-    const parts = withWorkflowParts(partsOf(leased, job, workflow, 'workflow', outside), leased, workflow)
+    const calls = job.isRepaired ? new Map<string, string | undefined>() : undefined
+    const parts = withWorkflowParts(
+      partsOf(leased, job, workflow, 'workflow', { outside, calls }),
+      leased,
+      workflow,
+    )
     const rules = rulesOf(parts)
     if (job.cancelledAt !== undefined) parts.run.cancel(job.cancelledAt)
     const stopWatching =
@@ -119,6 +132,7 @@ export function createSteps<TTransaction>(
     return runFunction(parts, rules, handle, methods).finally(() => {
       outside.stop()
       stopWatching?.()
+      return calls && savePath(leased, job, calls)
     })
   }
 
@@ -146,7 +160,7 @@ export function createSteps<TTransaction>(
     job: Job,
     { open, hasBusSends = false, terms }: WorkflowCall<TTransaction>,
     writer: 'workflow' | 'resumable',
-    outside?: OutsideWatch,
+    { outside, calls }: Observers = {},
   ): RunParts<TTransaction> {
     const { unavailable, grace, onLate, reach } = obstacles
     const attempts = writer === 'workflow' ? host?.attempts : undefined
@@ -162,7 +176,10 @@ export function createSteps<TTransaction>(
         steps: writer === 'workflow' ? expectedSteps(job) : [],
         warn: obstacles.warnOfChange,
         report: report.bind(undefined, context.contract.name, lease.id),
-        withdraw: withdraw.bind(undefined, context.contract.name, lease.id),
+        onCall(step, follows) {
+          withdraw(context.contract.name, lease.id, step)
+          if (calls?.has(step) === false) calls.set(step, follows)
+        },
         hold: terms.onChange === 'wait' ? obstacles.holdChanged : undefined,
       },
       onBusy(isBusy) {
@@ -256,6 +273,22 @@ export function createSteps<TTransaction>(
   }
 
   return { runWorkflow, findings, checkCancellations: async () => cancellations?.checkAll() }
+}
+
+/** A failed write does not change the result of the run, because the next run records the path again. */
+async function savePath<TTransaction>(
+  { store, lease, obstacles }: Leased<TTransaction>,
+  job: Job,
+  calls: ReadonlyMap<string, string | undefined>,
+): Promise<void> {
+  const path = pathAfterRun(job, calls)
+  if (path === undefined) return
+  await store.lifetime?.saveRepairedPath?.(lease, path).catch((error: unknown) => {
+    obstacles.warn(
+      'the path of a repaired job could not be stored, so its next run will not notice a changed workflow',
+      { messageId: lease.id, errorType: errorType(error) },
+    )
+  })
 }
 
 function withWorkflowParts<TTransaction>(
