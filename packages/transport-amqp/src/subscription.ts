@@ -50,6 +50,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   let replacing: Promise<void> | undefined
 
   const isOver = (): boolean => subscription.ending.aborted
+  const closeChannel = (): Promise<void> | undefined => channel?.close()
   const release = (held: readonly Held[]): void => {
     for (const { channel: on, message } of held) void on.settle(message, 'release')
   }
@@ -118,12 +119,16 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     }
   }
 
-  /** Returns the deliveries in their order, and consumes again before the queue expires. */
+  /** Returns all deliveries together. The new consumer stands by first, so that the queue is never without one. */
   const replaceChannel = async (): Promise<void> => {
-    await channel?.close()
+    let isAttaching = true
+    channel?.retire(() => Number(isAttaching))
+    channel = undefined
+    subscription.lost()
     // If this fails, the subscription attaches when it resumes.
     await attach(subscription.ending).catch(() => undefined)
-    if (isOver()) await channel?.close()
+    isAttaching = false
+    if (isOver()) await closeChannel()
   }
   /** Limits the hold during a pause: a consumer timeout would close the channel and raise all its delivery counts. */
   const holdWhilePaused = (): void => {
@@ -133,8 +138,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         void channel?.close()
         return
       }
-      if (local === undefined) release(subscription.takeUnstarted())
-      else replacing ??= replaceChannel().finally(() => (replacing = undefined))
+      if (keepsOrder) replacing ??= replaceChannel().finally(() => (replacing = undefined))
+      else release(subscription.takeUnstarted())
       // A consumer stays attached, so the messages are redelivered at once: restart the timer.
       if (keepsQueue) holdWhilePaused()
     })
@@ -151,7 +156,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       },
       attach: (signal) => replacing?.then(() => attach(signal)) ?? attach(signal),
       detach: () => channel?.cancel(),
-      close: () => channel?.close(),
+      close: closeChannel,
       giveBack(held) {
         // On an ordered queue, closing the channel requeues these together with the in-flight deliveries.
         if (!keepsOrder) release(held)
