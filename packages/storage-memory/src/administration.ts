@@ -15,7 +15,7 @@ import {
 } from '@litebus/core/adapter'
 import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { dueAtOf, isDue, isHeld, stateOf, type Row } from './row.ts'
+import { dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
 import { extendChildTimeouts } from './step-cascades.ts'
 
@@ -94,8 +94,10 @@ export function statusCounts(state: AxisState, now: number, includeBlocked = fal
     counts[at] += 1
     if (at === 'parked' && row.failures.at(-1)?.code === cancelledByOperator.code) cancelled += 1
     if (row.place !== 'queue' || !isDue(row, now)) continue
-    if (includeBlocked || (state.laneOf(row)?.letters.size ?? 0) === 0)
-      oldest = Math.min(oldest, dueAtOf(row))
+    const lane = state.laneOf(row)
+    const [first] = lane?.rows ?? []
+    if (first?.workflow?.terms.onWait === 'holdKey' && isWaitingWorkflow(first, now)) continue
+    if (includeBlocked || (lane?.letters.size ?? 0) === 0) oldest = Math.min(oldest, dueAtOf(row))
   }
   const keysBlocked = [...state.groups.values()]
     .flatMap(({ lanes }) => [...lanes.values()])

@@ -18,7 +18,7 @@ import { recordOf } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
 import { withOutcome } from './outcomes.ts'
-import { currentStepOf, isDue, isHeld, stateOf, tenantOf, type Row } from './row.ts'
+import { currentStepOf, isDue, isHeld, stateOf, tenantOf, isWaitingWorkflow, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
 import { setAsideChildOf } from './wake-ups.ts'
 
@@ -130,10 +130,10 @@ export function behindWorkflows(state: AxisState, now: number): WorkItem[] {
   for (const {
     rows: [job, ...later],
   } of [...state.groups.values()].flatMap(({ lanes }) => [...lanes.values()])) {
-    if (job?.workflow === undefined || job.workflow.terms.onWait !== undefined || job.dueAt <= now) continue
+    if (job === undefined || job.workflow?.terms.onWait !== undefined || !isWaitingWorkflow(job, now))
+      continue
     const [next] = later
-    if (next && isDue(next, now) && ['sleep', 'signal', 'children'].includes(job.currentStep?.activity ?? ''))
-      waiting.set(job.message.contractName, next)
+    if (next && isDue(next, now)) waiting.set(job.message.contractName, next)
   }
   return [...waiting.values()].map((row) => itemOf(state, row, now))
 }

@@ -158,3 +158,9 @@ export function isDue(row: Row, now: number): boolean {
 export function isCancelledByOperator({ place, failures }: Row): boolean {
   return place === 'dead' && failures.at(-1)?.code === cancelledByOperator.code
 }
+
+/** Whether a row is a workflow in a sleep, or in a wait for a signal or for children. */
+export function isWaitingWorkflow({ workflow, dueAt, currentStep }: Row, now: number): boolean {
+  const activity = currentStep?.activity ?? ''
+  return workflow !== undefined && dueAt > now && ['sleep', 'signal', 'children'].includes(activity)
+}

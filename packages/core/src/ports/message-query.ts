@@ -84,8 +84,8 @@ export interface StatusCounts {
   /** How many of the dead letters in `parked` an operator has cancelled. Absent if there are none. */
   readonly cancelled?: number
   /**
-   * The age of the oldest due message in milliseconds, ignoring messages that wait behind a dead letter. Absent if no
-   * message is due.
+   * The age of the oldest due message in milliseconds, ignoring messages that wait behind a dead letter, or behind a
+   * waiting workflow with an explicit `onWait: 'holdKey'`. Absent if no message is due.
    */
   readonly oldestDueAgeMs?: number
   /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */

@@ -13,7 +13,15 @@ import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { literal, now } from '../sql/literals.ts'
 import { dateOf, integer, integerOrNull, text, type Row } from '../sql/rows.ts'
-import { conditionOf, isDead, joined, sourceOf, stateName } from '../database/selection-sql.ts'
+import {
+  conditionOf,
+  hasJson,
+  isDead,
+  isWaitingWorkflow,
+  joined,
+  sourceOf,
+  stateName,
+} from '../database/selection-sql.ts'
 
 export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
 
@@ -48,13 +56,15 @@ export function createQueries(context: Context): Queries {
     async statusCounts({ includeBlocked = false } = {}) {
       const dueAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at)`
       const isBlocked = `EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.dead)})`
-      const isDue = `line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
+      const held = `SELECT DISTINCT lane AS held FROM ${t.queue} FORCE INDEX (line) STRAIGHT_JOIN ${t.side} USING (seq)
+        WHERE line <= ${literal(Line.low)} AND place > ${now} AND lane IS NOT NULL AND ${hasJson('job', '"onWait":"holdKey"')} AND ${isWaitingWorkflow}`
+      const isDue = `held IS NULL AND line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
       const rows = await read(
         `count the messages of the ${axis}`,
         `SELECT ${stateName} AS named, COUNT(*) AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
           COUNT(DISTINCT IF(state = ${literal(State.dead)}, lane, NULL)) AS blocked,
           SUM(${isDead} AND failure_code = ${literal(cancelledByOperator.code)}) AS cancelled
-        FROM ${t.queue} q FORCE INDEX (line) LEFT JOIN ${t.side} s USING (seq)
+        FROM ${t.queue} q FORCE INDEX (line) LEFT JOIN ${t.side} s USING (seq) LEFT JOIN (${held}) h ON held = q.lane
         WHERE line <= ${literal(Line.dead)} AND state <> ${literal(State.done)} GROUP BY named`,
       )
       const of = (state: MessageState): Row => rows.find(({ named }) => text(named) === state) ?? {}

@@ -61,6 +61,9 @@ export function hasJson(column: string, piece: string): string {
   return `COALESCE(LOCATE(${literal(piece)}, ${column}), 0) > 0`
 }
 
+/** Whether the current step of a job is a sleep, or a wait for a signal or for children. */
+export const isWaitingWorkflow: string = `(${['sleep', 'signal', 'children'].map((activity) => hasJson('job', `"activity":"${activity}"`)).join(' OR ')})`
+
 export const isDone: string = `state = ${literal(State.done)}`
 export const isSetAside: string = `${isDead} AND failure_code = ${literal(cancelledByOperator.code)}`
 export const isCancelled: string = `(is_cancelled OR ${isSetAside})`

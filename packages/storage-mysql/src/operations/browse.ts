@@ -26,6 +26,7 @@ import {
   stateName,
   unfinishedLines,
   sourceOf,
+  isWaitingWorkflow,
 } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { isQueued, messageOf } from '../database/queue-row.ts'
@@ -250,13 +251,10 @@ async function readFront(context: Context): Promise<(WorkItem & { count: number 
 
 async function behindWorkflows(context: Context): Promise<WorkItem[]> {
   const { t } = context
-  const isWaiting = ['sleep', 'signal', 'children'].map((activity) =>
-    hasJson('job', `"activity":"${activity}"`),
-  )
   const jobs = await readFound(
     context,
     `SELECT seq FROM ${joined(t, 'line')} WHERE ${isUnfinished} AND lane IS NOT NULL AND due_at > ${now}
-      AND ${hasJson('job', '"workflow":')} AND NOT ${hasJson('job', '"onWait":')} AND (${isWaiting.join(' OR ')})
+      AND ${hasJson('job', '"workflow":')} AND NOT ${hasJson('job', '"onWait":')} AND ${isWaitingWorkflow}
       AND EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.waiting)}
         AND o.seq > q.seq AND o.due_at <= ${now}) LIMIT 500`,
   )

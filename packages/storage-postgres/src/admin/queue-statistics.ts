@@ -34,15 +34,15 @@ export async function queueStatistics(
  * needed, which the planner's statistics provide. Cost is dominated by the counted rows, so they are neither
  * materialized nor sorted; `count(distinct …)` would sort.
  */
-async function count(
-  database: Database,
-  { queue, dead, message }: AxisNames,
-  includeBlocked: boolean,
-): Promise<StatusCounts> {
+async function count(database: Database, axis: AxisNames, includeBlocked: boolean): Promise<StatusCounts> {
+  const { queue, dead, message } = axis
   // `offset 0` keeps this an index probe per row: a join could read all dead letters.
-  const canRun = includeBlocked
-    ? 'true'
-    : `(q.lane is null or not exists (select from ${dead} x where x.lane = q.lane and x.blocks offset 0))`
+  const isBlocked = includeBlocked
+    ? 'false'
+    : `exists (select from ${dead} x where x.lane = q.lane and x.blocks offset 0)`
+  const isHeldBack = `exists (select from (select * from ${queue} w where (w.lane, w.seq) >= (q.lane, 0) and w.lane <= q.lane
+    order by w.lane, w.seq limit 1) w where ${holdsItsKey(axis)} offset 0)`
+  const canRun = `(q.lane is null or not (${isBlocked} or ${isHeldBack}))`
   const head = String(exact + 1)
   const sizeOf = (table: string): string => `(select case when c.reltuples > 0 and c.relpages > 0
       then c.reltuples / c.relpages * (pg_relation_size(c.oid) / current_setting('block_size')::int) else 0 end
@@ -99,6 +99,14 @@ async function count(
   }
 }
 
+/** Whether the queue row `w` is a workflow that waits, and has chosen to hold its ordering key meanwhile. */
+function holdsItsKey({ axis, message }: AxisNames): string {
+  return axis === 'inbox'
+    ? `w.due_at > now() and w.lifetime ->> 'onWait' = 'holdKey' and exists (select from ${message} m
+      where m.seq = w.seq and m.step_activity in ('sleep', 'signal', 'children') offset 0)`
+    : 'false'
+}
+
 /** Counts blocked keys from the index of blocking dead letters, which also finds keys beyond the counted rows. */
 function someBlockedKeys(dead: string): string {
   return `(select count(distinct b.lane) from (
@@ -125,12 +133,14 @@ export async function statusCounts(
   const [row] = await database.read(
     'count messages',
     `with blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
+    waiting as (select b.lane from blocked b where not $1::boolean
+      union select w.lane from ${axis.queue} w where w.lane is not null and ${holdsItsKey(axis)}),
     counted as (select count(*) filter (where q.attempts = 0) as awaiting,
         count(*) filter (where q.lease_expires_at is not null and ${isHeld}) as leased,
         count(*) filter (where q.attempts > 0 and not ${isHeld}) as retried,
         min(coalesce(q.lease_expires_at, q.due_at)) filter (where b.lane is null) as due,
         min(q.seq) filter (where b.lane is null and q.due_at is null and q.lease_expires_at is null) as first
-      from ${axis.queue} q left join blocked b on b.lane = q.lane and not $1::boolean)
+      from ${axis.queue} q left join waiting b on b.lane = q.lane)
     select c.awaiting::text, c.leased::text, c.retried::text,
       (select count(*) from ${axis.dead})::text, (select count(*) from blocked)::text,
       (date_part('epoch', clock_timestamp() - least(case when c.due <= clock_timestamp() then c.due end,
