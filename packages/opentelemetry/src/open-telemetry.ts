@@ -18,7 +18,11 @@ import { contextOf, headersOf } from './trace-headers.ts'
 
 /** Options of {@link openTelemetry}. */
 export interface OpenTelemetryOptions {
-  /** Receives the metrics. @defaultValue the global provider, even if it is registered later */
+  /**
+   * Receives the metrics. If the global provider is registered after the bus has started, the gauges appear only with the
+   * next message, so an idle service exports none until then.
+   * @defaultValue the global provider, even if it is registered later
+   */
   readonly meterProvider?: MeterProvider
   /** Receives the spans. @defaultValue the global provider, even if it is registered later */
   readonly tracerProvider?: TracerProvider

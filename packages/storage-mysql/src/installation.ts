@@ -1,5 +1,5 @@
 import { noTelemetry, systemClock, type Logger, type Telemetry } from '@litebus/core'
-import { createGivenUpLog, SuspectGate, type Axis, type GivenUpLog } from '@litebus/core/adapter'
+import { createGivenUpLog, SuspectGate, unrecorded, type Axis, type GivenUpLog } from '@litebus/core/adapter'
 import type { Context } from './database/context.ts'
 import { createDatabase, type Database } from './database/database.ts'
 import { inboxRules } from './jobs/inbox-rules.ts'
@@ -28,7 +28,7 @@ export interface Server {
   readonly connections: Connections
   readonly database: Database
   readonly givenUp: Readonly<Record<Axis, GivenUpLog>>
-  /** Counts dropped messages with the telemetry of a processor. */
+  /** Adopts the telemetry of a processor, to count dropped messages and to open connections without spans. */
   readonly recordedBy: (telemetry: Telemetry) => void
   installation(prefix: string): Installation
   close(): Promise<void>
@@ -37,7 +37,15 @@ export interface Server {
 /** Connects when it is first used. */
 export function openServer(options: ResolvedOptions): Server {
   const { logger, statementTimeoutMs, maintenanceTimeoutMs, ownerTimeoutMs } = options
-  const connections = createConnections(options)
+  let recorder = noTelemetry
+  const telemetry: Telemetry = {
+    ...noTelemetry,
+    count(...counted) {
+      recorder.count(...counted)
+    },
+    unrecorded: (work, ended) => unrecorded(recorder, work, ended),
+  }
+  const connections = createConnections(options, telemetry)
   const database = createDatabase(connections, {
     pool: connections.own,
     reserve: 0,
@@ -71,13 +79,6 @@ export function openServer(options: ResolvedOptions): Server {
       ),
   }
   const installations = new Map<string, Installation>()
-  let recorder = noTelemetry
-  const telemetry: Telemetry = {
-    ...noTelemetry,
-    count(...counted) {
-      recorder.count(...counted)
-    },
-  }
   const givenUp = {
     inbox: createGivenUpLog({ logger, telemetry, clock: systemClock, scope: 'LiteBus.Inbox' }),
     outbox: createGivenUpLog({ logger, telemetry, clock: systemClock, scope: 'LiteBus.Outbox' }),

@@ -10,7 +10,7 @@
  * reached another server, all pools close their connections to the previous one.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import { StoreUnavailableError, systemClock } from '@litebus/core'
+import { StoreUnavailableError, systemClock, type Telemetry } from '@litebus/core'
 import { withTimeout } from '@litebus/core/adapter'
 import { errnoOf, errors, ifServerSays, isFull } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
@@ -119,15 +119,12 @@ export function runAllOn({ driver }: OwnConnection, statements: readonly string[
 }
 
 /** Creates the pools. They connect when they are first used. */
-export function createConnections({
-  config,
-  connectTimeoutMs,
-  statementTimeoutMs,
-  isolation = 'read committed',
-  logger,
-}: ResolvedOptions): Connections {
+export function createConnections(
+  { config, connectTimeoutMs, statementTimeoutMs, isolation = 'read committed', logger }: ResolvedOptions,
+  telemetry: Telemetry,
+): Connections {
   const closing = new AbortController()
-  const logins = new Logins(config, connectTimeoutMs, closing.signal)
+  const logins = new Logins(config, connectTimeoutMs, closing.signal, telemetry)
   const kill = createKill(logger)
   const givenUp = new WeakSet<OwnConnection>()
   /** The sessions that could not be ended yet, and whether each may be committing. */

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
-import { StoreUnavailableError, systemClock } from '@litebus/core'
-import { inFreshContext, sleep, untilAborted, withTimeout } from '@litebus/core/adapter'
+import { StoreUnavailableError, systemClock, type Telemetry } from '@litebus/core'
+import { inFreshContext, sleep, unrecordedWhile, untilAborted, withTimeout } from '@litebus/core/adapter'
 import mysql, { type ConnectionOptions } from 'mysql2'
 import { translateError } from '../errors/translate-error.ts'
 import type { ConnectionConfig } from './connection-config.ts'
@@ -31,11 +31,13 @@ export class Logins {
   readonly #config: ConnectionConfig
   readonly #timeoutMs: number
   readonly #closed: AbortSignal
+  readonly #telemetry: Telemetry
   /** Present while logins fail. */
   #backoff: { readonly pauseMs: number; readonly until: number } | undefined
   #retry: Promise<DriverConnection> | undefined
 
-  constructor(config: ConnectionConfig, timeoutMs: number, closed: AbortSignal) {
+  constructor(config: ConnectionConfig, timeoutMs: number, closed: AbortSignal, telemetry: Telemetry) {
+    this.#telemetry = telemetry
     this.#config = config
     this.#timeoutMs = timeoutMs
     this.#closed = closed
@@ -102,9 +104,16 @@ export class Logins {
     return answer
   }
 
-  async #connect(options: ConnectionOptions): Promise<DriverConnection> {
-    // A socket keeps the async context in which it was created, which may be that of a handler.
-    const connection = inFreshContext(() => mysql.createConnection(options)) as unknown as DriverConnection
+  /**
+   * A socket keeps the async context in which it was created, which may be that of a handler. Without a context, each
+   * connection would become a trace of its own.
+   */
+  #connect(options: ConnectionOptions): Promise<DriverConnection> {
+    return inFreshContext(() => unrecordedWhile(this.#telemetry, () => this.#dial(options)))
+  }
+
+  async #dial(options: ConnectionOptions): Promise<DriverConnection> {
+    const connection = mysql.createConnection(options) as unknown as DriverConnection
     // For an IP address, `mysql2` gives TLS no name to verify. Node then takes this field, or else expects `localhost`.
     if (isIP(options.host ?? '') !== 0) Object.assign(connection.stream, { _host: options.host })
     const connected = new Promise<void>((resolve, reject) => {
