@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals'
+import { defineHandler, reject } from '@litebus/core'
 import { createOperations } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { job, openInstallation, readGrants, writeGrants } from '../../../support/operations/installation.ts'
@@ -124,4 +125,22 @@ it('prints SQL that restores missing permissions and search indexes', async () =
     .filter((text) => text.endsWith(';')))
     await billing.sql(line)
   expect(await operations.doctor()).toEqual([])
+})
+
+it('does not begin with "No problems found" while there is a dead letter of any age, and still exits with 0', async () => {
+  await using billing = await openInstallation()
+  const bus = await billing.start({
+    handlers: [defineHandler({ contract: job, handle: () => reject({ code: 'BAD' }) })],
+  })
+  const { id } = await bus.send(job, 'bad')
+  await bus.drain()
+  const headline = { code: 0, out: expect.stringMatching(/^There are dead letters/u) as unknown }
+  expect(await billing.cli('doctor')).toMatchObject(headline)
+  await billing.sql(`update inbox_dead set ended_at = now() - interval '2 days'`)
+  expect(await billing.cli('doctor')).toMatchObject({ ...headline, err: '' })
+  expect(await billing.cli('messages', '--state', 'dead-letter', '--ids')).toEqual({
+    code: 0,
+    out: id,
+    err: '',
+  })
 })

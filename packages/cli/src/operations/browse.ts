@@ -28,7 +28,9 @@ function noMatchFor({ state, outcome, step }: MessageSelection): string {
 
 /** Prints the selected messages with their reasons, or counts them. */
 export async function messages(
-  invocation: Invocation<SelectionOptions & PageRequest & { readonly countBy?: Field }>,
+  invocation: Invocation<
+    SelectionOptions & PageRequest & { readonly countBy?: Field; readonly ids?: boolean }
+  >,
 ): Promise<void> {
   const { operations, options } = invocation
   const selection = await selectionOf(invocation)
@@ -43,7 +45,9 @@ export async function messages(
       { title: 'stepId', value: ({ stepId = '' }) => stepId, isOptional: true },
     ],
     ifEmpty: page.next === undefined ? noMatchFor(selection) : 'No match so far.',
-    hint: await adviceOn(invocation, page.items),
+    ...(options.ids === true
+      ? { idOf: ({ message }) => message.id }
+      : { hint: await adviceOn(invocation, page.items) }),
   })
   if (page.items.some(({ assumesHandlerName }) => assumesHandlerName))
     invocation.terminal.err(unknownHandlerName)

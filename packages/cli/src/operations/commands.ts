@@ -115,11 +115,13 @@ function addInspection(add: Add): void {
         messages,
       ),
     ),
-  ).addOption(
-    new Option('--count-by <field>', 'count them instead')
-      .choices(['state', 'group', 'contract', 'tenant', 'step'])
-      .conflicts(['limit', 'after']),
   )
+    .addOption(
+      new Option('--count-by <field>', 'count them instead')
+        .choices(['state', 'group', 'contract', 'tenant', 'step'])
+        .conflicts(['limit', 'after']),
+    )
+    .addOption(new Option('--ids', 'print only their ids, one per line').conflicts('countBy'))
   const ofHolder = ['message', 'key', 'tenant', 'contract', 'group', 'time', 'error'] as const
   selecting(
     paged(add('held-keys', 'list the ordering keys in which messages wait, for any reason', heldKeys)),

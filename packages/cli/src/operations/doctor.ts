@@ -46,6 +46,12 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
   paragraphs.push(...failingSteps.map((one) => describeFailingStep(one, invocation.scope)))
   const enqueueCallers = await callersOfEnqueue(invocation)
   const recentDeadLetters = await countRecentDeadLetters(invocation)
+  const hasDeadLetters =
+    recentDeadLetters !== undefined ||
+    (!json && paragraphs.length === 0 && (await hasOlderDeadLetters(invocation)))
+  const withoutFindings = hasDeadLetters
+    ? `There are dead letters, which ${commandLine('dead-letters groups', undefined, invocation.scope)} lists. The other checks have found nothing.`
+    : 'No problems found.'
   terminal.out(
     json
       ? toJson({
@@ -54,7 +60,7 @@ export async function doctor(invocation: Invocation): Promise<boolean> {
           recentDeadLetters,
           ...(failingSteps.length > 0 && { failingSteps }),
         })
-      : paragraphs.join('\n\n') || 'No problems found.',
+      : paragraphs.join('\n\n') || withoutFindings,
   )
   if (!json && recentDeadLetters !== undefined)
     terminal.err(
@@ -86,6 +92,14 @@ async function countRecentDeadLetters({ operations }: Service): Promise<number |
     .catch(() => undefined)
   const failed = overview?.groups.filter(({ failure }) => failure.code !== cancelledByOperator.code) ?? []
   return failed.length === 0 ? undefined : failed.reduce((sum, { count }) => sum + count, 0)
+}
+
+/** Messages that an operator has cancelled do not count. */
+async function hasOlderDeadLetters({ operations }: Service): Promise<boolean> {
+  const overview = await operations.overview().catch(() => undefined)
+  return [overview?.inbox, overview?.outbox].some(
+    (counts) => counts && counts.parked > (counts.cancelled ?? 0),
+  )
 }
 
 /** A grant is no problem, so it is not a finding. The findings name a store that cannot be read. */

@@ -53,12 +53,19 @@ export function printPage<Row>(
     columns,
     ifEmpty,
     hint = '',
-  }: { readonly columns: readonly Column<Row>[]; readonly ifEmpty: string; readonly hint?: string },
+    idOf,
+  }: {
+    readonly columns: readonly Column<Row>[]
+    readonly ifEmpty: string
+    readonly hint?: string
+    /** Replaces each row by its id. */
+    readonly idOf?: (row: Row) => string
+  },
 ): void {
-  if (json) terminal.out(toJson(page))
+  if (json) terminal.out(toJson(idOf === undefined ? page : { ...page, items: page.items.map(idOf) }))
   else if (page.items.length === 0) terminal.err(plain(ifEmpty))
   else {
-    terminal.out(table(page.items, columns, terminal))
+    terminal.out(idOf === undefined ? table(page.items, columns, terminal) : page.items.map(idOf).join('\n'))
     if (hint !== '') terminal.err(hint)
   }
   if (page.next !== undefined) terminal.err(`There are more. To continue, add --after ${page.next}`)

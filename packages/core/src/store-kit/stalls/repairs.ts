@@ -19,8 +19,12 @@ export function repairOf({ outcome, failures, step }: MessageSummary, finalStep?
 export function describeDeadLetter(message: MessageSummary, finalStep?: string): string {
   const { step } = message
   const failed = step?.activity === 'failed' || step?.activity === 'failedFinally' ? step.name : undefined
+  const ofPayload =
+    message.failures.at(-1)?.code === 'PAYLOAD_INVALID'
+      ? ' A redrive helps only once the payload fits the schema: follow the runbook "A producer sent incompatible payloads" of the manual.'
+      : ''
   return {
-    redrive: `It is a dead letter${failed === undefined ? '' : `, since its step "${failed}" has failed`}. Fix the cause, then redrive it.`,
+    redrive: `It is a dead letter${failed === undefined ? '' : `, since its step "${failed}" has failed`}. Fix the cause, then redrive it.${ofPayload}`,
     chooseStep: `Its step "${String(finalStep ?? failed)}" has failed, and a later step may have compensated that by undoing an earlier one, so a redrive would not repeat it. If the work is still wanted, choose the step from which to rerun it. The manual explains that choice in the runbook "A provider is down", and for other failures in "Redrive a failed workflow".`,
     none: `It was cancelled, and has then failed${failed === undefined ? '' : ` in its step "${failed}"`}. A failed step may have had its effect, and the cleanup may be incomplete: follow the runbook "Cancel many workflows" of the manual.`,
   }[repairOf(message, finalStep)]
