@@ -7,6 +7,7 @@ import { falloutOf, relativesOf } from './families/fallout.ts'
 import { isWorkflow } from './families/family.ts'
 import { noteOnOmitted, noteOnSteps } from './families/notes.ts'
 import { warnOfRenewedFailures } from './families/uncertain-steps.ts'
+import { describeLastRun } from './last-run.ts'
 import type { ServiceContext } from './options.ts'
 import { filtersOf, listsOnlyQueued } from './selection/select-messages.ts'
 import { readRequest } from './arguments.ts'
@@ -176,7 +177,7 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
     case 'correct': {
       const { action, axis = 'inbox' } = request
       const id = request.id.toLowerCase()
-      const { body, note } = await checkCorrection(context, { axis, id }, request.body)
+      const { body, notes } = await checkCorrection(context, { axis, id }, request.body)
       const steps = await context.reads.steps(axis, id)
       const finished = steps.filter((step) => step.endedAt !== undefined && !isAbortedStep(step))
       const { length } = finished
@@ -189,8 +190,8 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
         : `Finished steps that run again: ${String(length)}. Each gets a new stepId, so undo their effects first.`
       return {
         messages: [{ action, axis, filter: { ids: [id] }, body }],
-        note,
         warnings: [
+          ...notes,
           ...warnOfHeldJobs(found !== undefined && held.has(id) ? [found.item.message] : []),
           ...(length > 0 ? [repeats, ...noteOnSteps('Those steps', finished)] : []),
           ...warnOfRenewedFailures(renewed),
@@ -217,7 +218,8 @@ async function planOf(context: ServiceContext, request: Action): Promise<Plan> {
         throw new InvalidOperationError(
           `expected a running instance with the schedule ${request.name}, found none: check the name, and start or upgrade the service`,
         )
-      return { service: { ...request, expression: row.expression }, messages: [] }
+      const warnings = await describeLastRun(context, row)
+      return { service: { ...request, expression: row.expression }, messages: [], warnings }
     }
     case 'unsubscribe': {
       const { contract, group } = request

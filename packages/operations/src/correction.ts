@@ -1,4 +1,4 @@
-import { Buffer, isUtf8 } from 'node:buffer'
+import { Buffer } from 'node:buffer'
 import {
   ArgumentError,
   InvalidOperationError,
@@ -9,14 +9,15 @@ import {
 } from '@litebus/core'
 import { createContractRegistry, sqlRequests, type Axis } from '@litebus/core/adapter'
 import type { ServiceContext } from './options.ts'
+import { jsonOf } from './sends/payload.ts'
+import { findLosses } from './typed-json/losses.ts'
+import { fromUtf16, parseJson } from './typed-json/syntax.ts'
 
 /** A correction may be this large, or twice the size of the stored body. */
 const mostBytes = 1_048_576
 
-const endOfInput = 'SyntaxError: Unexpected end of JSON input'
-
 /**
- * Validates a new body for a message. The note says if only its syntax could be checked.
+ * Validates a new body for a message. The notes say if only its syntax could be checked, or if a number is rounded.
  *
  * @throws PayloadError if its contract refuses it.
  */
@@ -24,7 +25,7 @@ export async function checkCorrection(
   { storage, contracts, cipher }: ServiceContext,
   { axis, id }: { readonly axis: Axis; readonly id: string },
   given: unknown,
-): Promise<{ readonly body: Uint8Array; readonly note?: string }> {
+): Promise<{ readonly body: Uint8Array; readonly notes: readonly string[] }> {
   const body = typeof given === 'string' ? Buffer.from(given) : given
   if (!(body instanceof Uint8Array))
     throw new ArgumentError(`expected body to be text or bytes, found ${typeof body}: serialize it`)
@@ -41,90 +42,62 @@ export async function checkCorrection(
     throw new ArgumentError(
       `expected a body of at most ${String(limit)} bytes, found ${String(body.byteLength)}`,
     )
-  const encrypted = await cipher.encryptLike(record.message, body)
-  const payload = isRequest ? payloadOfRequest(body) : body
   const known = contracts
     .filter(({ name }) => name === contractName)
     .map((one) => (isRequest ? { ...one, serializer: jsonSerializer } : one))
-  await checkPayload(known, { name: contractName, version: contractVersion }, payload)
-  if (known.length > 0) return { body: encrypted }
+  const contract = { name: contractName, version: contractVersion }
+  const checked = await checkPayload(known, contract, body, isRequest ? payloadOfRequest : undefined)
   return {
-    body: encrypted,
-    note: `Only the JSON syntax was checked. The schema of ${contractName} is checked before its handler runs.`,
+    body: await cipher.encryptLike(record.message, checked.body),
+    notes: [
+      ...(known.length > 0
+        ? []
+        : [
+            `Only the JSON syntax was checked. The schema of ${contractName} is checked before its handler runs.`,
+          ]),
+      ...checked.warnings,
+    ],
   }
 }
 
 /**
- * Validates a payload with the known versions of its contract. Without any, it checks only the JSON syntax.
+ * Validates a typed body with the known versions of its contract. Without any, it checks only the JSON syntax. Returns the
+ * bytes to store, which for JSON are in UTF-8. `payloadOf` unwraps a body that contains its payload.
  *
  * @throws PayloadError if its contract refuses it.
  */
 export async function checkPayload(
   known: readonly MessageContract<unknown>[],
   { name, version }: Pick<MessageContract<unknown>, 'name' | 'version'>,
-  body: Uint8Array,
-): Promise<void> {
+  given: Uint8Array,
+  payloadOf: (body: Uint8Array) => Uint8Array = (body) => body,
+): Promise<{ readonly body: Uint8Array; readonly warnings: readonly string[] }> {
   const isJson = known.every(({ serializer = jsonSerializer }) => serializer === jsonSerializer)
-  const fault = isJson ? jsonFault(body) : undefined
+  const body = isJson ? fromUtf16(given) : given
+  const payload = payloadOf(body)
+  const parsed = isJson ? parseJson(body) : undefined
+  const fault = parsed !== undefined && 'fault' in parsed ? parsed.fault : undefined
+  const warning = parsed !== undefined && 'text' in parsed ? findLosses(parsed.text).warning : undefined
   if (known.length === 0 && fault !== undefined)
     throw new ArgumentError(
       `expected a body in JSON, found ${fault}: fix its syntax or, for another format, pass ${name} in contracts`,
     )
-  if (known.length === 0) return
   try {
-    await createContractRegistry(known).decode(name, version, body)
+    if (known.length > 0) await createContractRegistry(known).decode(name, version, payload)
   } catch (error) {
     if (fault === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
     throw new PayloadError(`expected a body of ${name} in JSON, found ${fault}: fix its syntax`)
   }
+  return { body, warnings: warning === undefined ? [] : [warning] }
 }
 
 /** A request from SQL wraps its payload, which is JSON whatever the serializer of its contract. */
 function payloadOfRequest(body: Uint8Array): Uint8Array {
-  const fault = jsonFault(body)
-  const request =
-    fault === undefined ? (JSON.parse(new TextDecoder().decode(body)) as { payload?: unknown } | null) : null
+  const parsed = parseJson(body)
+  const request = 'fault' in parsed ? null : (parsed.value as { payload?: unknown } | null)
   if (request?.payload === undefined)
     throw new ArgumentError(
-      `expected a request from SQL with the member payload, found ${fault ?? 'none'}: start from the stored body, and change only that member`,
+      `expected a request from SQL with the member payload, found ${'fault' in parsed ? parsed.fault : 'none'}: start from the stored body, and change only that member`,
     )
   return jsonOf(request.payload)
-}
-
-/** A parsed value can fail only by its depth. */
-function jsonOf(payload: unknown): Uint8Array {
-  try {
-    return Buffer.from(JSON.stringify(payload))
-  } catch {
-    throw new ArgumentError(
-      'expected a payload that can be sent, found one that is nested too deeply: flatten it',
-    )
-  }
-}
-
-/** The message of the parser is not passed on, since it quotes the payload. */
-export function jsonFault(body: Uint8Array): string | undefined {
-  if (!isUtf8(body)) return 'bytes that are not UTF-8'
-  const text = new TextDecoder().decode(body)
-  if (parseError(text) === undefined) return undefined
-  // Not every message has a position, so this searches for the longest prefix that fails only at its end.
-  let [good, bad] = [0, text.length + 1]
-  while (bad - good > 1) {
-    const length = (good + bad) >>> 1
-    const error = parseError(text.slice(0, length)) ?? endOfInput
-    if (error === endOfInput || Number(/JSON at position (\d+)[^"]*$/u.exec(error)?.[1]) >= length)
-      good = length
-    else bad = length
-  }
-  const lines = text.slice(0, good).split('\n')
-  return `a syntax error at line ${String(lines.length)}, column ${String((lines.at(-1)?.length ?? 0) + 1)}`
-}
-
-function parseError(text: string): string | undefined {
-  try {
-    JSON.parse(text)
-    return undefined
-  } catch (error) {
-    return String(error)
-  }
 }

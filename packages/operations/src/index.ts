@@ -83,6 +83,7 @@ export type { AlarmEntry, AlarmOperations } from './alarms.ts'
 export { storedVersions, type StoredVersion } from './versions.ts'
 export type { StepSummary } from './types.ts'
 export { createReruns, type RerunRequest, type Reruns } from './reruns.ts'
+export { describeRounding } from './typed-json/losses.ts'
 export { describeGaps, type PayloadMatch } from './selection/search-payloads.ts'
 export {
   createSignals,
@@ -96,6 +97,7 @@ export { createStepReruns } from './step-reruns/step-reruns.ts'
 export type { PlannedStep, StepRerunPlan, StepRerunRequest, StepReruns } from './step-reruns/types.ts'
 export { createSends } from './sends/sends.ts'
 export type {
+  ExistingJob,
   SendableContract,
   SendPlan,
   SendRequest,

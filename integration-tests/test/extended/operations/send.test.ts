@@ -134,6 +134,46 @@ describe('litebus send, as the operator role', () => {
     expect(await messagesIn(shop)).toHaveLength(count)
   })
 
+  test('says in its plan that the key has a job in that tenant, and whether the payloads differ', async () => {
+    const send = (payload: string, ...flags: string[]) =>
+      shop.send('notify', payload, '--idempotency-key', 'ticket', ...flags)
+    const planOf = async (payload: string, tenant: string): Promise<unknown> =>
+      JSON.parse((await send(payload, '--tenant', tenant, '--dry-run', '--json')).out)
+    const { out: id } = await send('{"a":1,"cents":500}', '--tenant', 'acme')
+    expect([
+      await planOf('{"cents":500, "a":1}', 'acme'),
+      await planOf('{"a":1,"cents":700}', 'acme'),
+      await planOf('{"a":1,"cents":700}', 'other'),
+    ]).toMatchObject([
+      { count: 0, existing: { id, payload: 'same' } },
+      { count: 0, existing: { id, payload: 'different' } },
+      { count: 1 },
+    ])
+    const corrected = await send('{"a":1,"cents":700}', '--tenant', 'acme')
+    expect([corrected.code, corrected.out]).toEqual([0, id])
+    expect(corrected.err).toMatch(/No job would be stored[^]*differs, and was NOT stored.*litebus correct /u)
+  })
+
+  test('shows the tenant and the keys, and warns of white space around them', async () => {
+    const { code, err } = await shop.send(
+      'notify',
+      '1',
+      '--tenant',
+      'acme ',
+      '--key',
+      'order-7',
+      '--idempotency-key',
+      'k\r',
+    )
+    expect([code, err.match(/Warning: the .*? begins or ends with white space/gu)?.length]).toEqual([0, 2])
+    expect(err).toContain('the tenant "acme ", the ordering key "order-7", and the idempotency key "k\\r"')
+  })
+
+  test('points to --file if a shell has removed the quotes of its argument', async () => {
+    expect(await refusalOf('quote', '{items:3}')).toMatch(/line 1, column 2.*shell.*--file/u)
+    expect(await refusalOf('quote', '{"items":3')).not.toContain('shell')
+  })
+
   test('--wait prints the result, and exits with 3 for a job that fails or is not due', async () => {
     expect((await shop.send('quote', '{"items":3}', '--wait')).out).toMatch(
       /^[\da-f-]{36}\n\{"cents":750\}$/u,
@@ -196,8 +236,9 @@ describe('litebus send, as the operator role', () => {
 
   test.each([
     ['malformed JSON', '{"secret":\n 1,}', 'a syntax error at line 2, column 4'],
-    ['an empty file', '', 'a syntax error at line 1, column 1'],
-    ['UTF-16', Buffer.from('\ufeff"secret"', 'utf16le'), 'bytes that are not UTF-8'],
+    ['an empty file', '', 'empty input'],
+    ['a repeated field', '{"secret":1,"secret":2}', 'a repeated field at line 1, column 13'],
+    ['Latin-1', Buffer.from('"secret\xe9"', 'latin1'), 'bytes that are not UTF-8'],
     ['a payload above the limit', `"secret${'x'.repeat(2000)}"`, 'at most 2000 bytes, found 2008'],
     ['an integer that would be rounded', '{"secret":9007199254740993}', 'would round'],
     ['deep nesting', '['.repeat(100_000) + ']'.repeat(100_000), 'nested too deeply'],
@@ -247,6 +288,9 @@ test('an encrypting service gets encrypted rows, and none without the module of 
     const rows = await expectSameRows(shop, [notify as never, 'secret'], flags)
     expect(rows.map(({ isEncrypted }) => isEncrypted)).toEqual([true, true])
     expect((await shop.send('quote', '{"items":1}', ...flags, '--wait')).out).toContain('{"cents":250}')
+    const keyed = [...flags, '--idempotency-key', String(flags[0])]
+    await shop.send('quote', '{"items":1}', ...keyed)
+    expect((await shop.send('quote', '{"items":1}', ...keyed)).err).toContain('has the same payload')
   }
 }, 120_000)
 

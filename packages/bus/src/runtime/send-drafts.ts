@@ -58,6 +58,7 @@ export function createSendDrafts<TTransaction>(plan: BusPlan<TTransaction>): Sen
   return {
     service: options.service,
     encryption: options.encryption,
+    maxMessageBytes: options.maxMessageBytes ?? defaultMaxMessageBytes,
     contracts,
     async rowsOf({ name, version }, message, sendOptions, recorded) {
       const contract = contracts.find((one) => one.name === name && one.version === version)

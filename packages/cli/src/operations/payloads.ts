@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises'
 import { pathToFileURL } from 'node:url'
 import { silentLogger, type MessageContract } from '@litebus/core'
 import { isEncrypted } from '@litebus/core/internal'
@@ -12,6 +11,7 @@ import { UsageError } from '../usage-error.ts'
 import { lossOf } from './audit.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
+import { readPayloadFile } from './payload-file.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { offersRedrive } from './remedies.ts'
 import { axisOf, type SelectionOptions } from './selection.ts'
@@ -121,9 +121,7 @@ export async function readPayloadFiles(
   { file, contracts }: Pick<CorrectOptions, 'file' | 'contracts'>,
   contractName: string,
 ): Promise<{ readonly body: Uint8Array; readonly contracts: readonly MessageContract<unknown>[] }> {
-  const body = await readFile(file).catch(() => {
-    throw new UsageError(`expected a file at ${file}, found none that can be read`)
-  })
+  const body = await readPayloadFile(file)
   return { body, contracts: contracts === undefined ? [] : await importContracts(contracts, contractName) }
 }
 

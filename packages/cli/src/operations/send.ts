@@ -1,8 +1,8 @@
-import { createReadStream } from 'node:fs'
-import process from 'node:process'
+import { isLiteBusError } from '@litebus/core'
 import { createSends, type SendRequest, type SendsOptions } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
+import { commandLine } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
 import { atLeast, seconds } from '../option-parsers.ts'
@@ -12,6 +12,7 @@ import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { awaitJobs, printOutcomes } from './job-outcomes.ts'
 import { operationsOptionsOf } from './options.ts'
+import { readPayloadFile } from './payload-file.ts'
 import { importContracts } from './payloads.ts'
 import { approvalOf, type ActionOptions } from './perform.ts'
 
@@ -27,9 +28,6 @@ interface SendOptions extends ActionOptions {
   readonly idempotencyKey?: string
   readonly wait?: number
 }
-
-/** Bounds the reading of a file. The limit of the service applies to the parsed payload. */
-const maxInputBytes = 64 * 1024 * 1024
 
 /** Adds the options of `send`. */
 export function sending(command: Command): Command {
@@ -72,8 +70,9 @@ async function perform(
 ): Promise<boolean> {
   const { options, settings, terminal, json } = invocation
   const sends = createSends({ ...ofOperations, bus })
-  const plan = await sends.preview(request)
-  const intent = '1 job would be stored.'
+  const plan = await sends.preview(request).catch((error: unknown) => explainLostQuotes(error, request))
+  const intent =
+    plan.count === 0 ? 'No job would be stored, since it exists already.' : '1 job would be stored.'
   if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
   for (const note of plan.notes) terminal.err(plain(note))
   if (options.dryRun === true) {
@@ -83,10 +82,16 @@ async function perform(
   if (plan.refusal !== undefined) throw new UsageError(`${plan.refusal}. Nothing was changed`)
   terminal.err(intent)
   const approval = approvalOf(invocation)
-  await confirmCount(terminal, { count: 1, confirm: options.confirm, purpose: 'confirm' })
+  // A script that repeats its send confirms 1 each time.
+  const count = options.confirm === plan.count ? plan.count : 1
+  await confirmCount(terminal, { count, confirm: options.confirm, purpose: 'confirm' })
   const result = await sends.act({ ...request, version: plan.version }, approval)
   for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
+  if (result.count === 0 && result.existing?.payload === 'different')
+    terminal.err(
+      `Your payload differs, and was NOT stored${options.wait === undefined ? '' : '; the outcome below is that of the earlier payload'}. Use a new --idempotency-key, or: ${commandLine('correct', result.id, { file: 'FILE', reason: 'TEXT', ...invocation.scope })}`,
+    )
   if (options.wait === undefined) {
     terminal.out(json ? toJson(result) : result.id)
     return true
@@ -105,20 +110,15 @@ async function readPayload(argument: string | undefined, file: string | undefine
     throw new UsageError(
       `expected the payload as an argument or in --file, found ${file === undefined ? 'neither: for a job without one, pass null' : 'both: keep one'}`,
     )
-  const chunks: Uint8Array[] = []
-  let size = 0
-  try {
-    for await (const chunk of file === '-' ? process.stdin : createReadStream(file)) {
-      const bytes = Buffer.from(chunk as Uint8Array)
-      size += bytes.byteLength
-      if (size > maxInputBytes) break
-      chunks.push(bytes)
-    }
-  } catch {
-    throw new UsageError(`expected a file at ${file}, found none that can be read`)
-  }
-  if (size <= maxInputBytes) return Buffer.concat(chunks)
+  return readPayloadFile(file === '-' ? undefined : file)
+}
+
+/** Windows shells, and others without outer quotes, remove the double quotes of an argument. */
+function explainLostQuotes(error: unknown, { body }: SendRequest): never {
+  const isUnquoted = typeof body === 'string' && !/["\u2018-\u201f]/u.test(body)
+  if (!isUnquoted || !isLiteBusError(error, 'ARGUMENT_INVALID') || !error.message.includes('a syntax error'))
+    throw error
   throw new UsageError(
-    `expected a payload of at most ${String(maxInputBytes)} bytes, found more: send a reference to the data`,
+    `${error.message}. The argument has no double quotes, so the shell may have removed them: put the payload into a file, and pass it with --file`,
   )
 }

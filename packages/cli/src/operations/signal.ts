@@ -1,4 +1,6 @@
+import { isPadded } from '@litebus/core/internal'
 import { createSignals } from '@litebus/operations'
+import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'
 import { operationsOptionsOf } from './options.ts'
@@ -21,6 +23,11 @@ interface SignalOptions extends ActionOptions, SelectionOptions {
 export async function sendSignal(invocation: Invocation<SignalOptions>): Promise<boolean> {
   const { options, args, terminal } = invocation
   const { signal, signalVersion: version, keepIfFailed } = options
+  for (const name of ['tenant', 'key'] as const)
+    if (isPadded(options[name] ?? ''))
+      terminal.err(
+        plain(`Warning: --${name} ${JSON.stringify(options[name])} begins or ends with white space.`),
+      )
   const { body, contracts } = await readPayloadFiles(options, signal)
   const signals = createSignals({ ...(await operationsOptionsOf(invocation)), contracts })
   const isLoneId =

@@ -1,35 +1,53 @@
 import { Buffer } from 'node:buffer'
 import { ArgumentError } from '@litebus/core'
-import { jsonFault } from '../correction.ts'
+import { findLosses } from '../typed-json/losses.ts'
+import { fromUtf16, parseJson } from '../typed-json/syntax.ts'
+
+/** Indentation and UTF-16 make an input larger than its payload, so only one far above the limit is refused unparsed. */
+const inputFactor = 4
+const leastInputBytes = 1_048_576
 
 /**
- * Parses the JSON that an operator has entered into the value that the application would pass to `bus.send`.
+ * Parses the JSON that an operator has entered into the value that the application would pass to `bus.send`. A
+ * `maxMessageBytes` of 0 is no limit.
  *
  * @throws ArgumentError without quoting the payload.
  */
-export function parsePayload(given: unknown): unknown {
+export function parsePayload(
+  given: unknown,
+  maxMessageBytes: number,
+): { readonly value: unknown; readonly warning: string | undefined } {
   const body = typeof given === 'string' ? Buffer.from(given) : given
   if (!(body instanceof Uint8Array))
     throw new ArgumentError(`expected body to be text or bytes, found ${typeof body}: serialize it`)
-  const fault = jsonFault(body)
-  if (fault !== undefined)
-    throw new ArgumentError(`expected a payload in JSON and UTF-8, found ${fault}: correct it`)
+  if (maxMessageBytes > 0 && body.byteLength > Math.max(leastInputBytes, inputFactor * maxMessageBytes))
+    throw new ArgumentError(
+      `expected a payload of at most ${String(maxMessageBytes)} bytes, found an input of ${String(body.byteLength)}: send a reference to the data`,
+    )
+  const parsed = parseJson(fromUtf16(body))
+  if ('fault' in parsed)
+    throw new ArgumentError(`expected a payload in JSON and UTF-8, found ${parsed.fault}: correct it`)
+  const { warning, isOutOfRange } = findLosses(parsed.text)
+  // A rounded id would name another record.
+  if (isOutOfRange)
+    throw new ArgumentError(
+      'expected numbers that JavaScript keeps exactly, found one that it would round: write it as a string',
+    )
+  jsonOf(parsed.value)
+  return { value: parsed.value, warning }
+}
+
+/**
+ * Serializes a parsed value.
+ *
+ * @throws ArgumentError if it is nested too deeply, which is the only way in which it can fail.
+ */
+export function jsonOf(payload: unknown): Uint8Array {
   try {
-    // The decoder drops a byte order mark.
-    return JSON.parse(new TextDecoder().decode(body), refuseRounding)
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error
+    return Buffer.from(JSON.stringify(payload))
+  } catch {
     throw new ArgumentError(
       'expected a payload that can be sent, found one that is nested too deeply: flatten it',
     )
   }
-}
-
-/** A rounded id would name another record. */
-function refuseRounding(_: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
-  if (typeof value !== 'number') return value
-  if (Number.isFinite(value) && (!/^-?\d+$/u.test(source) || Number.isSafeInteger(value))) return value
-  throw new ArgumentError(
-    'expected numbers that JavaScript keeps exactly, found one that it would round: write it as a string',
-  )
 }

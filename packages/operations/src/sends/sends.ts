@@ -1,14 +1,22 @@
 import { ArgumentError, InvalidOperationError, isLiteBusError, type SendOptions } from '@litebus/core'
 import { definedOptions, optional, required, type OptionShape } from '@litebus/core/adapter'
-import { contractOfScope, defaultGroup, describePause, isEncrypted, pauseOf } from '@litebus/core/internal'
+import {
+  contractOfScope,
+  defaultGroup,
+  describePause,
+  isEncrypted,
+  isPadded,
+  pauseOf,
+} from '@litebus/core/internal'
 import { readRequest, readShape, textRule } from '../arguments.ts'
 import { createGuardedAction } from '../guarded-action.ts'
 import { readOptions, type Context } from '../options.ts'
 import { auditSend } from './audit.ts'
+import { compareWithJob, describeExisting, findByKey } from './existing-job.ts'
 import { parsePayload } from './payload.ts'
 import { readSources, type Source } from './sources.ts'
 import { targetOf } from './target.ts'
-import type { SendRequest, Sends, SendsOptions } from './types.ts'
+import type { ExistingJob, SendRequest, Sends, SendsOptions } from './types.ts'
 
 const someText = textRule(optional.any(undefined))
 const shape: OptionShape<SendRequest> = {
@@ -21,6 +29,9 @@ const shape: OptionShape<SendRequest> = {
   idempotencyKey: someText,
   messageId: someText,
 }
+
+const conflict =
+  'expected a new job or an exact repeat, found another job with its idempotency key or id: use a new one'
 
 /** An error names at most this many contracts. */
 const maxNames = 100
@@ -57,7 +68,8 @@ function sendsOf(
     const target = await targetOf(context, request.tenant)
     const source = chooseSource(await readSources(target.context, code), request.contract)
     const version = chooseVersion(source, request.version)
-    const rows = await source.rowsOf(version, parsePayload(request.body), optionsOf(request))
+    const payload = parsePayload(request.body, source.maxMessageBytes)
+    const rows = await source.rowsOf(version, payload.value, optionsOf(request))
     const [first] = rows
     if (first === undefined || !rows.every(({ tenantId }) => target.holds(tenantId)))
       throw new InvalidOperationError(
@@ -73,23 +85,38 @@ function sendsOf(
     ])
     const notes = [
       `Handler groups that get ${source.name} in version ${String(version)}: ${groups.join(', ')}.`,
+      ...describeKeys(request),
       target.partition !== undefined && `It is stored in partition ${target.partition}.`,
       isEncrypted(first.body) && 'Its payload is stored encrypted.',
       !source.isValidated &&
         `Only the JSON syntax was checked. The schema of ${source.name} is checked before its handler runs.`,
       ...[...holding].map((pause) => `It will wait, because ${describePause(pause)}`),
-      `Warning: if the same work was sent before${request.idempotencyKey === undefined ? '' : ' without this idempotency key'}, its effects are repeated, so a customer can be charged again.`,
-    ].filter((note) => note !== false)
-    return { target, rows, first, version, groups, notes }
+      payload.warning,
+    ].filter((note) => typeof note === 'string')
+    const repeats = `Warning: if the same work was sent before${request.idempotencyKey === undefined ? '' : ' without this idempotency key'}, its effects are repeated, so a customer can be charged again.`
+    /** The notes for a send that finds `existing`, and stores rows unless `count` is 0. */
+    const notesOn = (existing: ExistingJob | undefined, count: number): string[] => [
+      ...notes,
+      ...(existing === undefined ? [] : [describeExisting(existing)]),
+      ...(count === 0 ? [] : [repeats]),
+    ]
+    return { target, rows, first, version, groups, notesOn }
   }
   return {
     async preview(request) {
-      const { target, version, groups, notes } = await prepare(request)
+      const { target, rows, first, version, groups, notesOn } = await prepare(request)
       const { partition } = target
-      const refusal = await guard()
+      const found = await Promise.all(rows.map((row) => findByKey(target.context, row)))
+      const job = found.find((one) => one !== undefined)
+      const isConflict = job !== undefined && job.contractName !== first.contractName
+      const existing = job && !isConflict ? await compareWithJob(target.context, job.id, first) : undefined
+      const count = Number(isConflict || found.includes(undefined))
+      const notes = notesOn(existing, count)
+      const refusal = (await guard()) ?? (isConflict ? conflict : undefined)
       return {
-        ...{ count: 1, version, groups },
+        ...{ count, version, groups },
         ...(partition !== undefined && { partition }),
+        ...(existing !== undefined && { existing }),
         ...(refusal !== undefined && { refusal }),
         notes: refusal === undefined ? notes : [...notes, `It would be refused: ${refusal}.`],
       }
@@ -98,20 +125,23 @@ function sendsOf(
       const { actor, reason } = readRequest('approval', approval)
       const refusal = await guard()
       if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
-      const { target, rows, first, notes } = await prepare(request)
+      const { target, rows, first, notesOn } = await prepare(request)
       const note = { jobId: first.id, contract: first.contractName, actor, reason }
       const planned = rows.map(({ id }) => id)
       await auditSend(target.context, note, 'intended', planned)
       const results = await target.append(rows).catch(explainConflict)
       const ids = results.map(({ receipt }) => receipt.id)
       const added = ids.filter((_, index) => results[index]?.status === 'inserted')
+      const count = Number(added.length > 0)
+      const known = results.find(({ status }) => status === 'existing')?.receipt
+      const existing = known && (await compareWithJob(target.context, known.id, first))
+      const notes = notesOn(existing, count)
       // An error would make the caller repeat a send that has succeeded.
       if (added.length > 0)
         await auditSend(target.context, note, 'settled', added).catch(() =>
           notes.push('Warning: the job is stored, but its entry in the audit counts no message.'),
         )
-      const { id = first.id } = results.find(({ status }) => status === 'existing')?.receipt ?? {}
-      return { count: Number(added.length > 0), id, ids, notes }
+      return { count, id: known?.id ?? first.id, ids, ...(existing !== undefined && { existing }), notes }
     },
   }
 }
@@ -138,6 +168,23 @@ function chooseVersion({ name, versions }: Source, given: number | undefined): n
   )
 }
 
+/** Quotes each value, and warns of white space that has come along with a pasted one. Such a value is legal. */
+function describeKeys({ tenant, orderingKey, idempotencyKey }: SendRequest): string[] {
+  const keys = Object.entries({ tenant, 'ordering key': orderingKey, 'idempotency key': idempotencyKey })
+  const listed = keys.map(([name, value]) =>
+    value === undefined ? `no ${name}` : `the ${name} ${JSON.stringify(value)}`,
+  )
+  return [
+    `It has ${new Intl.ListFormat('en').format(listed)}.`,
+    ...keys
+      .filter(([, value]) => value !== undefined && isPadded(value))
+      .map(
+        ([name, value]) =>
+          `Warning: the ${name} ${JSON.stringify(value)} begins or ends with white space, so it is another ${name} than the same text without.`,
+      ),
+  ]
+}
+
 function optionsOf({
   tenant,
   orderingKey,
@@ -156,8 +203,5 @@ function optionsOf({
 
 function explainConflict(error: unknown): never {
   if (!isLiteBusError(error, 'IDEMPOTENCY_CONFLICT')) throw error
-  throw new InvalidOperationError(
-    'expected a new job or an exact repeat, found another job with its idempotency key or id: use a new one. No job was created',
-    { cause: error },
-  )
+  throw new InvalidOperationError(`${conflict}. No job was created`, { cause: error })
 }

@@ -15,6 +15,8 @@ import type { SendableContract, SendsOptions } from './types.ts'
 
 /** A contract, and how its rows are built. */
 export interface Source extends SendableContract {
+  /** The service's limit on a payload, or 0 for none. */
+  readonly maxMessageBytes: number
   readonly rowsOf: (
     version: number,
     payload: unknown,
@@ -82,6 +84,7 @@ function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Servic
   return {
     versions,
     isValidated: true,
+    maxMessageBytes: drafts.maxMessageBytes ?? 0,
     rowsOf: (version, payload, options) => drafts.rowsOf({ name, version }, payload, options, recorded),
   }
 }
@@ -128,9 +131,11 @@ function byReports(
     )
   const known = contracts.filter((one) => one.name === name)
   const limits = reports.map((one) => one.maxMessageBytes).filter((bytes) => bytes > 0)
+  const maxMessageBytes = limits.length === 0 ? 0 : Math.min(...limits)
   return {
     versions: versionsOf(reports),
     isValidated: known.length > 0,
+    maxMessageBytes,
     async rowsOf(version, payload, options) {
       const contract = known.length === 0 ? { name, version } : known.find((one) => one.version === version)
       if (contract === undefined)
@@ -141,7 +146,7 @@ function byReports(
         // The writer only prepares the message.
         store: { axis: 'inbox', supportsEncryption: true, append: () => Promise.resolve([]) },
         contracts: [contract],
-        maxMessageBytes: limits.length === 0 ? 0 : Math.min(...limits),
+        maxMessageBytes,
         logger,
         ...(encrypts && { encryption: cipher }),
       }).prepare({ contract, message: payload, options })
@@ -164,6 +169,7 @@ function refused(refusal: string): Way {
   return {
     versions: [],
     isValidated: false,
+    maxMessageBytes: 0,
     refusal,
     rowsOf: () => Promise.reject(new InvalidOperationError(refusal)),
   }

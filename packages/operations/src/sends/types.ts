@@ -15,7 +15,7 @@ export interface SendRequest {
   readonly contract: string
   /** The version of that contract. @defaultValue the one that the service sends */
   readonly version?: number | undefined
-  /** Its payload as JSON, in UTF-8. A byte order mark is ignored. */
+  /** Its payload as JSON, in UTF-8, or in UTF-16 with a byte order mark. An object must not have a field twice. */
   readonly body: Uint8Array | string
   /** Its tenant. @defaultValue none */
   readonly tenant?: string | undefined
@@ -43,7 +43,15 @@ export interface SendableContract {
   readonly refusal?: string
 }
 
-/** What a send would store. */
+/** The job that has the idempotency key or id of a send already. It stays as it is. */
+export interface ExistingJob {
+  /** Its id. */
+  readonly id: string
+  /** How its payload compares with that of the request; `unknown` if it is deleted, or cannot be read or decrypted. */
+  readonly payload: 'same' | 'different' | 'unknown'
+}
+
+/** What a send would store. Its `count` is 0 if the job exists already. */
 export interface SendPlan extends ActionResult {
   /** The version of the contract. */
   readonly version: number
@@ -51,6 +59,8 @@ export interface SendPlan extends ActionResult {
   readonly groups: readonly string[]
   /** With a partitioned storage, the partition of the tenant. */
   readonly partition?: string
+  /** The job that has the idempotency key already. */
+  readonly existing?: ExistingJob
   /** Why `act` would throw. */
   readonly refusal?: string
 }
@@ -61,6 +71,8 @@ export interface SendResult extends ActionResult {
   readonly id: string
   /** The id of the row of each handler group. */
   readonly ids: readonly string[]
+  /** The job that had the idempotency key or id already. */
+  readonly existing?: ExistingJob
 }
 
 /** Creates jobs by hand. A user interface must require a permission of its own for this. */

@@ -100,7 +100,7 @@ function signalsOf(
       ? onlyTarget(context, request)
       : selectedTargets(context, request, countedAt))
     const known = contracts.filter((one) => one.name === name)
-    const text = await encode(request, known)
+    const { text, warnings } = await encode(request, known)
     const keyOf = async (target: Target) => {
       const key = await context.cipher.keyFor(target.job.tenantId)
       if (key !== undefined || !target.isEncrypted) return key
@@ -120,7 +120,7 @@ function signalsOf(
       limits,
       keepIfFailed: request.keepIfFailed,
     })
-    const notes = [...describeTargets(targets, name), ...omissions]
+    const notes = [...describeTargets(targets, name), ...omissions, ...warnings]
     if (known.length === 0)
       notes.push(
         `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
@@ -251,7 +251,7 @@ function describeTargets(targets: readonly Target[], signal: string): string[] {
 async function encode(
   request: Omit<SignalRequest, 'id'>,
   known: readonly MessageContract<unknown>[],
-): Promise<string> {
+): Promise<{ readonly text: string; readonly warnings: readonly string[] }> {
   const { signal: name, version = Math.max(0, ...known.map((one) => one.version)) } = request
   if (version === 0)
     throw new ArgumentError(
@@ -262,6 +262,6 @@ async function encode(
     throw new ArgumentError(
       `expected body to be text or bytes, at most ${String(maxBodyBytes)} bytes long, found something else`,
     )
-  await checkPayload(known, { name, version }, body)
-  return JSON.stringify({ name, version, body: Buffer.from(body).toString('base64') })
+  const { body: checked, warnings } = await checkPayload(known, { name, version }, body)
+  return { text: JSON.stringify({ name, version, body: Buffer.from(checked).toString('base64') }), warnings }
 }

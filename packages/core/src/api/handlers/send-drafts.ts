@@ -13,6 +13,8 @@ export interface SendDrafts {
   readonly service: string | undefined
   /** The option of the bus. */
   readonly encryption: EncryptionOptions | undefined
+  /** The option of the bus, or its default. An earlier release does not report it. */
+  readonly maxMessageBytes?: number
   /** The contracts that `send` writes to the inbox. */
   readonly contracts: readonly { readonly name: string; readonly version: number }[]
   /** The rows of one message, if the storage had these subscriptions. The send middleware of the bus runs. */

@@ -1,0 +1,122 @@
+/* What an operator types is what runs, or the plan says why not. */
+import { describe, expect, it } from '@jest/globals'
+import { createBus, defineWorkflow } from '@litebus/bus'
+import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import { createServiceOperations, createSignals } from '@litebus/operations'
+import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
+import { job } from '../../../support/operations/installation.ts'
+import { eventually } from '../../../support/services/index.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+
+const hour = 60 * minute
+const access = { principal: 'on-call', credentials: { application: ['app'] }, logger }
+
+describe('the plan of an extra run of a schedule', () => {
+  const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) =>
+    (await operations.preview({ action: 'runSchedule', name: 'payout' })).notes.join('\n')
+  const schedules = (cron: string) => [
+    { name: 'payout', contract: job, cron, timeZone: 'UTC', message: () => 'payout' },
+  ]
+
+  it('shows the last run, and warns only on the day after it', async () => {
+    await using service = await inMemory({
+      schedules: schedules('0 1 1 * *'),
+      worker: { pollMs: 10 * minute },
+    })
+    await service.clock.advance(minute)
+    expect(await notesOf(service)).toBe(
+      'The schedule has not run yet.\nIts next tick is at 2026-01-01T01:00:00Z.',
+    )
+    await service.clock.advance(2 * hour)
+    expect(await notesOf(service)).toMatch(
+      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*Warning: it has run within/u,
+    )
+    await service.clock.advance(24 * hour)
+    expect(await notesOf(service)).not.toContain('Warning')
+    await service.operations.act({ action: 'runSchedule', name: 'payout' }, by)
+    expect(await notesOf(service)).toContain('Warning: an extra run has been requested already')
+  })
+
+  it('warns of a tick that was caught up', async () => {
+    const options = { schedules: schedules('0 1 1 * *'), handlers: [idle] }
+    await using service = await inMemory(options)
+    await service.clock.advance(minute)
+    await Promise.all([service.bus.stop(), service.clock.advance(3 * hour)])
+    const restarted = await service.another(options)
+    await service.clock.advance(minute)
+    expect(await notesOf(service)).toContain('Warning: its last tick was missed, and has been caught up')
+    await Promise.all([restarted.stop(), service.clock.advance(minute)])
+  })
+})
+
+describe.each(storageKinds)('in %s', (kind) => {
+  const trial = defineJob<unknown>({ name: 'trial', version: 1 })
+  const [note, paid] = ['note', 'paid'].map((name) => defineContract<unknown>({ name, version: 1 })) as [
+    typeof trial,
+    typeof trial,
+  ]
+
+  /** A workflow that waits for a signal, and a message behind it. */
+  async function open(onWait?: 'holdKey') {
+    const scope = new AsyncDisposableStack()
+    const data = scope.use(await testStorage(kind))
+    const workflow = defineWorkflow({
+      contract: trial,
+      onCancel: 'stop',
+      ...(onWait && { onWait }),
+      handle: (_, { receive }) => receive('payment', paid, { timeoutMs: 24 * hour }),
+    })
+    const handlers = [workflow, defineHandler({ contract: note, handle: () => undefined })]
+    const bus = scope.use(createBus({ storage: data.open(), logger, handlers }))
+    await bus.start()
+    const { id } = await bus.send(trial, null, { orderingKey: 'a' })
+    const { id: behind } = await bus.send(note, null, { orderingKey: 'a' })
+    const options = { ...access, storage: bus.storage }
+    const operations = createServiceOperations(options)
+    await eventually(
+      async () => {
+        const { items } = await operations.messages({ state: 'awaiting' })
+        expect(items.map(({ message }) => message.step?.activity ?? message.id).sort()).toEqual([
+          behind,
+          'signal',
+        ])
+      },
+      { expectation: 'the workflow waits' },
+    )
+    return { bus, id, behind, options, operations, [Symbol.asyncDispose]: () => scope.disposeAsync() }
+  }
+
+  it.each([
+    ['does not raise', 'holdKey', false],
+    ['raises', undefined, true],
+  ] as const)('a message behind a waiting workflow %s the age with onWait %s', async (_, onWait, hasAge) => {
+    await using service = await open(onWait)
+    const { inbox } = service.bus.storage
+    await eventually(
+      async () => {
+        const all = [await inbox.statusCounts(), await (inbox.queueStatistics?.() ?? inbox.statusCounts())]
+        expect(all.map((counts) => counts && counts.oldestDueAgeMs !== undefined)).toEqual([hasAge, hasAge])
+      },
+      { expectation: 'the counts', timeoutMs: 30_000 },
+    )
+  })
+
+  it('a correction and a signal refuse a repeated field, warn of rounding, and read UTF-16', async () => {
+    await using service = await open('holdKey')
+    const { operations, id, behind } = service
+    const signals = createSignals(service.options)
+    const plans = [
+      (body: string) => operations.preview({ action: 'correct', id: behind, body }),
+      (body: string) => signals.preview({ id, signal: 'paid', version: 1, body }),
+    ]
+    for (const plan of plans) {
+      await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
+      expect((await plan('[9007199254740993]')).notes.join()).toContain('line 1, column 2 has more digits')
+    }
+    const body = Buffer.from('\uFEFF"Zoë"', 'utf16le')
+    await operations.act({ action: 'correct', id: behind, body }, by)
+    expect(Buffer.from((await operations.payload('inbox', behind))?.body ?? []).toString()).toBe('"Zoë"')
+    await signals.act({ id, signal: 'paid', version: 1, body }, by)
+    expect(JSON.stringify(await service.bus.jobOf(trial, id).wait({ timeoutMs: 30_000 }))).toContain('Zoë')
+  })
+})

@@ -1,0 +1,59 @@
+/* Tells the operator that an idempotency key belongs to a job already, and whether that job is the one that was typed. */
+import { Buffer } from 'node:buffer'
+import { isDeepStrictEqual } from 'node:util'
+import type { ListPosition, MessageSummary, NewMessage } from '@litebus/core/adapter'
+import { isDenial } from '../families/notes.ts'
+import type { Context } from '../options.ts'
+import { parseJson } from '../typed-json/syntax.ts'
+import type { ExistingJob } from './types.ts'
+
+/** The search finds a key in all tenants, so it is continued for a few pages. */
+const pageSize = 1000
+const maxPages = 10
+
+/** The stored job with the tenant and idempotency key of a row, as far as this role can read it. */
+export async function findByKey(context: Context, row: NewMessage): Promise<MessageSummary | undefined> {
+  const key = row.idempotency?.key
+  if (key === undefined) return undefined
+  const search = { text: key, by: [], idempotencyKeys: [key], allTenants: true }
+  let after: ListPosition | undefined
+  for (let page = 0; page < maxPages; page += 1) {
+    const found = await context.store
+      .find('inbox', search, { limit: pageSize, after })
+      .catch((error: unknown) => {
+        if (isDenial(context, error)) return []
+        throw error
+      })
+    const own = found.find(({ item }) => (item.tenantId ?? '') === (row.tenantId ?? ''))
+    if (own !== undefined || found.length < pageSize) return own?.item
+    after = found.at(-1)?.position
+  }
+  return undefined
+}
+
+/** Compares the payload of a stored job with that of a row. */
+export async function compareWithJob(context: Context, id: string, row: NewMessage): Promise<ExistingJob> {
+  const valueOf = async (message: Pick<NewMessage, 'contractName' | 'contractVersion' | 'body'>) => {
+    const { body } = (await context.cipher.decryptMessage(message)) ?? message
+    const parsed = parseJson(body)
+    return 'fault' in parsed ? Buffer.from(body) : parsed.value
+  }
+  try {
+    const record = await context.storage.inbox.get(id)
+    if (record?.payload !== 'stored') return { id, payload: 'unknown' }
+    const isSame = isDeepStrictEqual(await valueOf(record.message), await valueOf(row))
+    return { id, payload: isSame ? 'same' : 'different' }
+  } catch {
+    // The role may not read payloads, or lacks the key. After a write, an error would make the caller repeat the send.
+    return { id, payload: 'unknown' }
+  }
+}
+
+/** The note of a plan or result about such a job. */
+export function describeExisting({ id, payload }: ExistingJob): string {
+  return {
+    same: `The job ${id} exists already with this key, and has the same payload.`,
+    different: `Warning: the job ${id} exists already with this key, and its payload differs. It keeps its payload, so yours is discarded. If that job waits or is a dead letter, replace its payload with correct. To run your payload as a second job, use a new idempotency key.`,
+    unknown: `Warning: the job ${id} exists already with this key. Its payload is deleted or cannot be read, so it may differ from yours, which is discarded. To run your payload as a second job, use a new idempotency key.`,
+  }[payload]
+}

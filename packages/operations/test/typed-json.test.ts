@@ -1,0 +1,64 @@
+import { describe, expect, it } from '@jest/globals'
+import fc from 'fast-check'
+import { describeRounding } from '../src/index.ts'
+import { parsePayload } from '../src/sends/payload.ts'
+
+const parse = (body: string | Uint8Array) => parsePayload(body, 4 * 1024 * 1024)
+
+describe('a typed payload', () => {
+  it.each([
+    ['{\n  "amount": 10,\n  "amount" : 1000\n}', 'line 3, column 3'],
+    ['[{"a":{"a":1},"b":"\\"a\\":","\\u0061":2}]', 'line 1, column 28'],
+    ['{"__proto__":1,"__proto__":2}', 'line 1, column 16'],
+  ])('is refused with the place of its repeated field: %s', (text, place) => {
+    expect(() => parse(text)).toThrow(`a repeated field at ${place},`)
+  })
+
+  it('is taken without a warning if JSON.stringify has written it', () => {
+    const isSafe = (_: string, value: unknown) => (Number.isInteger(value) ? Number(value) % 2 ** 53 : value)
+    fc.assert(
+      fc.property(fc.jsonValue(), (value) => {
+        const text = JSON.stringify(value, isSafe, 2)
+        expect(parse(text)).toEqual({ value: JSON.parse(text) as unknown, warning: undefined })
+      }),
+      { seed: 1, numRuns: 500 },
+    )
+  })
+
+  it.each(['1234567890.123456789012', '9007199254740993.0', '1e-400', '0.10000000000000001'])(
+    'gets a warning for the number %s',
+    (number) => {
+      expect(parse(`{"a":"1.00000000000000000001",\n"b":${number}}`).warning).toContain('line 2, column 5')
+    },
+  )
+
+  it.each(['1.50', '1E2', '-0.0', '0.000001230', '1e21', '100.0'])('gets no warning for %s', (number) => {
+    expect(parse(number).warning).toBeUndefined()
+  })
+
+  it('with an integer that would be rounded cannot be sent, and gets a warning elsewhere', () => {
+    expect(() => parse('9007199254740993')).toThrow('write it as a string')
+    expect(describeRounding('9007199254740993')).toContain('rounded')
+  })
+
+  it('is read in UTF-16 of both byte orders', () => {
+    const little = Buffer.from('\uFEFF{"name":"Zoë 🚀"}\r\n', 'utf16le')
+    for (const body of [little, Buffer.from(little).swap16()])
+      expect(parse(body).value).toEqual({ name: 'Zoë 🚀' })
+  })
+
+  it.each([
+    [' \r\n', 'empty input'],
+    ['{“items”: 3}', 'line 1, column 2 (a smart quote'],
+    ['{"items": “3”}', 'line 1, column 11 (a smart quote'],
+    ["{'items': 3}", 'a single quote'],
+    ['{"items":\u00a03}', 'no-break'],
+    ['{"items":\n[1,', 'line 2, column 4:'],
+  ])('that is not JSON is refused with the cause: %j', (text, cause) => {
+    expect(() => parse(text)).toThrow(cause)
+  })
+
+  it('far above the limit is refused for its size, whatever its syntax', () => {
+    expect(() => parse(Buffer.alloc(17 * 1024 * 1024, '['))).toThrow('at most 4194304 bytes')
+  })
+})
