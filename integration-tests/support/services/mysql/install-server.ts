@@ -33,7 +33,9 @@ export async function installMariadb(suite: string): Promise<string> {
   await rm(root, { recursive: true, force: true })
   await mkdir(root, { recursive: true })
   const packages = '--include=mariadb-server-core,mariadb-client-core'
-  await runCommand('mmdebstrap', ['--quiet', '--variant=extract', packages, suite, root], { timeoutMs })
+  // The other modes need root, or leave the files to another user id. This variant runs no script of a package.
+  const unpacking = ['--mode=chrootless', '--variant=extract']
+  await runCommand('mmdebstrap', ['--quiet', ...unpacking, packages, suite, root], { timeoutMs })
   // Up to Debian 12, the libraries are divided between /lib and /usr/lib.
   const libraries = globSync(join(root, '{,usr/}lib/*-linux-gnu'))
   const [loader] = libraries.flatMap((folder) => globSync(join(folder, 'ld-linux*.so.*')))
