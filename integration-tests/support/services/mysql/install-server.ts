@@ -33,9 +33,11 @@ export async function installMariadb(suite: string): Promise<string> {
   await rm(root, { recursive: true, force: true })
   await mkdir(root, { recursive: true })
   const packages = '--include=mariadb-server-core,mariadb-client-core'
-  // The other modes need root, or leave the files to another user id. This variant runs no script of a package.
-  const unpacking = ['--mode=chrootless', '--variant=extract']
-  await runCommand('mmdebstrap', ['--quiet', ...unpacking, packages, suite, root], { timeoutMs })
+  // Without root, the other modes fail or leave the files to another user id. Newer versions refuse this mode to root.
+  const mode = process.getuid?.() === 0 ? [] : ['--mode=chrootless']
+  await runCommand('mmdebstrap', ['--quiet', ...mode, '--variant=extract', packages, suite, root], {
+    timeoutMs,
+  })
   // Up to Debian 12, the libraries are divided between /lib and /usr/lib.
   const libraries = globSync(join(root, '{,usr/}lib/*-linux-gnu'))
   const [loader] = libraries.flatMap((folder) => globSync(join(folder, 'ld-linux*.so.*')))
