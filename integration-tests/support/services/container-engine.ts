@@ -19,6 +19,11 @@ export interface ContainerRequest {
   readonly readyLog: RegExp
   /** How many times that line is printed before the server is really ready. */
   readonly readyTimes: number
+  /**
+   * How long the server may take to get ready.
+   * @defaultValue 120 000, as in the Testcontainers modules for PostgreSQL, MySQL, MariaDB, SQL Server and LocalStack
+   */
+  readonly startupTimeoutMs?: number
 }
 
 /** Whether an engine responds. `LITEBUS_TEST_DOCKER=0` turns containers off without contacting one. */
@@ -40,11 +45,13 @@ export function startContainer({
   environment,
   readyLog,
   readyTimes,
+  startupTimeoutMs = 120_000,
 }: ContainerRequest): Promise<StartedTestContainer> {
   const container = new GenericContainer(image)
     .withEnvironment({ ...environment })
     .withExposedPorts(port, ...morePorts)
     .withWaitStrategy(Wait.forLogMessage(readyLog, readyTimes))
+    .withStartupTimeout(startupTimeoutMs)
   if (place !== undefined) container.withNetwork(place.network).withNetworkAliases(place.name)
   return container.start()
 }

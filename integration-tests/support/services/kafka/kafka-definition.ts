@@ -41,6 +41,8 @@ export const kafkaDefinition: ServiceDefinition = {
       },
       readyLog: /Kafka Server started/,
       readyTimes: 1,
+      // As in the Testcontainers module for Kafka.
+      startupTimeoutMs: 180_000,
     })
     return kafkaTopics({
       url: `kafka://127.0.0.1:${String(port)}`,

@@ -22,7 +22,7 @@ export async function startServiceBusEmulator(): Promise<ServiceBusPlace & Async
       port: 1433,
       place: { network, name: databaseName },
       environment,
-      readyLog: /SQL Server is now ready for client connections/,
+      readyLog: /Recovery is complete/,
       readyTimes: 1,
     }),
   )
@@ -32,7 +32,8 @@ export async function startServiceBusEmulator(): Promise<ServiceBusPlace & Async
       port: amqpPort,
       morePorts: [administrationPort],
       place: { network, name: 'emulator' },
-      environment: { ...environment, SQL_SERVER: databaseName },
+      // The database is ready, so the emulator need not pause for it.
+      environment: { ...environment, SQL_SERVER: databaseName, SQL_WAIT_INTERVAL: '0' },
       readyLog: /Emulator Service is Successfully Up/,
       readyTimes: 1,
     }),
