@@ -8,14 +8,19 @@ import {
   ReceiveMessageCommand,
   SendMessageBatchCommand,
   SQSClient,
+  type $Command,
   type Message,
   type QueueAttributeName,
   type SendMessageBatchRequestEntry,
+  type ServiceInputTypes,
+  type ServiceOutputTypes,
   type SQSClientConfig,
+  type SQSClientResolvedConfig,
 } from '@aws-sdk/client-sqs'
-import { abortableRequest } from './abortable-request.ts'
+import type { Timeout } from '@litebus/core/adapter'
 import type { BatchAnswer } from './batch-answer.ts'
 import type { ResolvedSqsOptions } from './options.ts'
+import { sendCommand } from './send-command.ts'
 import { createSnsCalls, type SnsCalls } from './sns-calls.ts'
 
 /** Most entries of one request. */
@@ -74,8 +79,11 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
   const sender = open()
   const receiver = open({ requestHandler: { httpAgent: manySockets, httpsAgent: manySockets } })
 
-  const ask = <T>(send: (abortSignal: AbortSignal) => Promise<T>): Promise<T> =>
-    abortableRequest(send, { clock, limitMs: requestTimeoutMs })
+  const ask = <Input extends ServiceInputTypes, Output extends ServiceOutputTypes>(
+    by: SQSClient,
+    command: $Command<Input, Output, SQSClientResolvedConfig, ServiceInputTypes, ServiceOutputTypes>,
+    timeout: Timeout = { clock, limitMs: requestTimeoutMs },
+  ): Promise<Output> => sendCommand(command, (abortSignal) => by.send(command, { abortSignal }), timeout)
 
   return {
     sns,
@@ -83,13 +91,11 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
       const endpoint = await sender.config.endpoint?.()
       return JSON.stringify([await sender.config.region(), endpoint?.hostname, endpoint?.port])
     },
-    createQueue: (QueueName, Attributes) =>
-      ask((abortSignal) => sender.send(new CreateQueueCommand({ QueueName, Attributes }), { abortSignal })),
-    deleteQueue: (QueueUrl) =>
-      ask((abortSignal) => sender.send(new DeleteQueueCommand({ QueueUrl }), { abortSignal })),
+    createQueue: (QueueName, Attributes) => ask(sender, new CreateQueueCommand({ QueueName, Attributes })),
+    deleteQueue: (QueueUrl) => ask(sender, new DeleteQueueCommand({ QueueUrl })),
     async urlOf(name) {
       const command = new GetQueueUrlCommand({ QueueName: name })
-      const { QueueUrl } = await ask((abortSignal) => sender.send(command, { abortSignal }))
+      const { QueueUrl } = await ask(sender, command)
       if (QueueUrl === undefined) throw new Error('expected the URL of a queue, found none')
       return QueueUrl
     },
@@ -98,13 +104,10 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
         QueueUrl: url,
         AttributeNames: names,
       })
-      const { Attributes = {} } = await ask((abortSignal) => sender.send(command, { abortSignal }))
+      const { Attributes = {} } = await ask(sender, command)
       return Attributes
     },
-    send: (url, Entries) =>
-      ask((abortSignal) =>
-        sender.send(new SendMessageBatchCommand({ QueueUrl: url, Entries }), { abortSignal }),
-      ),
+    send: (url, Entries) => ask(sender, new SendMessageBatchCommand({ QueueUrl: url, Entries })),
     async receive(url, { count, waitMs, signal }) {
       const command = new ReceiveMessageCommand({
         QueueUrl: url,
@@ -120,38 +123,35 @@ export function createSqsCalls(options: ResolvedSqsOptions): SqsCalls {
           'SentTimestamp',
         ],
       })
-      const { Messages = [] } = await abortableRequest(
-        (abortSignal) => receiver.send(command, { abortSignal }),
-        { clock, limitMs: waitMs + requestTimeoutMs, signal },
-      )
+      const { Messages = [] } = await ask(receiver, command, {
+        clock,
+        limitMs: waitMs + requestTimeoutMs,
+        signal,
+      })
       return Messages
     },
     remove: (url, entries) =>
-      ask((abortSignal) =>
-        receiver.send(
-          new DeleteMessageBatchCommand({
-            QueueUrl: url,
-            Entries: entries.map(({ receiptHandle }, index) => ({
-              Id: entryIds[index],
-              ReceiptHandle: receiptHandle,
-            })),
-          }),
-          { abortSignal },
-        ),
+      ask(
+        receiver,
+        new DeleteMessageBatchCommand({
+          QueueUrl: url,
+          Entries: entries.map(({ receiptHandle }, index) => ({
+            Id: entryIds[index],
+            ReceiptHandle: receiptHandle,
+          })),
+        }),
       ),
     hide: (url, entries) =>
-      ask((abortSignal) =>
-        receiver.send(
-          new ChangeMessageVisibilityBatchCommand({
-            QueueUrl: url,
-            Entries: entries.map(({ receiptHandle, hiddenS = 0 }, index) => ({
-              Id: entryIds[index],
-              ReceiptHandle: receiptHandle,
-              VisibilityTimeout: hiddenS,
-            })),
-          }),
-          { abortSignal },
-        ),
+      ask(
+        receiver,
+        new ChangeMessageVisibilityBatchCommand({
+          QueueUrl: url,
+          Entries: entries.map(({ receiptHandle, hiddenS = 0 }, index) => ({
+            Id: entryIds[index],
+            ReceiptHandle: receiptHandle,
+            VisibilityTimeout: hiddenS,
+          })),
+        }),
       ),
     close() {
       sns.close()

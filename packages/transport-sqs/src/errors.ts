@@ -16,6 +16,20 @@ export interface RequestFault {
   readonly code: string
   /** HTTP status of a refusal. */
   readonly status?: number
+  /** Set if the request failed inside the client, usually for lack of credentials. The code is then not the service's. */
+  readonly isInClient?: true
+}
+
+/** The client failed before it sent the request. The cause is its error, such as that of a credential provider. */
+export class UnsentRequest extends Error {
+  override readonly name = 'UnsentRequest'
+  constructor(cause: unknown) {
+    super('the AWS SDK failed before it sent the request', { cause })
+  }
+}
+
+function originalOf(error: unknown): unknown {
+  return error instanceof UnsentRequest ? error.cause : error
 }
 
 /** What the SDK puts on its errors. */
@@ -57,6 +71,10 @@ const missingQueues: ReadonlySet<string> = new Set([
 
 /** Reads an error of the SDK. */
 export function readFault(error: unknown): RequestFault {
+  if (error instanceof UnsentRequest) {
+    const { kind, code } = readFault(error.cause)
+    return { kind: kind === 'throttled' ? kind : 'notSent', code, isInClient: true }
+  }
   const { name, message, code: system = wrappedCode(message), $metadata = {} } = (error ?? {}) as SdkError
   const { httpStatusCode: status = 0, attempts = 1 } = $metadata
   const code = plainCode(typeof name === 'string' ? name : 'Error')
@@ -85,7 +103,7 @@ export function isThrottle(code: string): boolean {
 
 /** Whether SQS responded with throttling or a server error, so that a retry may succeed. */
 export function isTransient(error: unknown): boolean {
-  const status = ((error ?? {}) as SdkError).$metadata?.httpStatusCode ?? 0
+  const status = ((originalOf(error) ?? {}) as SdkError).$metadata?.httpStatusCode ?? 0
   return status >= 500 || status === 429 || isThrottle(readFault(error).code)
 }
 
@@ -95,8 +113,8 @@ export function plainCode(code: string): string {
 }
 
 /** Whether the queue or topic does not exist. */
-export function isMissingQueue({ code }: RequestFault): boolean {
-  return missingQueues.has(code)
+export function isMissingQueue({ code, isInClient }: RequestFault): boolean {
+  return isInClient !== true && missingQueues.has(code)
 }
 
 /** Whether the code is about permissions, credentials or the queue's encryption key, and so not about a message. */
@@ -135,8 +153,9 @@ export function missingQueue(name: string): TopologyMismatchError {
  * SQS is unavailable. Only a response's metadata is kept, since its text may quote the request and its session token.
  */
 export function unavailable(what: string, { code }: RequestFault, error: unknown): TransportUnavailableError {
-  const { name, $metadata } = (error ?? {}) as SdkError
-  const cause = $metadata?.httpStatusCode === undefined ? error : { name, $metadata }
+  const original = originalOf(error)
+  const { name, $metadata } = (original ?? {}) as SdkError
+  const cause = $metadata?.httpStatusCode === undefined ? original : { name, $metadata }
   return new TransportUnavailableError(`${what}: ${explained(code)}`, { cause })
 }
 
@@ -164,7 +183,7 @@ export function explained(code: string): string {
   return hint === undefined ? code : `${code} (${hint})`
 }
 
-/** Whether SQS or SNS refused a request for lack of a permission. */
+/** Whether a permission is missing: for the request, or for assuming the role that would send it. */
 export function isDenied({ code }: RequestFault): boolean {
   return /^(?:AccessDenied|AuthorizationError)/u.test(code)
 }

@@ -63,9 +63,9 @@ export function createSqsPublisher({
       send: (entries) => (isTopic(name) ? calls.sns.publish(url, entries) : calls.send(url, entries)),
       onFault: (fault) => {
         if (isMissingQueue(fault)) queues.forget(name)
-        const { kind, code } = fault
+        const { kind, code, isInClient = false } = fault
         // The outcome is the same for credentials, permissions and encryption keys.
-        const level = isAccess(code) && throttle(code) > 0 ? 'warn' : 'debug'
+        const level = (isInClient || isAccess(code)) && throttle(code) > 0 ? 'warn' : 'debug'
         logger[level]('a publishing request failed', { queue: name, kind, code, reason: explained(code) })
       },
       closed,

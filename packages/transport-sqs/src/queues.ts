@@ -72,7 +72,8 @@ export function createQueues(options: ResolvedSqsOptions, calls: SqsCalls): Queu
   const raisedLimitsOf = async (arn: string): Promise<Readonly<Record<string, string>>> => {
     if ((options.maxTopicBytes ?? 0) <= topicLimits.maxBytes) return {}
     return retrying(() => calls.sns.topicAttributes(arn)).catch((error: unknown) => {
-      if (!isDenied(readFault(error))) throw error
+      const fault = readFault(error)
+      if (fault.isInClient === true || !isDenied(fault)) throw error
       return {}
     })
   }

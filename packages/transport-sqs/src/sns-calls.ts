@@ -2,11 +2,11 @@ import type * as Sns from '@aws-sdk/client-sns'
 import type { SendMessageBatchRequestEntry } from '@aws-sdk/client-sqs'
 import { OptionsError } from '@litebus/core'
 import { backoffDelayMs, sleep, transportClosed } from '@litebus/core/adapter'
-import { abortableRequest } from './abortable-request.ts'
 import type { BatchAnswer } from './batch-answer.ts'
 import { setBounded } from './bounded-map.ts'
 import { isDenied, isMissingQueue, readFault } from './errors.ts'
 import type { ResolvedSqsOptions } from './options.ts'
+import { sendCommand } from './send-command.ts'
 import { snsSettings } from './sns-settings.ts'
 
 /** Marks a destination as an SNS topic. No queue name contains a colon. */
@@ -51,18 +51,27 @@ export interface SnsCalls {
 /** Creates the requests without loading the SDK, which only streams need. */
 export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
   const arns = new Map<string, string>()
-  let sdk: Promise<typeof Sns> | undefined
-  let client: Sns.SNS | undefined
+  let loading: Promise<typeof Sns> | undefined
+  let client: Sns.SNSClient | undefined
   let isClosed = false
 
-  const ask = async <T>(
-    send: (sns: Sns.SNS, how: { abortSignal: AbortSignal }) => Promise<T>,
-  ): Promise<T> => {
-    const { SNS } = await (sdk ??= loadSns())
+  const ask = async <Input extends Sns.ServiceInputTypes, Output extends Sns.ServiceOutputTypes>(
+    commandOf: (
+      sdk: typeof Sns,
+    ) => Sns.$Command<
+      Input,
+      Output,
+      Sns.SNSClientResolvedConfig,
+      Sns.ServiceInputTypes,
+      Sns.ServiceOutputTypes
+    >,
+  ): Promise<Output> => {
+    const sdk = await (loading ??= loadSns())
     const settings = client === undefined ? await snsSettings(options) : {}
     if (isClosed) throw transportClosed('SQS')
-    const sns = (client ??= new SNS(settings))
-    return abortableRequest((abortSignal) => send(sns, { abortSignal }), {
+    const sns = (client ??= new sdk.SNSClient(settings))
+    const command = commandOf(sdk)
+    return sendCommand(command, (abortSignal) => sns.send(command, { abortSignal }), {
       clock: options.clock,
       limitMs: options.requestTimeoutMs,
     })
@@ -97,7 +106,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
     const found: Sns.Subscription[] = []
     try {
       for await (const { Subscriptions = [] } of pages((NextToken) =>
-        ask((sns, how) => sns.listSubscriptionsByTopic({ TopicArn, NextToken }, how)),
+        ask((sdk) => new sdk.ListSubscriptionsByTopicCommand({ TopicArn, NextToken })),
       ))
         found.push(...Subscriptions)
     } catch (error) {
@@ -115,7 +124,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       let mayDerive = true
       // SNS has no lookup by name, and the SDK does not always know the account id. Any other topic shows it.
       for await (const { Topics = [], NextToken: more = '' } of pages((NextToken) =>
-        ask((sns, how) => sns.listTopics({ NextToken }, how)),
+        ask((sdk) => new sdk.ListTopicsCommand({ NextToken })),
       )) {
         for (const { TopicArn = '' } of Topics)
           if (nameOf(TopicArn) === name || TopicArn.endsWith('_events.fifo'))
@@ -124,7 +133,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
         const derived = Topics[0]?.TopicArn?.replace(/[^:]+$/u, () => name)
         if (!mayDerive || derived === undefined || more === '') continue
         try {
-          await ask((sns, how) => sns.getTopicAttributes({ TopicArn: derived }, how))
+          await ask((sdk) => new sdk.GetTopicAttributesCommand({ TopicArn: derived }))
           setBounded(arns, name, derived)
           break
         } catch (error) {
@@ -135,28 +144,28 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
       }
       return arns.get(name)
     },
-    createTopic: (Name, Attributes) => ask((sns, how) => sns.createTopic({ Name, Attributes }, how)),
+    createTopic: (Name, Attributes) => ask((sdk) => new sdk.CreateTopicCommand({ Name, Attributes })),
     async deleteTopic(TopicArn) {
-      await ask((sns, how) => sns.deleteTopic({ TopicArn }, how))
+      await ask((sdk) => new sdk.DeleteTopicCommand({ TopicArn }))
       arns.delete(nameOf(TopicArn))
     },
     subscriptionsOf,
     topicAttributes: async (TopicArn) =>
-      (await ask((sns, how) => sns.getTopicAttributes({ TopicArn }, how)).catch(forgetIfMissing(TopicArn)))
+      (await ask((sdk) => new sdk.GetTopicAttributesCommand({ TopicArn })).catch(forgetIfMissing(TopicArn)))
         .Attributes ?? {},
     subscriptionAttributes: async (SubscriptionArn) =>
-      (await ask((sns, how) => sns.getSubscriptionAttributes({ SubscriptionArn }, how))).Attributes ?? {},
+      (await ask((sdk) => new sdk.GetSubscriptionAttributesCommand({ SubscriptionArn }))).Attributes ?? {},
     subscribe: (TopicArn, Endpoint, Attributes) =>
-      ask((sns, how) => sns.subscribe({ TopicArn, Protocol: 'sqs', Endpoint, Attributes }, how)).catch(
+      ask((sdk) => new sdk.SubscribeCommand({ TopicArn, Protocol: 'sqs', Endpoint, Attributes })).catch(
         forgetIfMissing(TopicArn),
       ),
-    unsubscribe: (SubscriptionArn) => ask((sns, how) => sns.unsubscribe({ SubscriptionArn }, how)),
+    unsubscribe: (SubscriptionArn) => ask((sdk) => new sdk.UnsubscribeCommand({ SubscriptionArn })),
     publish(TopicArn, entries) {
       const PublishBatchRequestEntries = entries.map(({ MessageBody, ...entry }) => ({
         ...entry,
         Message: MessageBody,
       }))
-      return ask((sns, how) => sns.publishBatch({ TopicArn, PublishBatchRequestEntries }, how)).catch(
+      return ask((sdk) => new sdk.PublishBatchCommand({ TopicArn, PublishBatchRequestEntries })).catch(
         forgetIfMissing(TopicArn),
       )
     },

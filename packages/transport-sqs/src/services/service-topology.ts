@@ -83,9 +83,9 @@ export function sqsServiceTopology(
       return { exists: found !== undefined, subscribers: found?.length ?? 0 }
     } catch (error) {
       const fault = readFault(error)
-      if (isDenied(fault)) denied.add(arn)
       // The quota is that of the whole account, and a publisher can do without the count.
-      else if (fault.kind !== 'throttled') explain('sns:ListSubscriptionsByTopic', arn)(error)
+      if (!isDenied(fault) && fault.kind !== 'throttled') explain('sns:ListSubscriptionsByTopic', arn)(error)
+      if (isDenied(fault) && fault.isInClient !== true) denied.add(arn)
       return { exists: true }
     }
   }
