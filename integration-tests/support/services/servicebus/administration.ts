@@ -6,6 +6,18 @@ import type { Namespace } from './namespace.ts'
 
 type Answer = readonly [status: number, xml: string]
 
+export interface AdministrationOptions {
+  /** Rights by key name. @defaultValue every key may do everything */
+  readonly keys?: AccessKeys
+  /** Whether it is a partitioned Premium namespace. @defaultValue false */
+  readonly partitioned?: boolean
+}
+
+interface Administered {
+  readonly namespace: Namespace
+  readonly partitioned: boolean
+}
+
 const countDetails =
   '<CountDetails xmlns:d="urn:counts"><d:ActiveMessageCount>0</d:ActiveMessageCount></CountDetails>'
 const forever = 'P10675199DT2H48M5.4775807S'
@@ -13,7 +25,6 @@ const forever = 'P10675199DT2H48M5.4775807S'
 /** Properties that the SDK requires in a response, and that the stand-in does not implement. */
 const fixedProperties = {
   MaxSizeInMegabytes: 1024,
-  EnablePartitioning: false,
   EnableBatchedOperations: true,
   EnableExpress: false,
   SupportOrdering: true,
@@ -37,14 +48,14 @@ const fixedProperties = {
 export function serveAdministration(
   server: Server,
   namespace: Namespace,
-  keys: AccessKeys | undefined,
+  { keys, partitioned = false }: AdministrationOptions,
 ): () => void {
   const http = createServer((request, response) => {
     text(request).then(
       (body) => {
         const mayManage = rightsOf(request.headers.authorization ?? '', keys)?.includes('Manage') === true
         const [status, xml] = mayManage
-          ? administer(namespace, request, body)
+          ? administer({ namespace, partitioned }, request, body)
           : failure(401, 'Manage claim is required.')
         response.writeHead(status, { 'content-type': 'application/atom+xml' }).end(xml)
       },
@@ -70,12 +81,13 @@ export function serveAdministration(
   }
 }
 
-function administer(namespace: Namespace, { method, url = '' }: IncomingMessage, body: string): Answer {
+function administer(administered: Administered, { method, url = '' }: IncomingMessage, body: string): Answer {
+  const { namespace, partitioned } = administered
   const path = url.slice(1).replace(/\?.*/u, '')
   const [topic = '', subscription] = path.split(/\/subscriptions\//iu)
   const exists = (namespace.source(path) ?? namespace.target(path)) !== undefined
   if (method === 'GET') {
-    if (exists) return [200, entryOf(namespace, path)]
+    if (exists) return [200, entryOf(administered, path)]
     // The service answers a request for a missing queue or topic with an empty feed.
     return subscription === undefined
       ? [200, '<feed><title>Publicly Listed Services</title></feed>']
@@ -87,6 +99,12 @@ function administer(namespace: Namespace, { method, url = '' }: IncomingMessage,
   }
   if (method !== 'PUT') return failure(405, 'Not supported.')
   if (exists) return failure(409, 'The messaging entity already exists.')
+  // The answer of Azure, as reported in https://github.com/Particular/ServiceControl/issues/3958.
+  if (partitioned && subscription === undefined && !body.includes('<EnablePartitioning>true<'))
+    return failure(
+      400,
+      'SubCode=40000. Non-partitioned entities are not allowed in partitioned namespace. The property EnablePartitioning must be set to true.',
+    )
   const options = {
     requiresSession: body.includes('<RequiresSession>true<'),
     maxDeliveryCount: Number(/<MaxDeliveryCount>(\d+)/u.exec(body)?.[1] ?? 10),
@@ -96,10 +114,10 @@ function administer(namespace: Namespace, { method, url = '' }: IncomingMessage,
   else if (subscription === undefined) namespace.createQueue(path, options)
   else if (!namespace.createSubscription(topic, subscription, options))
     return failure(404, 'Entity was not found.')
-  return [201, entryOf(namespace, path)]
+  return [201, entryOf(administered, path)]
 }
 
-function entryOf(namespace: Namespace, path: string): string {
+function entryOf({ namespace, partitioned }: Administered, path: string): string {
   const options = namespace.source(path)?.options
   const kind =
     options === undefined ? 'Topic' : namespace.target(path) === undefined ? 'Subscription' : 'Queue'
@@ -110,6 +128,7 @@ function entryOf(namespace: Namespace, path: string): string {
   }
   const properties = Object.entries({
     ...fixedProperties,
+    EnablePartitioning: partitioned,
     ...(own ?? { SubscriptionCount: namespace.countSubscriptions(path) }),
   }).map(([name, value]) => `<${name}>${String(value)}</${name}>`)
   return `<entry><id>sb://127.0.0.1/${path}</id><content><${kind}Description>${properties.join('')}${countDetails}</${kind}Description></content></entry>`

@@ -31,7 +31,10 @@ export interface ServiceBusFaults {
   stalledBefore: number
   /** Sends to these entities exceed their quota. */
   readonly fullEntities: Set<string>
-  /** Attaches to an entity of this name are refused, with this condition. */
+  /**
+   * Attaches to an entity of this name are refused, with this condition. A refusal is an attach that is followed at once
+   * by a detach with the error (AMQP 1.0, part 2, section 2.6.3).
+   */
   readonly refusedEntities: Map<string, string>
 }
 

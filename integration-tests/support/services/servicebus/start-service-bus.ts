@@ -8,8 +8,8 @@ import rhea, {
   type Receiver,
   type Sender,
 } from 'rhea'
-import { serveAdministration } from './administration.ts'
-import { createAuthorization, type AccessKeys, type Authorization } from './authorization.ts'
+import { serveAdministration, type AdministrationOptions } from './administration.ts'
+import { createAuthorization, type Authorization } from './authorization.ts'
 import type { Entity, EntityClock, EntityCounts, EntityOptions, SettlementKind } from './entity.ts'
 import { isNext, noFaults, type ServiceBusFaults, type ServiceBusOperations } from './faults.ts'
 import { manage } from './management.ts'
@@ -17,11 +17,9 @@ import { createNamespace, type TopicSubscription } from './namespace.ts'
 import { createReceivingLinks } from './receiving-links.ts'
 import { amqpError, refuse, internalsOf, messagesOf, scheduledAt, sizeOf, type Fields } from './wire.ts'
 
-export interface ServiceBusServerOptions {
+export interface ServiceBusServerOptions extends AdministrationOptions {
   /** Most bytes of one message or batch. @defaultValue 262 144, as in the standard tier */
   readonly maxMessageBytes?: number
-  /** Rights by key name. @defaultValue every key may do everything */
-  readonly keys?: AccessKeys
   /** Times locks, scheduled messages and duplicate detection. @defaultValue real time */
   readonly clock?: EntityClock
 }
@@ -48,6 +46,11 @@ export interface ServiceBusServer extends AsyncDisposable {
   nextLockExpiry(path: string): number
   /** Destroys the connections that are open now. */
   cutConnections(): void
+  /**
+   * Closes the connections that are open now, without ending their links first. The error of a close is optional
+   * (AMQP 1.0, part 2, section 2.7.9).
+   */
+  closeConnections(condition?: string): void
   /** Ends the links that receive, of one source where it is named; connections stay. */
   endReceivers(path?: string): void
 }
@@ -262,7 +265,7 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     sender_options: { treat_modified_as_released: false },
     session_buffer_size: { outgoing: 16_384, incoming: 16_384 },
   } as Parameters<typeof container.listen>[0])
-  const closeAdministration = serveAdministration(server, namespace, options.keys)
+  const closeAdministration = serveAdministration(server, namespace, options)
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const cutConnections = (): void => {
@@ -304,6 +307,14 @@ export async function startServiceBus(options: ServiceBusServerOptions = {}): Pr
     counts: (path) => sourceAt(path).counts,
     nextLockExpiry: (path) => sourceAt(path).nextLockExpiry,
     cutConnections,
+    closeConnections(condition) {
+      for (const connection of connections) {
+        links.detachAll(connection)
+        connection.close(
+          condition === undefined ? undefined : amqpError(condition, 'The connection was closed.'),
+        )
+      }
+    },
     endReceivers(path) {
       const entity = path === undefined ? undefined : namespace.source(path)
       links.end('amqp:link:detach-forced', 'The link is force detached by the broker.', entity)
