@@ -34,6 +34,11 @@ export function isRefusal(error: unknown): boolean {
   return Object.hasOwn(refusals, codeOf(error) ?? '')
 }
 
+/** Whether a single message can cause this refusal, also for its whole batch. */
+export function mayBeAboutMessage(error: unknown): boolean {
+  return refusals[codeOf(error) ?? '']?.category === 'VALIDATION'
+}
+
 /** Whether every SDK attempt was refused. An unanswered attempt may have stored the messages. */
 function wasAlwaysRefused(error: unknown): boolean {
   const { errors } = (error ?? {}) as { readonly errors?: unknown }
@@ -46,6 +51,9 @@ export function outcomeOf(error: unknown, wasSent: boolean): PublishOutcome {
     return { status: 'unavailable', failure: publishFailures.closed }
   const code = codeOf(error)
   const failure = code === undefined ? undefined : refusals[code]
+  // A link is refused with the same conditions as a message, but the service has seen no message then.
+  if (!wasSent && mayBeAboutMessage(error))
+    return { status: 'rejected', failure: publishFailures.brokerRefused }
   if (failure !== undefined)
     return { status: wasSent && !wasAlwaysRefused(error) ? 'ambiguous' : 'rejected', failure }
   const isLate = code === 'ServiceTimeout'

@@ -9,7 +9,7 @@ import {
 } from '@litebus/core/adapter'
 import { maxBatchBytes, maxBatchMessages } from './capabilities.ts'
 import type { ClientGeneration, ServiceBusConnection } from './connection.ts'
-import { busyDelaysMs, codeOf, isRefusal, outcomeOf } from './errors.ts'
+import { busyDelaysMs, codeOf, isRefusal, mayBeAboutMessage, outcomeOf } from './errors.ts'
 import { destinationEntityOf, type ResolvedServiceBusOptions } from './options.ts'
 import { writeMessage } from './outbound-message.ts'
 import { spreadSession } from './session-ids.ts'
@@ -25,9 +25,6 @@ export interface PublishBatcher {
   /** Closes the sender's link. */
   closeSender(): void
 }
-
-/** Refusals that a single message can cause for its whole batch. */
-const aboutOne = new Set(['MessageSizeExceeded', 'InvalidOperation'])
 
 /** Concurrent sends to a partitioned entity, each with its own partition key. */
 const maxParallelSends = 16
@@ -179,7 +176,7 @@ export function createPublishBatcher(
       // The SDK keeps an unresponsive link open, so close it. If opening a new one times out, the connection is
       // replaced too.
       if (!isRefusal(error) && opened === current) closeSender()
-      if (publishes.length === 1 || !aboutOne.has(codeOf(error) ?? '')) {
+      if (publishes.length === 1 || !mayBeAboutMessage(error)) {
         await fail(publishes, error, true)
         return
       }

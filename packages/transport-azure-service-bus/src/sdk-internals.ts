@@ -16,7 +16,7 @@ import { warnOfMissingInternal } from '@litebus/core/adapter'
 const sdk = '@azure/service-bus'
 
 interface SdkConnection {
-  on?(event: 'connection_open' | 'disconnected', listener: () => void): void
+  on?(event: 'connection_open' | 'connection_close' | 'disconnected', listener: () => void): void
   /** The connection of the protocol library. */
   readonly _connection?: ProtocolConnection
   createReceiver?(options: object): Promise<unknown>
@@ -28,7 +28,7 @@ interface ProtocolConnection {
 
 /** Callback and lifetime of a connection watch. */
 export interface ConnectionWatch {
-  /** Called when the connection is lost. */
+  /** Called when the connection is lost or closed, possibly more than once. */
   readonly onDisconnected: () => void
   /** Aborts when the connection is no longer needed. */
   readonly ended: AbortSignal
@@ -54,6 +54,9 @@ export function watchConnection(
     warnOfMissingInternal(logger, { sdk, internal: '_connectionContext.connection', effect })
   }
   connection?.on?.('disconnected', onDisconnected)
+  // After most closes by the service, with or without an error, no `disconnected` follows. The SDK would then reopen
+  // the connection with its stale links, which throw from timers and listeners.
+  connection?.on?.('connection_close', onDisconnected)
   connection?.on?.('connection_open', () => {
     if (connection._connection !== undefined) writeAtOnce(connection._connection)
   })

@@ -48,6 +48,15 @@ describe('a token credential', () => {
     await expect(transport.probe('q')).rejects.toThrow('expected a token')
   })
 
+  test('that is refused by its issuer blames no message', async () => {
+    await using arranged = await arrange()
+    const error = Object.assign(new Error('invalid_client'), { name: 'AuthenticationError', statusCode: 400 })
+    const getToken = jest.fn(() => Promise.resolve(token)).mockRejectedValueOnce(error)
+    await using transport = withCredential(arranged, getToken)
+    expect(await transport.publisher.publish([outbound('a')])).toMatchObject([{ status: 'unavailable' }])
+    expect(await transport.publisher.publish([outbound('a')])).toEqual(confirmed)
+  })
+
   test('that hangs once blocks neither probes nor later publishes', async () => {
     await using arranged = await arrange()
     const hanging = Promise.withResolvers<typeof token>()
