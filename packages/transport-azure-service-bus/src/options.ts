@@ -47,7 +47,8 @@ export interface ServiceBusEntity {
    */
   readonly deduplicates?: boolean
   /**
-   * Whether the entity is partitioned, as all are in a partitioned Premium namespace. Each batch then has one partition key.
+   * Whether the entity is partitioned, as all are in a partitioned Premium namespace. Each batch then has one partition key,
+   * and a bus creates the queue or topic with `enablePartitioning`.
    * @defaultValue false
    */
   readonly partitioned?: boolean

@@ -15,7 +15,7 @@ import {
 } from '@litebus/core/adapter'
 import { entityFindings, type Properties } from './entity-findings.ts'
 import { codeOf, unusable } from './errors.ts'
-import type { ResolvedServiceBusOptions, ServiceBusEntity } from './options.ts'
+import { entityOf, type ResolvedServiceBusOptions, type ServiceBusEntity } from './options.ts'
 
 type Request<T = Properties> = (
   admin: ServiceBusAdministrationClient,
@@ -120,8 +120,12 @@ export function serviceBusServiceTopology(
 function entitiesOf(
   service: string,
   { streams, subscriptions, commandQueues }: ServiceLayout,
-  { connectionString = '' }: ResolvedServiceBusOptions,
+  options: ResolvedServiceBusOptions,
 ): ManagedEntity[] {
+  const { connectionString = '' } = options
+  /** A subscription has no such setting: it follows its topic. */
+  const partitioningOf = (name: string): Properties =>
+    entityOf(options, name)?.partitioned === true ? { enablePartitioning: true } : {}
   const createSource = (create: (settings: Properties) => Promise<Properties>): Promise<Properties> =>
     create(sourceSettings).catch((error: unknown) => {
       if (!/UseDevelopmentEmulator=true/iu.test(connectionString)) throw error
@@ -131,10 +135,10 @@ function entitiesOf(
     ...streams.map((name): ManagedEntity => ({
       kind: 'topic',
       name,
-      settings: topicSettings,
+      settings: { ...topicSettings, ...partitioningOf(name) },
       get: (admin, how) => admin.getTopic(name, how),
       remove: (admin, how) => admin.deleteTopic(name, how),
-      create: (admin, how) => admin.createTopic(name, { ...topicSettings, ...how }),
+      create: (admin, how) => admin.createTopic(name, { ...topicSettings, ...partitioningOf(name), ...how }),
     })),
     ...subscriptions.map(({ name, stream }): ManagedEntity => ({
       kind: 'subscription',
@@ -148,10 +152,11 @@ function entitiesOf(
     ...commandQueues.map((name): ManagedEntity => ({
       kind: 'queue',
       name,
-      settings: sourceSettings,
+      settings: { ...sourceSettings, ...partitioningOf(name) },
       get: (admin, how) => admin.getQueue(name, how),
       remove: (admin, how) => admin.deleteQueue(name, how),
-      create: (admin, how) => createSource((settings) => admin.createQueue(name, { ...settings, ...how })),
+      create: (admin, how) =>
+        createSource((settings) => admin.createQueue(name, { ...settings, ...partitioningOf(name), ...how })),
     })),
   ]
 }
@@ -227,8 +232,12 @@ function explain({ kind, name }: Named, status: number | undefined, reason: stri
       `${name} (a wrong key and the firewall of the namespace cause the same answer)`,
     )
   if (status === undefined || ![200, 400, 403].includes(status)) return undefined
+  // The service has no error code of its own for this refusal. Its text can quote the name.
+  const advice = /partition/iu.test(reason.replaceAll(name, ''))
+    ? `declare { name: '${name}', partitioned: true } in the transport option entities if the namespace is partitioned, and omit partitioned in a Premium namespace that is not`
+    : 'check that the namespace is Standard or Premium, is within its quotas, and has no other kind of entity with this name'
   return new TopologyMismatchError(
-    `expected Service Bus to provide the ${kind} ${name}, found an error with HTTP status ${String(status)} (${reason.slice(0, 300)}); check that the namespace is Standard or Premium, is within its quotas, and has no other kind of entity with this name`,
+    `expected Service Bus to provide the ${kind} ${name}, found an error with HTTP status ${String(status)} (${reason.slice(0, 300)}); ${advice}`,
   )
 }
 

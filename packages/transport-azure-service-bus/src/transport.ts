@@ -90,7 +90,7 @@ export function azureServiceBusTransport(given: AzureServiceBusTransportOptions)
       }
     },
     topologyOf: (service) => ({
-      ...serviceBusServiceTopology(service, options, declare),
+      ...serviceBusServiceTopology(service, resolved, declare),
       address: () => consuming.current().client.fullyQualifiedNamespace,
     }),
     publisher: createServiceBusPublisher(options, publishing),

@@ -82,6 +82,31 @@ describe('the topology of a service on Service Bus', () => {
     expect(await topology.inspect?.('orders')).toEqual({ exists: true, subscribers: 1 })
   })
 
+  test('partitions the queues and topics that are declared so, and lists that', async () => {
+    await using server = await startServiceBus({ partitioned: true })
+    const names = ['Orders.Events', 'orders.events/Subscriptions/billing', 'billing.commands']
+    const entities = names.map((name) => ({ name, partitioned: true }))
+    await using transport = azureServiceBusTransport({
+      connectionString: server.connectionString(),
+      entities,
+    })
+    const topology = topologyOf(transport, { ...subscriber, receivesCommands: true })
+    await topology.apply()
+    expect(topology.resources.map(({ kind, settings }) => [kind, settings['enablePartitioning']])).toEqual([
+      ['topic', true],
+      ['subscription', undefined],
+      ['queue', true],
+    ])
+  })
+
+  test('names the declaration that a partitioned namespace needs', async () => {
+    await using server = await startServiceBus({ partitioned: true })
+    await using transport = azureServiceBusTransport({ connectionString: server.connectionString() })
+    await expect(topologyOf(transport, subscriber).apply()).rejects.toThrow(
+      "declare { name: 'orders.events', partitioned: true }",
+    )
+  })
+
   test('reports an outage as one', async () => {
     const server = await startServiceBus()
     await using transport = azureServiceBusTransport({ connectionString: server.connectionString() })
