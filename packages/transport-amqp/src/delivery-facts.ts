@@ -3,6 +3,7 @@ import type { DeliveryFacts } from '@litebus/core/adapter'
 import { readCarriedProperties } from './carried-properties.ts'
 import type { AmqpDriverMessage } from './driver.ts'
 import { readHeaders, readTimestamp } from './headers.ts'
+import { deliveryFields, type WithDeliveryFields } from './span-attributes.ts'
 import type { AmqpQueue } from './topology/topology.ts'
 
 /** Reads a delivery. Never throws, whatever the publisher put into it. */
@@ -10,7 +11,7 @@ export function readDelivery(
   message: AmqpDriverMessage,
   source: string,
   kind: AmqpQueue['kind'],
-): DeliveryFacts {
+): DeliveryFacts & WithDeliveryFields {
   const { properties, fields } = message
   const headers = readHeaders(message)
   const messageId = textOf(properties.messageId)
@@ -19,6 +20,7 @@ export function readDelivery(
   const brokerProperties = readCarriedProperties(properties)
   const deliveryCount = countOf(fields.redelivered, headers, kind)
   return {
+    [deliveryFields]: fields,
     redelivered: fields.redelivered,
     ...(messageId === undefined ? {} : { deliveryId: messageId }),
     ...(deliveryCount === undefined ? {} : { deliveryCount }),

@@ -17,6 +17,7 @@ import { createAmqpPublisher } from './publisher.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { mayNotLook, readServerClose } from './server-close.ts'
 import { checkInternals, secretsOf, virtualHostOf } from './socket.ts'
+import { deliveryAttributes, sendAttributes } from './span-attributes.ts'
 import { startAmqpSubscription } from './subscription.ts'
 import { warnOfIgnoredSettings } from './topology/check-topology.ts'
 import { createDeadLetters } from './topology/dead-letters.ts'
@@ -95,6 +96,8 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   const transport: Transport = {
     system: 'rabbitmq',
     keepsHeaderTypes: true,
+    sendAttributesOf: (_destination, message) => sendAttributes(options.topology, message),
+    spanAttributesOf: (_source, delivery) => deliveryAttributes(delivery),
     capabilitiesOf: (destination) => amqpCapabilities(options, destination, { deadLetters, defaultLimit }),
     readerOf: (queue) => JSON.stringify(['rabbitmq', virtualHostOf(options), queue]),
     topologyOf: (service) =>

@@ -113,7 +113,7 @@ function withPublisher(transport: Transport, publisher = transport.publisher): T
     publisher,
     consumer: transport.consumer,
     capabilitiesOf: (destination) => transport.capabilitiesOf(destination),
-    sendAttributesOf: (destination) => transport.sendAttributesOf?.(destination) ?? {},
+    sendAttributesOf: (...given) => transport.sendAttributesOf?.(...given) ?? {},
     probe: (...given) => transport.probe(...given),
     close: () => transport.close(),
     [Symbol.asyncDispose]: () => transport.close(),

@@ -40,7 +40,7 @@ export function recordedPublisher(
     const trace = readTrace(message.headers)
     const attributes = {
       ...attributesOf(message.destination),
-      ...transport?.sendAttributesOf?.(message.destination),
+      ...transport?.sendAttributesOf?.(message.destination, message),
     }
     return telemetry.startSpan(`send ${String(attributes['messaging.destination.name'])}`, {
       scope: 'LiteBus.Transport',
