@@ -14,8 +14,8 @@ import { startFauxqs } from '../../../support/services/sqs/start-fauxqs.ts'
 const event = defineContract<string>({ name: 'order.placed', version: 1, stream: 'orders' })
 const command = defineContract<string>({ name: 'order.ship', version: 1, receiver: 'shipping' })
 
-/** Sends a message that the broker refuses, and then one with another key. */
-async function expectOneDeadLetter(connect: () => Transport, kind: 'event' | 'command', refused: string) {
+/** Sends a message that the broker refuses, waits for its dead letter, and sends one with another key. */
+async function handledAfterDeadLetter(connect: () => Transport, kind: 'event' | 'command', refused: string) {
   const storage = memoryStorage()
   const handled: string[] = []
   const handle = (text: string): void => void handled.push(text)
@@ -43,7 +43,7 @@ async function expectOneDeadLetter(connect: () => Transport, kind: 'event' | 'co
   await until(async () => (await operations.messages({ axis: 'outbox', state: 'parked' })).items.length === 1)
   await emit('other', 'b')
   await until(() => handled.length > 0)
-  expect(handled).toEqual(['other'])
+  return handled
 }
 
 describe('a message that the broker refuses becomes a dead letter, and holds up no other key,', () => {
@@ -55,7 +55,7 @@ describe('a message that the broker refuses becomes a dead letter, and holds up 
     await using proxy = await startSqsProxy(server.url)
     proxy.meet(action, { kind: 'refuse', status: 400, code })
     const connect = () => sqsTransport({ clientOptions: sqsSettings(proxy.url), receiveWaitMs: 1000 })
-    await expectOneDeadLetter(connect, kind, 'refused')
+    expect(await handledAfterDeadLetter(connect, kind, 'refused')).toEqual(['other'])
   })
 
   test('on Service Bus', async () => {
@@ -65,6 +65,6 @@ describe('a message that the broker refuses becomes a dead letter, and holds up 
         connectionString: server.connectionString(),
         maxMessageBytes: 1_000_000,
       })
-    await expectOneDeadLetter(connect, 'event', 'x'.repeat(300_000))
+    expect(await handledAfterDeadLetter(connect, 'event', 'x'.repeat(300_000))).toEqual(['other'])
   })
 })

@@ -26,6 +26,7 @@ describe('a connection that the service closes', () => {
         return outcome?.status === 'confirmed'
       })
       await until(() => hasArrived('after'))
+      expect(server.counts('q/$DeadLetterQueue').ready).toBe(0)
     },
   )
 })

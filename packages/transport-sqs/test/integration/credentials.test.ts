@@ -133,7 +133,7 @@ describe('a credential provider that fails', () => {
     aws.identity.isRefusing = true
     await until(() => aws.identity.failures > 1)
     aws.identity.isRefusing = false
-    await aws.publish(message('jobs'))
+    expect(await aws.publish(message('jobs'))).toEqual(confirmed)
     await until(() => deliveries.length === 1)
   })
 
