@@ -1,4 +1,6 @@
 /* A bus has one runtime for each store: a single one, unless its storage is partitioned. */
+import { noTelemetry } from '@litebus/core'
+import { isolateTelemetry } from '@litebus/core/adapter'
 import { readBusOptions, type BusOptions, type ResolvedBusOptions } from './plan/bus-options.ts'
 import { earlierNestFaults } from './compat/index.ts'
 import { entryOf } from './partitions/directory.ts'
@@ -24,7 +26,12 @@ export interface Blueprint<TTransaction> {
 export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprint<TTransaction> {
   const options = readBusOptions(given, earlierNestFaults)
   handOverLogger(options)
-  const { partitions } = options.storage
+  const { storage, telemetry = noTelemetry } = options
+  const { partitions } = storage
+  // A storage gets the telemetry from its processors, and a bus that only sends has none.
+  if (options.sendOnly && telemetry !== noTelemetry)
+    for (const { inbox } of partitions?.stores.values() ?? [storage])
+      inbox.recordedBy?.(isolateTelemetry(telemetry))
   if (partitions !== undefined) {
     const planned = planPartitions(options, partitions)
     return {

@@ -288,7 +288,7 @@ test('an encrypting service gets encrypted rows, and none without the module of 
     const rows = await expectSameRows(shop, [notify as never, 'secret'], flags)
     expect(rows.map(({ isEncrypted }) => isEncrypted)).toEqual([true, true])
     expect((await shop.send('quote', '{"items":1}', ...flags, '--wait')).out).toContain('{"cents":250}')
-    const keyed = [...flags, '--idempotency-key', String(flags[0])]
+    const keyed = [...flags, '--idempotency-key', `key${String(flags[0])}`]
     await shop.send('quote', '{"items":1}', ...keyed)
     expect((await shop.send('quote', '{"items":1}', ...keyed)).err).toContain('has the same payload')
   }
