@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
 import { allInstruments } from '@litebus/core/adapter'
-import { instrumentsPage, instrumentsPageUrl } from '../../../support/specification/instruments-page.ts'
+import { instrumentsPage, instrumentsPageUrl } from '../../../../scripts/manual/instruments-page.ts'
 
 test('the reference page of the instruments matches the catalogue', async () => {
   expect(await readFile(instrumentsPageUrl, 'utf8')).toBe(await instrumentsPage())

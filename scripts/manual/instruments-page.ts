@@ -1,7 +1,7 @@
 import { format } from 'prettier'
-import { allInstruments, type Instrument } from '@litebus/core/adapter'
+import { allInstruments, type Instrument } from '../../packages/core/src/adapter.ts'
 
-export const instrumentsPageUrl = new URL('../../../docs/reference/instruments.md', import.meta.url)
+export const instrumentsPageUrl = new URL('../../docs/reference/instruments.md', import.meta.url)
 
 /** The reference page, made from the catalogue that the code records through. */
 export function instrumentsPage(): Promise<string> {

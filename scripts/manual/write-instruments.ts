@@ -1,4 +1,4 @@
-/* Writes the reference page of the instruments: node --conditions=@litebus/source integration-tests/support/specification/write-instruments.ts */
+/* Writes the reference page of the instruments: node --conditions=@litebus/source scripts/manual/write-instruments.ts */
 import { writeFile } from 'node:fs/promises'
 import { instrumentsPage, instrumentsPageUrl } from './instruments-page.ts'
 

@@ -3,7 +3,7 @@ import ts from 'typescript'
 import { documented, mainOptions, nestedOptions, sharedOptions } from './options-catalogue.ts'
 
 /** The generated page. */
-export const optionsPageUrl = new URL('../../../docs/reference/options.md', import.meta.url)
+export const optionsPageUrl = new URL('../../docs/reference/options.md', import.meta.url)
 
 const introduction = `# Options
 
@@ -30,7 +30,7 @@ const namesOf = (members: readonly ts.Symbol[]): string => members.map(({ name }
 const listOf = (items: readonly string[]): string[] => (items.length === 0 ? [] : [items.join('\n')])
 
 const entryOf = (name: string): string =>
-  fileURLToPath(new URL(`../../../packages/${name}/src/index.ts`, import.meta.url))
+  fileURLToPath(new URL(`../../packages/${name}/src/index.ts`, import.meta.url))
 
 /** Renders one list per type, since a table does not fit on a phone. No member is described twice. */
 export function optionsPage(): string {
