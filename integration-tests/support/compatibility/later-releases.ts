@@ -59,7 +59,7 @@ export function describeReleasedTypes(names: readonly LaterRelease[]): void {
       for (const entry of entryPoints) {
         const code = compatibilityProgram(entry)
         await project.add({ name: `callers/${entry.specifier}`, code })
-        // Where the third release contradicts the second, it stands; docs/upgrading/earlier-builds.md lists those types.
+        // Where the third release contradicts the second, it stands.
         if (name !== 'second' && !entry.specifier.endsWith('/internal'))
           await project.add({ name: `implementers/${entry.specifier}`, code: implementationProgram(entry) })
       }

@@ -9,7 +9,7 @@ import { eventually } from '../../../support/services/index.ts'
 const month = 30 * 86_400_000
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
 const approved = defineContract<null>({ name: 'approved', version: 1 })
-const [listSteps = '', adopt = '', giveBack = '', ...others] = commandsOf('UPGRADING.md')
+const [listSteps = '', adopt = '', giveBack = '', ...others] = commandsOf('docs/upgrading/earlier-builds.md')
 const patiently = { expectation: 'the jobs have reached their waits', timeoutMs: 60_000 }
 
 /** A service whose jobs have begun without `onCancel`, and are in each state that `run-now` can reach. */
