@@ -11,7 +11,8 @@ export const pages: readonly string[] = [
       '*.md',
       'docs/**/*.md',
       'integration-tests/*.md',
-      '{packages,examples}/*/README.md',
+      'packages/*/README.md',
+      'examples/*/*.md',
       'packages/*/prometheus/*.md',
     ],
     {

@@ -53,7 +53,7 @@ export async function examplesOf(list: readonly string[]): Promise<readonly Exam
 /** `examples-with-services.test.ts` and `mysql.test.ts` run these. */
 const needServers = [
   'docs/guides/transactions.md',
-  'docs/reference/orms.md',
+  'examples/orms/README.md',
   'docs/guides/components.md',
   'docs/storages/mysql.md',
 ]

@@ -9,7 +9,7 @@ const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta
 
 /** The blocks of the pages on ORMs. Each runnable one writes an order and its message to the database that it is given. */
 export function readTransactionExamples(): Promise<readonly Example[]> {
-  return examplesOf(['docs/guides/transactions.md', 'docs/reference/orms.md'])
+  return examplesOf(['docs/guides/transactions.md', 'examples/orms/README.md'])
 }
 
 /** Stands in for the client that Prisma generates in a user's project. */

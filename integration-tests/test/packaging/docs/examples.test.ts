@@ -4,17 +4,14 @@ import { pages, readPage } from '../../../support/readmes/pages.ts'
 import { commentExamples, examplesOf, standaloneExamples } from '../../../support/readmes/read-examples.ts'
 import { prismaClient, readTransactionExamples } from '../../../support/readmes/transaction-examples.ts'
 
-/** The conformance tests compare the toy broker's examples on this page with their own sources. */
-const checkedElsewhere = 'docs/contributing/custom-adapters.md'
 /** `nestjs.test.ts` compiles and runs it in projects of the Nest CLI. */
 const nestGuide = 'docs/guides/nestjs.md'
-/** `mysql.test.ts` compiles it with a Prisma client for MySQL. */
-const mysqlGuide = 'docs/storages/mysql.md'
+/** `mysql.test.ts` compiles them with a Prisma client for MySQL. */
+const mysqlGuides = ['docs/storages/mysql.md', 'examples/orms/mysql.md']
 
 const examples = [
   ...commentExamples(),
-  ...(await examplesOf(pages.filter((page) => ![checkedElsewhere, nestGuide, mysqlGuide].includes(page)))),
-  ...(await examplesOf([checkedElsewhere])).filter(({ code }) => !code.includes('./toy-broker.ts')),
+  ...(await examplesOf(pages.filter((page) => ![nestGuide, ...mysqlGuides].includes(page)))),
 ]
 const runnable = await standaloneExamples()
 const transactionExamples = await readTransactionExamples()

@@ -9,7 +9,7 @@ import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
 import type { MysqlService } from '../../../support/services/services.ts'
 
 const guide = 'docs/storages/mysql.md'
-const examples = await examplesOf([guide])
+const examples = await examplesOf([guide, 'examples/orms/mysql.md'])
 const programs = examples.filter(({ runnable }) => runnable)
 
 /** How each library's block begins a transaction, as in the table of the guide. */
@@ -69,7 +69,7 @@ afterAll(async () => {
 })
 
 test('every block of the guide to MySQL has strict types', async () => {
-  expect(programs).toHaveLength(2)
+  expect(programs).toHaveLength(1)
   await expect(project.check()).resolves.toBeUndefined()
 }, 150_000)
 
