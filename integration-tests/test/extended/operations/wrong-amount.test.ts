@@ -30,7 +30,7 @@ describe.each(['refuses', 'returns its first answer'] as const)(
       await using shop = await overcharge(...orders)
       const { provider, run, hasBooks } = shop
       const [finished, unfinished, one, rest] = commandsOf(
-        'docs/operations/repairs.md',
+        'docs/operations/runbooks.md',
         'Correct a wrong amount',
       )
       const lists = (await run(finished)) + (await run(unfinished))
