@@ -5,6 +5,9 @@ import { pages, repository } from './folders.ts'
 
 const codeOrLink = /^```[\s\S]*?^```|\]\((?![a-z]+:|#)([^)\s#]+)(#[^)\s]*)?\)/gm
 
+/** The last line of a page of the manual. The site has a button for it. */
+const nextPage = /\nNext: \[.+\)\n$/
+
 /** The path on the site of a file of the repository. */
 function sitePath(file: string): string {
   const path = file.startsWith('docs/') ? file.slice('docs/'.length) : `repository/${file}`
@@ -47,11 +50,11 @@ export function copyPages(): void {
   }
 
   for (const page of queued) {
-    const text = readFileSync(join(repository, page), 'utf8').replaceAll(
-      codeOrLink,
-      (code, link: string | undefined, anchor: string | undefined) =>
+    const text = readFileSync(join(repository, page), 'utf8')
+      .replace(nextPage, '')
+      .replaceAll(codeOrLink, (code, link: string | undefined, anchor: string | undefined) =>
         link === undefined ? code : `](${publish(posix.join(page, '..', link), page)}${anchor ?? ''})`,
-    )
+      )
     write(sitePath(page), Buffer.from(text))
   }
 }

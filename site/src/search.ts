@@ -13,7 +13,8 @@ export function weightOf(id: string, term: string, fields?: Record<string, unkno
   const heading = title.replace(/<[^>]*>/g, '')
   if (id.includes('/api/'))
     return /[a-z][A-Z]/.test(heading) && heading.toLowerCase() === `${term}()` ? 2 : 0.3
-  if (/\/(?:contributing|decisions|repository)\//.test(id) || titles[0] === 'LiteBus manual') return 0.3
+  if (/\/(?:contributing|decisions|repository|upgrading)\//.test(id) || titles[0] === 'LiteBus manual')
+    return 0.3
   if (id.includes('/reference/rules/')) return 0.6
   if (titles.length === 0 && heading.toLowerCase().includes(term.replace(/y$/, ''))) return 2.2
   return /\/(?:choosing|reference)\//.test(id) ? 0.6 : 1

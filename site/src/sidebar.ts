@@ -8,8 +8,8 @@ export function sidebarOf(folder: string): DefaultTheme.SidebarItem[] {
   const [, ...sections] = readFileSync(join(pages, folder, 'index.md'), 'utf8').split(/^## /m)
   return sections.map((section, index) => ({
     text: section.slice(0, section.indexOf('\n')),
-    collapsed: index > 1,
-    items: section.split(/^(?=- \[)/m).flatMap((entry) => {
+    collapsed: index > 0,
+    items: section.split(/^(?=(?:-|\d+\.) \[)/m).flatMap((entry) => {
       const [item, ...items] = linksIn(entry, folder)
       if (item === undefined) return []
       return items.length === 0 ? item : { ...item, items, collapsed: true }
@@ -18,7 +18,7 @@ export function sidebarOf(folder: string): DefaultTheme.SidebarItem[] {
 }
 
 function linksIn(list: string, folder: string): DefaultTheme.SidebarItem[] {
-  return [...list.matchAll(/^ *- \[(.+?)\]\((.+?)\)/gm)].map(([, text = '', link = '']) => ({
+  return [...list.matchAll(/^ *(?:-|\d+\.) \[(.+?)\]\((.+?)\)/gm)].map(([, text = '', link = '']) => ({
     text,
     link: join(folder, link).replace(/(?<=\/)index\.md$/, ''),
   }))

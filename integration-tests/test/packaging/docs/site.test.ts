@@ -77,10 +77,10 @@ await describeWithServices('the documentation site', ['chromium'], (services) =>
       await page.getByRole('button', { name: 'Search' }).click()
       for (const [words, path] of Object.entries({
         clearTimeout: 'guides/sagas',
-        'unique job': 'guides/unique-jobs',
+        'unique job': 'guides/timers',
         performance: 'operations/scaling',
         DLQ: 'operations/dead-letters',
-        'delete old jobs': 'operations/retention',
+        'delete old jobs': 'operations/postgresql',
         restore: 'operations/restore',
         retry: 'concepts/retries',
         createBus: 'api/bus',

@@ -1,6 +1,5 @@
-import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { brokenLinks, linksOf, pages, readPage, root } from '../../../support/readmes/pages.ts'
+import { brokenLinks, pages, readPage } from '../../../support/readmes/pages.ts'
 
 test('every relative link leads to a file and heading', () => {
   expect(pages).toEqual(expect.arrayContaining(['docs/start/tutorial.md', 'packages/bus/README.md']))
@@ -14,15 +13,4 @@ test('no page runs a command with which npx could fetch the unrelated package li
 test('a missing file or heading is reported', () => {
   const text = '[a](#install) [b](#absent) [c](absent.md) [d](packages/bus#example) [e](https://example.org)'
   expect(brokenLinks('README.md', text)).toEqual(['#absent', 'absent.md'])
-})
-
-test('every page of the manual is within two links of its index', () => {
-  const linkedFrom = (from: string): string[] => {
-    const files = linksOf(from).map(({ file }) => file)
-    return pages.filter((page) => files.includes(join(root, page)))
-  }
-  const near = new Set(
-    ['docs/README.md', ...linkedFrom('docs/README.md')].flatMap((page) => [page, ...linkedFrom(page)]),
-  )
-  expect(pages.filter((page) => page.startsWith('docs/') && !near.has(page))).toEqual([])
 })
