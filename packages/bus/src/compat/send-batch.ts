@@ -28,7 +28,8 @@ export type SendBatch<TMethod extends 'send' | 'publish'> = <
 ) => Promise<SendReceipt[]>
 
 /**
- * `bus.sendBatch` as a function, for any object with a method `send`. That method is called for each entry.
+ * `bus.sendBatch` as a function, for any object with a method `send`. That method is called for each entry. A wrapper
+ * must pass on the options object or a spread copy of it, or each message is stored on its own.
  */
 export const sendBatch: SendBatch<'send'> = (sender, contract, entries, options) =>
   toCaller(sendAll((...given) => sender.send<unknown>(...given), contract, entries, options))

@@ -69,7 +69,10 @@ export interface StepAttempt {
   readonly isCommitted?: boolean | undefined
 }
 
-/** Where a message with steps stands. Of parallel steps, this is the one that began last. */
+/**
+ * Where a message with steps stands. Of parallel steps, this is the one that began last. It is not updated while
+ * another transaction is sending the message a signal.
+ */
 export interface CurrentStep {
   /** The name of the step. */
   readonly name: string

@@ -1,4 +1,7 @@
-/* Sends the CancelRequest of the PostgreSQL protocol. It needs no login and no free connection slot, and poolers forward it. */
+/*
+ * Sends the CancelRequest of the PostgreSQL protocol. It needs no login and no free connection slot, and poolers forward it.
+ * Each request opens a short-lived connection, so an instance can have twice as many sockets as sessions for a moment.
+ */
 import type { EventEmitter } from 'node:events'
 import { isIP, type Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'

@@ -42,7 +42,10 @@ export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
  * releases add members.
  */
 export interface MessageSender<TTransaction> extends BusContext<TTransaction> {
-  /** Like `send` for each entry, but stores all of them or none. */
+  /**
+   * Like `send` for each entry, but stores all of them or none. It takes up to 10,000 entries, and their send middleware
+   * runs concurrently.
+   */
   readonly sendBatch: SendMessages<TTransaction>
   /** Like `publish` for each entry, but stores all of them or none. */
   readonly publishBatch: SendMessages<TTransaction>
