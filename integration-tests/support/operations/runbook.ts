@@ -1,4 +1,6 @@
 import { execFileSync } from 'node:child_process'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { litebus, type Ran } from '../../../packages/cli/test/run-litebus.ts'
 import { readPage } from '../readmes/pages.ts'
 import { runCommand } from '../services/run-command.ts'
@@ -21,12 +23,14 @@ export async function runLine(
   options: { readonly env: Readonly<Record<string, string>>; readonly typed?: string; readonly cwd?: string },
 ): Promise<Ran> {
   const shell = { env: { PATH: process.env.PATH, ...options.env }, cwd: options.cwd }
-  const rest = /^litebus (.*)/s.exec(line)?.[1]
+  const [, rest, file] = /^litebus (.*?)(?: > ([\w.]+))?$/s.exec(line) ?? []
   if (rest === undefined)
     return { code: 0, out: await runCommand('bash', ['--norc', '-uc', line], shell), err: '' }
   const words = execFileSync('bash', ['--norc', '-uc', `printf '%s\\0' ${rest}`], {
     ...shell,
     encoding: 'utf8',
   })
-  return litebus(words.split('\0').slice(0, -1), options)
+  const ran = await litebus(words.split('\0').slice(0, -1), options)
+  if (file !== undefined) await writeFile(join(options.cwd ?? '', file), `${ran.out}\n`)
+  return ran
 }

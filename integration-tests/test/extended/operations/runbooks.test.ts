@@ -1,4 +1,4 @@
-import { mkdtempDisposable, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
@@ -142,7 +142,7 @@ async function openShop() {
 test("the runbook for a provider's outage charges each wanted order once, also if an answer was lost", async () => {
   await using shop = await openShop()
   const { provider, place, pay, reach, run, prints } = shop
-  const [runNow, dead, rerun, charged, remaining, ...more] = runbook('A provider is down')
+  const [runNow, dead, deadIds, rerun, charged, remaining, ...more] = runbook('A provider is down')
   expect(more).toEqual([])
   const failing = ['late', 'late-lost', 'late-withdrawn', 'late-lost-withdrawn']
   const trying = ['trying', 'trying-lost', 'trying-cancelled']
@@ -183,6 +183,12 @@ test("the runbook for a provider's outage charges each wanted order once, also i
       provider.refund(line.slice(-36))
       unwanted.push(order)
     } else wanted.push(id)
+  await run(deadIds)
+  const withdrawn = rowsOf(await run(dead)).flatMap(({ id, order }) =>
+    order.includes('withdrawn') ? id : [],
+  )
+  const written = (await readFile(join(shop.cwd, 'wanted.txt'), 'utf8')).trim().split('\n')
+  expect(written.filter((id) => !withdrawn.includes(id)).sort()).toEqual(wanted.toSorted())
   await shop.write('wanted.txt', wanted)
   const plan = await run(rerun, '4')
   expect(plan).toMatch(/^exit 0\n4 workflows.*with the same stepId: "charge" \(4\)/su)
@@ -263,7 +269,7 @@ test('the runbook for a bulk cancellation finds each order that was charged, and
 test('the runbook for 50 lost signals charges the paid orders once, and no other', async () => {
   await using shop = await openShop()
   const { place, run, prints, hasOrders } = shop
-  const [list, signal] = runbook('Signals were lost')
+  const [list, listIds, signal] = runbook('Signals were lost')
   const ids = await place('paid', 50)
   const [unpaid = ''] = await place('unpaid', 3)
   await shop.write('paid.txt', ids)
@@ -274,6 +280,9 @@ test('the runbook for 50 lost signals charges the paid orders once, and no other
     process.chdir(cwd)
   })
   expect(await run(list)).toContain(unpaid)
+  await run(listIds)
+  const waiting = (await readFile('waiting.txt', 'utf8')).trim().split('\n')
+  expect([waiting.length, waiting]).toEqual([53, expect.arrayContaining([...ids, unpaid])])
   expect(await run(signal, '50')).toContain('exit 0\n50 signals sent')
   await prints(signal, '0 signals')
   await hasOrders('50 paid: reserved 1, charged 1', '3 unpaid: reserved 1, charged 0')

@@ -4,6 +4,7 @@ import { brokenLinks, readPage, root } from '../../../support/readmes/pages.ts'
 
 /** The headings that errors, logs, the CLI and the console name. Released versions go on naming them, so none may be removed. */
 const headings = {
+  'A producer sent incompatible payloads': 'docs/operations/runbooks.md',
   'A provider is down': 'docs/operations/runbooks.md',
   'Cancel many workflows': 'docs/operations/runbooks.md',
   'Correct a wrong amount': 'docs/operations/runbooks.md',
