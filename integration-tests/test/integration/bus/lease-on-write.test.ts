@@ -15,6 +15,7 @@ import pg from 'pg'
 import { by } from '../../../support/operations/in-memory.ts'
 import { until } from '../../../support/services/eventually.ts'
 import { postgres } from '../../../support/services/index.ts'
+import { requestContext } from '../../../support/services/request-context.ts'
 
 type Handle = Parameters<typeof defineTransactionalHandler<string, PostgresTransaction>>[0]['handle']
 
@@ -140,6 +141,41 @@ it("starts a run after the send has returned, and outside the sender's context",
     context.run('sender', () => bus.transaction(() => bus.send(job, one))).then(() => returned.add(one)),
   )
   expect(seen.get(text)).toEqual([true, undefined])
+})
+
+it('hides the context that cls-hooked keeps for a sender from a claimed handler', async () => {
+  using request = requestContext()
+  const seen = new Set<unknown>()
+  const { bus, sendUntilClaimed } = await startInstance(() => void seen.add(request.user()))
+  await sendUntilClaimed((text) =>
+    request.as('ann', async () => {
+      await bus.transaction(() => bus.send(job, text))
+      expect(request.user()).toBe('ann')
+    }),
+  )
+  expect([...seen]).toEqual([undefined])
+})
+
+it('leaves no lease behind if it stops while it commits a claim', async () => {
+  const { bus } = await startInstance()
+  let stopped: Promise<unknown> | undefined
+  await bus.transaction(async (transaction) => {
+    await bus.send(job, 'last')
+    await transaction.query(`create table slow_commit (n integer);
+      create function slow_commit() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(7); return null; end';
+      create constraint trigger slow_commit after insert on slow_commit initially deferred for each row execute function slow_commit();
+      insert into slow_commit values (1)`)
+    await client.query('select pg_advisory_lock(7)')
+    const isCommitting = async () =>
+      (await client.query("select from pg_locks where locktype = 'advisory' and objid = 7 and not granted"))
+        .rowCount === 1
+    stopped = until(isCommitting).then(() =>
+      Promise.all([bus.stopHandlers(), client.query('select pg_advisory_unlock(7)')]),
+    )
+  })
+  await stopped
+  const { rows } = await client.query('select from litebus.inbox_queue where lease_expires_at is not null')
+  expect(rows).toEqual([])
 })
 
 it.each([
