@@ -185,14 +185,14 @@ describe('a write in a replay', () => {
     expect([work.mock.calls, await first.status()]).toEqual([[], { state: 'waiting' }])
   })
 
-  it('fails only a strict check even if every job of the workflow needs it', async () => {
+  it('fails every check if no job of the workflow could be checked without it', async () => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
     const flow = after(() => service.bus.transaction(() => Promise.resolve()))
     expect(
       await Promise.all([false, true].map((strict) => check(service.bus, flow, { strict }))),
     ).toMatchObject([
-      { hasPassed: true, inconclusive: 1, uncheckedWorkflows: [] },
+      { hasPassed: false, inconclusive: 1, uncheckedWorkflows: ['parent'] },
       { hasPassed: false, inconclusive: 1 },
     ])
   })
@@ -331,14 +331,26 @@ describe('pending timers', () => {
     expect((await checkOf(schema.extend({ currency: z.string() }))).findings).toMatchObject([
       {
         group: 'billing',
-        count: 3,
+        count: 2,
         problem: 'The schema refuses their payload.',
         ids: expect.arrayContaining([id]),
       },
+      { count: 1, severity: 'unchecked', remedy: expect.stringContaining('Schedule them again') },
     ])
     expect((await checkOf(schema, 2)).findings).toMatchObject([
-      { count: 3, problem: expect.stringContaining('takes version 1') },
+      { count: 2, severity: 'conflict', problem: expect.stringContaining('takes version 1') },
+      { count: 1, severity: 'unchecked', problem: expect.stringContaining('takes version 1') },
     ])
+  })
+
+  it('fail only a strict check if they recur and no longer fit', async () => {
+    await using bus = await createTestBus(options)
+    await bus.scheduleRecurring(renewal, { customer: 'b' }, { key: 'b', everyMs: hour })
+    const next = createBus({ storage: bus.storage, ...releaseOf(schema, 2).options })
+    for (const strict of [false, true])
+      expect(await checkWorkflows(next, { strict })).toMatchObject({
+        ...{ hasPassed: !strict, conflicts: 0, unchecked: 1, uncheckedWorkflows: [] },
+      })
   })
 
   it('are read in pages, and are unchecked without failing if an older storage returns no payloads', async () => {

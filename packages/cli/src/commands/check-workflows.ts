@@ -23,7 +23,10 @@ export function addCheckWorkflowsCommand(
   program
     .command('check-workflows <module>')
     .description('check that the workflows of the bus that a module exports fit the jobs in flight')
-    .option('--strict', 'fail if a replay is inconclusive, for example because it hangs or needs a write')
+    .option(
+      '--strict',
+      'fail if a job is inconclusive, for example because its replay hangs or needs a write',
+    )
     .option('--middleware', 'run the middleware of the bus around each replay')
     .action(async (module: string, flags: Pick<CheckWorkflowsOptions, 'strict' | 'middleware'>) => {
       const { json = false, ...others } = program.opts<{ readonly json?: boolean }>()
@@ -81,7 +84,7 @@ function textOf(report: WorkflowReport): string {
   ]
   if (inconclusive !== undefined)
     summary.push(
-      `The replay is inconclusive for ${String(inconclusive)} of the unchecked jobs, so they may have conflicts.${hasPassed ? ' With --strict, they fail the check.' : ''}`,
+      `The check is inconclusive for ${String(inconclusive)} of the unchecked jobs, so they may have conflicts.${hasPassed ? ' With --strict, they fail the check.' : ''}`,
     )
   return [...findings.map(paragraphOf), summary.join('\n')].join('\n\n')
 }

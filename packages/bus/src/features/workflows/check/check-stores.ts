@@ -11,7 +11,7 @@ import { createJudge } from './judge.ts'
 import { jobOfTimer, pendingTimers } from './pending-timers.ts'
 import { Tally } from './tally.ts'
 import type { CheckWorkflowsOptions, WorkflowReport } from './types.ts'
-import { problems, type Verdict } from './verdicts.ts'
+import { ofRecurringTimer, problems, type Verdict } from './verdicts.ts'
 
 /** The jobs of a page are checked side by side, so that they share the time that a dry run waits for a late call. */
 const pageSize = 250
@@ -57,9 +57,11 @@ async function checkStores<TTransaction>(
     // The timers come first, so that a timer which fires during the check is not missed.
     if (operations !== undefined && plan.storage.supports.timers)
       for await (const timers of pendingTimers(operations, workflowGroups(plan, instances), pageSize))
-        await addPage(timers, async (timer) =>
-          timer.isReadable ? judge(timer, jobOfTimer) : problems.unreadTimer,
-        )
+        await addPage(timers, async (timer) => {
+          if (!timer.isReadable) return problems.unreadTimer
+          const verdict = await judge(timer, jobOfTimer)
+          return timer.isRecurring ? ofRecurringTimer(verdict) : verdict
+        })
     for (const states of passes) {
       let after: string | undefined
       do {

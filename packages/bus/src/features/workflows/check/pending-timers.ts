@@ -9,6 +9,7 @@ export const jobOfTimer: OpenedJob = { steps: [], isWorkflow: false, revision: 1
 export interface TimerRecord extends MessageRecord {
   /** False if the storage is too old to return the messages of timers. The id is then unknown too. */
   readonly isReadable: boolean
+  readonly isRecurring: boolean
 }
 
 /** Reads the timers in pages. `groups` has the groups whose workflows take a contract, by its name. */
@@ -21,16 +22,18 @@ export async function* pendingTimers(
   let after: ListPosition | undefined
   do {
     const page = await operations.timers(undefined, { limit, after }, true, [...groups.keys()])
-    yield page.flatMap(({ item: { contractName, contractVersion = 1, tenantId, dueAt, message } }) =>
-      (groups.get(contractName) ?? []).map((group): TimerRecord => ({
-        message: {
-          ...(message ?? { id: 'a timer', body: new Uint8Array() }),
-          ...(tenantId !== undefined && { tenantId }),
-          ...{ contractName, contractVersion, group, createdAt: dueAt },
-        },
-        ...{ payload: 'stored', state: 'awaiting', attempts: 0, failures: [] },
-        isReadable: message !== undefined,
-      })),
+    yield page.flatMap(
+      ({ item: { contractName, contractVersion = 1, tenantId, dueAt, message, recurrence } }) =>
+        (groups.get(contractName) ?? []).map((group): TimerRecord => ({
+          message: {
+            ...(message ?? { id: 'a timer', body: new Uint8Array() }),
+            ...(tenantId !== undefined && { tenantId }),
+            ...{ contractName, contractVersion, group, createdAt: dueAt },
+          },
+          ...{ payload: 'stored', state: 'awaiting', attempts: 0, failures: [] },
+          isReadable: message !== undefined,
+          isRecurring: recurrence !== undefined,
+        })),
     )
     after = page.at(-1)?.position
   } while (after !== undefined)

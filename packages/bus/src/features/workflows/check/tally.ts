@@ -27,7 +27,7 @@ interface Workflow {
 export class Tally {
   readonly #workflows = new Map<string, Workflow>()
   /** The number of unchecked jobs that fail the check always, or only with `strict`. */
-  readonly #failing = { always: 0, ifStrict: 0, onlyIfStrict: 0, never: 0 }
+  readonly #failing = { always: 0, ifStrict: 0, onlyIfStrict: 0, neverUnlessStrict: 0, never: 0 }
   jobs = 0
 
   /** `verdict` is undefined for a message that is not the job of a workflow. */
@@ -46,7 +46,7 @@ export class Tally {
     if (verdict === 'fits') workflow.isChecked = true
     if (typeof verdict === 'string') return
     if (verdict.severity === 'conflict' || verdict.fails === 'onlyIfStrict') workflow.isChecked = true
-    else if (verdict.fails !== 'never') workflow.needsChecked = true
+    else if (verdict.fails !== 'never' && verdict.fails !== 'neverUnlessStrict') workflow.needsChecked = true
     if (verdict.fails !== undefined) this.#failing[verdict.fails]++
     const findings = workflow.findings[verdict.severity]
     const { severity, problem, remedy } =
@@ -75,8 +75,8 @@ export class Tally {
       findings.reduce((sum, { count }) => sum + count, 0)
     const [conflicts, unchecked] = [findingsOf('conflict'), findingsOf('unchecked')]
     const blind = workflows.filter(({ isChecked, needsChecked }) => !isChecked && needsChecked)
-    const { always, ifStrict, onlyIfStrict } = this.#failing
-    const inconclusive = always + ifStrict + onlyIfStrict
+    const { always, ifStrict, onlyIfStrict, neverUnlessStrict } = this.#failing
+    const inconclusive = always + ifStrict + onlyIfStrict + neverUnlessStrict
     return {
       hasPassed: conflicts.length === 0 && blind.length === 0 && (isStrict ? inconclusive : always) === 0,
       jobs: this.jobs,

@@ -41,9 +41,9 @@ export interface WorkflowReport {
   readonly conflicts: number
   /** How many of them could not be checked. */
   readonly unchecked: number
-  /** How many jobs are unchecked because their function hangs, needs a write, is skipped by middleware, or passes another number of items to a `runAll`. Absent if there are none. */
+  /** How many jobs are unchecked because their function hangs, needs a write, is skipped by middleware, or passes another number of items to a `runAll`. Recurring timers that no longer fit count too. Absent if there are none. */
   readonly inconclusive?: number
-  /** The contracts of the workflows that have begun jobs, none of which could be checked. A job that needs a write or has a changed `runAll` counts as checked here. */
+  /** The contracts of the workflows that have begun jobs, none of which could be checked. A job that has a changed `runAll` counts as checked here. */
   readonly uncheckedWorkflows: readonly string[]
   /** Conflicts come first, and then the findings with more jobs. A workflow has at most 21 findings of each severity. */
   readonly findings: readonly WorkflowFinding[]

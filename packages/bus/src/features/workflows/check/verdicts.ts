@@ -9,8 +9,9 @@ export interface Problem extends Pick<WorkflowFinding, 'severity' | 'problem' | 
   /**
    * When an unchecked job fails the check. By default, it does so only if no begun job of its workflow could be
    * checked. `ifStrict` adds the option `strict` to that. With `onlyIfStrict`, the job counts as checked without that option.
+   * With `neverUnlessStrict`, it has no say in whether its workflow could be checked.
    */
-  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'never' | undefined
+  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'neverUnlessStrict' | 'never' | undefined
 }
 
 /** `fits` is for a job whose function has been run. Of a job that has `notBegun`, only the payload is checked. */
@@ -99,6 +100,16 @@ export function hasNoWorkflow(version: number): Problem {
   )
 }
 
+/** A recurring timer never ends, and a release usually replaces or cancels it at its start, which the check cannot see. */
+export function ofRecurringTimer(verdict: Verdict | undefined): Verdict | undefined {
+  if (typeof verdict !== 'object') return verdict
+  return unchecked(
+    `They are recurring timers, and their next messages would not fit this release. ${verdict.problem}`,
+    'Schedule them again with scheduleRecurring when this release starts, or cancel them.',
+    'neverUnlessStrict',
+  )
+}
+
 /** The running instances have another name for the handler. */
 export function isRenamed(former: string, name: string): Problem {
   return conflict(
@@ -153,7 +164,7 @@ export const problems: Readonly<
   needsWrite: unchecked(
     'The function needs a write outside a step, such as bus.transaction or a cancellation, which the check does not make.',
     'Move that work into a step.',
-    'onlyIfStrict',
+    'ifStrict',
   ),
   skipped: unchecked(
     'A middleware has ended their replay without calling the function.',
