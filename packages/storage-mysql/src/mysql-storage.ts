@@ -96,8 +96,15 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   /** Rejects if the library that was handed over cannot lend transactions to handlers. A bus calls this method. */
   checkTransactions?(terms: {
     readonly isNeeded: boolean
-    readonly workers?: { readonly handlers: number; readonly steps: number; readonly signal: AbortSignal }
+    readonly workers?: {
+      readonly handlers: number
+      readonly steps: number
+      readonly groups?: { readonly handlers: number; readonly steps: number }
+      readonly signal: AbortSignal
+    }
   }): Promise<void>
+  /** Says so if handlers have held all connections of a pool that was handed over for too long. A bus calls this method. */
+  degradedBy?(): string | undefined
   /**
    * Returns the storage of a named service, on the same connections. A bus calls this method. Without an explicit
    * `tablePrefix`, its tables have the prefix `litebus_<service>_`.
@@ -189,6 +196,7 @@ function storageOf<TTransaction>(
     transaction: transactions.transaction,
     savepoint: transactions.savepoint,
     checkTransactions: transactions.check,
+    degradedBy: transactions.degradedBy,
     forService({ service }) {
       const ownPrefix = options.tablePrefix ?? prefixOfService(service)
       const unnamed = options.tablePrefix === undefined ? namesOf(options.schema, defaultPrefix) : undefined

@@ -42,7 +42,7 @@ export function createLifecycle<TTransaction>(
   const { clock, transport, shutdownBudgetMs } = options
   const logger = isolateLogger(options.logger)
   const isPartitioned = plan.partition !== undefined
-  const state: { isRun?: boolean; isStarted?: boolean } = {}
+  const state: { isRun?: boolean; isStarted?: boolean; isProbed?: boolean } = {}
 
   // Not a warning, since such a runtime cannot tell whether the import had a context at all.
   if (workers.length > 0 && !canClearContext())
@@ -51,7 +51,12 @@ export function createLifecycle<TTransaction>(
     )
   const instanceId = uuidV7()
   const stores = runtimes.map((runtime, index) =>
-    createStoreParts(runtime, assembly, { instanceId, isBorrower, health: () => healthOfStore(index) }),
+    createStoreParts(runtime, assembly, {
+      instanceId,
+      isBorrower,
+      health: () => healthOfStore(index),
+      isService: () => state.isRun === true || state.isProbed === true,
+    }),
   )
   const schemas = stores.flatMap(({ schema }) => schema ?? [])
   // Subscriptions are recorded before the broker has them, so that every instance keeps the events that then arrive.
@@ -207,7 +212,10 @@ export function createLifecycle<TTransaction>(
 
   const methods: Lifecycle['methods'] = {
     ...host,
-    health,
+    health() {
+      state.isProbed = true
+      return health()
+    },
     start,
     async drain(timeoutMs = 30_000) {
       if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0))

@@ -42,13 +42,15 @@ interface Surroundings {
   /** Whether a stop leaves the storage open. */
   readonly isBorrower: boolean
   readonly health: () => Promise<HealthReport>
+  /** Whether the application has called `run` or `health`, which a script that ends by itself does not. */
+  readonly isService: () => boolean
 }
 
 /** Creates the registration, the monitor and the first start step of one runtime. */
 export function createStoreParts<TTransaction>(
   runtime: Runtime<TTransaction>,
   { runtimes, options: { clock, shutdownBudgetMs } }: Assembly<TTransaction>,
-  { instanceId, isBorrower, health }: Surroundings,
+  { instanceId, isBorrower, health, isService }: Surroundings,
 ): StoreParts<TTransaction> {
   const { plan, logger, subscriptions, features, relays, workers, scheduler } = runtime
   const { storage } = plan
@@ -114,25 +116,26 @@ export function createStoreParts<TTransaction>(
   })
   let needsTransactions = false
   const checkTransactions = async (more: Pick<TransactionTerms, 'workers'> = {}): Promise<void> =>
-    storage.given.checkTransactions?.({ isNeeded: needsTransactions, ...more })
+    storage.given.checkTransactions?.({ isNeeded: needsTransactions && isService(), ...more })
   const workersStop = new AbortController()
   /** The start goes on if the check fails, since other handlers may work. The health check reports the fault. */
   const transactions: HostedPart = {
     name: 'transactions',
     async start() {
       needsTransactions = plan.groups.some(({ handlers }) => handlers.some((one) => one.transactional))
-      const own = { ...concurrencyOf(runtime), signal: workersStop.signal }
+      const own = { ...countWorkers(runtime), signal: workersStop.signal }
       await checkTransactions({ workers: own }).catch(() => undefined)
     },
     stop() {
       workersStop.abort()
     },
   }
-  const probe = async (): Promise<'degraded' | undefined> => {
+  const probe: HostedPart['probe'] = async () => {
     // The database of a partition answers even if it is the wrong one.
     if (plan.partition !== undefined) schema?.probe()
     const [result] = await Promise.all([probeStorage(storage), checkTransactions()])
-    return result
+    const degradedBy = storage.given.degradedBy?.()
+    return degradedBy === undefined ? result : { degradedBy }
   }
   const onStorage = { after: ready, shutdownBudgetMs, logger, clock }
   // Retention must not delete from a database that may be the wrong one.
@@ -164,18 +167,19 @@ export function createStoreParts<TTransaction>(
   return { runtime, service, schema, ready, tasks, left: () => left, stages }
 }
 
-/** How many messages can run at once in the groups with transactional handlers, and in the other groups with steps. */
-function concurrencyOf<TTransaction>({
+/** Counts the groups with transactional handlers and the other groups with steps, and the messages that they can run at once. */
+function countWorkers<TTransaction>({
   plan,
   workers,
-}: Runtime<TTransaction>): Record<'handlers' | 'steps', number> {
-  const total = { handlers: 0, steps: 0 }
+}: Runtime<TTransaction>): Omit<NonNullable<TransactionTerms['workers']>, 'signal'> {
+  const total = { handlers: 0, steps: 0, groups: { handlers: 0, steps: 0 } }
   for (const { engine, group } of workers) {
     const handlers = plan.groups.find(({ name }) => name === group)?.handlers ?? []
+    if (!handlers.some(({ transactional, acceptsSteps }) => transactional || acceptsSteps === true)) continue
+    const kind = handlers.some(({ transactional }) => transactional) ? 'handlers' : 'steps'
     const { concurrency = 0, globalConcurrency = Infinity } = engine.report?.().limits ?? {}
-    const most = Math.min(concurrency, globalConcurrency)
-    if (handlers.some(({ transactional }) => transactional)) total.handlers += most
-    else if (handlers.some(({ acceptsSteps }) => acceptsSteps)) total.steps += most
+    total[kind] += Math.min(concurrency, globalConcurrency)
+    total.groups[kind] += 1
   }
   return total
 }

@@ -82,16 +82,24 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
   savepoint?<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
   /**
    * Rejects if the storage is set up in such a way that it cannot open any transaction for a handler. An outage is no such
-   * fault. A bus calls this method when its workers start, and in each health check. `isNeeded` is false unless it runs
-   * transactional handlers; the storage then rejects only if it has already had to refuse a step.
+   * fault. A bus calls this method when its workers start, and in each health check. `isNeeded` is true if it runs transactional
+   * handlers, and the application has called `run` or `health`. Otherwise the storage must not use the application's pool,
+   * which a script may never close. It then rejects only if it has already had to refuse a handler or step.
    *
    * At the start, `workers` has the total concurrency of the groups with transactional `handlers`, and that of the other groups
-   * with `steps`. Its `signal` aborts when those workers stop.
+   * with `steps`. `groups` has the numbers of those groups. Its `signal` aborts when those workers stop.
    */
   checkTransactions?(terms: {
     readonly isNeeded: boolean
-    readonly workers?: { readonly handlers: number; readonly steps: number; readonly signal: AbortSignal }
+    readonly workers?: {
+      readonly handlers: number
+      readonly steps: number
+      readonly groups?: { readonly handlers: number; readonly steps: number }
+      readonly signal: AbortSignal
+    }
   }): Promise<void>
+  /** Why the storage needs an operator's attention although it works. The health report of a bus shows this text. */
+  degradedBy?(): string | undefined
   /**
    * Receives the logger of the bus when the bus is created, unless that is the default logger. A storage that has no logger
    * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.

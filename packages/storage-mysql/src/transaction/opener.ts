@@ -88,7 +88,7 @@ export function createOpener<TTransaction extends object>(
       }
       const onLast = (): void => {
         warnOnce(
-          'a handler takes the last connection of the pool, because the others have held theirs for longer than connectTimeoutMs and may be waiting for it: enlarge the pool, or lower the concurrency of transactional handlers',
+          'a handler takes the last connection of the pool, because the others have held theirs for longer than connectTimeoutMs and may be waiting for it: enlarge the pool',
           { poolSize: size },
         )
       }

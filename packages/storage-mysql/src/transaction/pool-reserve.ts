@@ -1,16 +1,17 @@
 /*
- * Keeps the handlers of all groups from taking the last connection of a pool that the application has handed over.
+ * Shares a pool that the application has handed over among the handlers and steps of all groups.
  *
- * Without that connection, requests would wait for the handlers. And if each handler also read something outside its
- * transaction, all of them would wait for the pool for ever. A pool of one connection has no reserve.
+ * - They leave one connection to the application. Otherwise requests would wait for the handlers. And if each handler
+ *   also read something outside its transaction, all of them would wait for the pool for ever.
+ * - A group that has a connection leaves one more, as long as another group with transactions has none.
+ * - A free connection goes to the group that holds the fewest, and there to the handler that has waited longest.
  *
- * The reserve applies only if the workers can run more transactions than the pool has connections. An application that has
- * sized its pool for its concurrency gets all of it, and so does a bus that does not announce its workers.
+ * One handler may always run. Handlers get the last connection of a larger pool in only two cases:
  *
- * The reserve must not cause a deadlock of its own. For example, the handlers of one group have all other connections, and
- * wait for the results of jobs whose handlers, in another group, are transactional too. So if all running handlers have had
- * their connections for longer than `connectTimeoutMs`, a group that has none gets the last connection after all. In a pool
- * of two connections, any group does. A burst of slow handlers thus leaves the reserve of a larger pool alone.
+ * - The reserve may be the cause of a deadlock. For example, the handlers of two groups have all other connections, and
+ *   wait for a job whose handler, in a third group, is transactional too. So if all running handlers have had their
+ *   connections for longer than `connectTimeoutMs`, a group that has none gets the last one. In a pool of two, any group does.
+ * - A pool of two serves two groups that each run one transaction at a time. Each of them then has its own connection.
  */
 import { processWide } from '@litebus/core/internal'
 import type { ApplicationPool } from './library.ts'
@@ -22,14 +23,20 @@ export interface Terms {
   readonly patienceMs: number
   /** The same for all handlers of a group. */
   readonly worker: string | undefined
-  /** Called if the handler gets the last connection. */
+  /** Called if the handler gets the last connection because the others have held theirs for too long. */
   readonly onLast: () => void
 }
 
-/** How many transactions the workers of one bus can run at once, until `signal` aborts. See `BusStorage.checkTransactions`. */
-export interface Workers {
+/** A number for the groups with transactional handlers, and one for the other groups with steps. */
+interface Counts {
   readonly handlers: number
   readonly steps: number
+}
+
+/** The workers of one bus, until `signal` aborts. See `BusStorage.checkTransactions`. */
+export interface Workers extends Counts {
+  /** Absent for a bus of release 1.6, whose groups count only while they hold or await a connection. */
+  readonly groups?: Counts
   readonly signal: AbortSignal
 }
 
@@ -39,18 +46,25 @@ interface Waiter extends Terms {
 
 /** The turns of the handlers on one pool. */
 export class PoolReserve {
-  /** The times at which the running handlers got their turns. */
-  readonly #running = new Set<{ readonly since: number; readonly worker: string | undefined }>()
+  /** The number of turns of each group that has any. */
+  readonly #held = new Map<string | undefined, number>()
+  /** The running turns, each with the time at which it began. */
+  readonly #running = new Set<{ readonly since: number }>()
   readonly #waiters = new Set<Waiter>()
   readonly #workers = new Set<Workers>()
   #hasSteps = false
+  /** The time from which the pool counts as exhausted, while handlers have all of its connections. */
+  #exhaustedAt = Infinity
   #timer: NodeJS.Timeout | undefined
 
-  /** The most transactions that the workers of all buses on this pool can run at once. */
+  /** The most transactions that the workers of all buses on this pool were configured to run at once. */
   get demand(): number {
-    let sum = 0
-    for (const { handlers, steps } of this.#workers) sum += handlers + (this.#hasSteps ? steps : 0)
-    return sum
+    return this.#sum((workers) => workers)
+  }
+
+  /** Whether handlers have held all connections for longer than `patienceMs`. */
+  get isExhausted(): boolean {
+    return performance.now() >= this.#exhaustedAt
   }
 
   /** Counts the workers of a bus until they stop. A repeated call with the same object has no effect. */
@@ -83,32 +97,73 @@ export class PoolReserve {
     return promise.finally(() => signal?.removeEventListener('abort', giveUp))
   }
 
+  #sum(countsOf: (workers: Workers) => Counts | undefined): number {
+    let sum = 0
+    for (const workers of this.#workers) {
+      const { handlers = 0, steps = 0 } = countsOf(workers) ?? {}
+      sum += handlers + (this.#hasSteps ? steps : 0)
+    }
+    return sum
+  }
+
+  #heldBy({ worker }: Terms): number {
+    return this.#held.get(worker) ?? 0
+  }
+
   #serve(): void {
     clearTimeout(this.#timer)
-    for (const waiter of this.#waiters) {
-      const { size, patienceMs, worker } = waiter
-      if (this.demand > size && this.#running.size >= Math.max(1, size - 1)) {
-        if (this.#running.size >= size) return
-        if (size > 2 && [...this.#running].some((turn) => turn.worker === worker)) continue
-        const latest = Math.max(...[...this.#running].map(({ since }) => since))
-        const leftMs = latest + patienceMs - performance.now()
+    // If the first waiter may not start, no other may, since their groups hold at least as many connections.
+    for (let waiter = this.#first(); waiter !== undefined; waiter = this.#first()) {
+      if (this.#running.size >= this.#limitFor(waiter)) {
+        const leftMs = this.#waitForLast(waiter)
         if (leftMs > 0) {
-          this.#timer = setTimeout(this.#serve.bind(this), leftMs)
+          if (leftMs < Infinity) this.#timer = setTimeout(this.#serve.bind(this), leftMs)
           return
         }
         waiter.onLast()
       }
-      const turn = { since: performance.now(), worker }
-      this.#waiters.delete(waiter)
-      this.#running.add(turn)
-      waiter.admit(() => {
-        if (this.#running.delete(turn)) this.#serve()
-      })
+      this.#admit(waiter)
     }
+  }
+
+  #first(): Waiter | undefined {
+    let first: Waiter | undefined
+    for (const waiter of this.#waiters)
+      if (first === undefined || this.#heldBy(waiter) < this.#heldBy(first)) first = waiter
+    return first
+  }
+
+  /** How many turns may run once this waiter has started. */
+  #limitFor(waiter: Waiter): number {
+    const { size } = waiter
+    if (this.#heldBy(waiter) === 0) return size === 2 && this.demand <= 2 ? 2 : Math.max(1, size - 1)
+    return size - (this.#held.size < this.#sum(({ groups }) => groups) ? 2 : 1)
+  }
+
+  /** The time until a waiter gets the last connection, unless a turn ends before. `Infinity` if it never does. */
+  #waitForLast(waiter: Waiter): number {
+    const { size, patienceMs } = waiter
+    if (this.#running.size >= size || (size > 2 && this.#heldBy(waiter) > 0)) return Infinity
+    return Math.max(...[...this.#running].map(({ since }) => since)) + patienceMs - performance.now()
+  }
+
+  #admit(waiter: Waiter): void {
+    const { size, patienceMs, worker } = waiter
+    const turn = { since: performance.now() }
+    this.#waiters.delete(waiter)
+    this.#held.set(worker, this.#heldBy(waiter) + 1)
+    if (this.#running.add(turn).size >= size) this.#exhaustedAt = turn.since + patienceMs
+    waiter.admit(() => {
+      if (!this.#running.delete(turn)) return
+      this.#exhaustedAt = Infinity
+      if (this.#heldBy(waiter) === 1) this.#held.delete(worker)
+      else this.#held.set(worker, this.#heldBy(waiter) - 1)
+      this.#serve()
+    })
   }
 }
 
-const reserves = processWide('mysqlPoolReserves', () => new WeakMap<object, PoolReserve>())
+const reserves = processWide('mysqlPoolTurns', () => new WeakMap<object, PoolReserve>())
 
 /** Several services can share a pool, and then share its reserve. */
 export function reserveOf({ key }: ApplicationPool): PoolReserve {

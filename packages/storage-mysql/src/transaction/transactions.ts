@@ -50,6 +50,8 @@ export interface Transactions<TTransaction> {
   readonly owns: (handle: object) => boolean
   /** Implements `BusStorage.checkTransactions`. */
   readonly check: (terms: { readonly isNeeded: boolean; readonly workers?: Workers }) => Promise<void>
+  /** Implements `BusStorage.degradedBy`. */
+  readonly degradedBy: () => string | undefined
 }
 
 /** A transaction that is lent to the application. */
@@ -218,6 +220,10 @@ export function createTransactions<TTransaction extends object>(
       const own = lent.get(handle)
       return own !== undefined && own.joined.endedAs !== 'committed'
     },
+    degradedBy: () =>
+      library.pool !== undefined && reserveOf(library.pool).isExhausted
+        ? 'handlers and steps have held all connections of the pool that was handed over for longer than connectTimeoutMs, so every other use of that pool waits: enlarge the pool'
+        : undefined,
     async check({ isNeeded, workers }) {
       if (library.pool !== undefined && workers !== undefined) reserveOf(library.pool).addWorkers(workers)
       if (library.pool === undefined || opener.verdict === 'usable' || !(isNeeded || checks.isBlocked)) return

@@ -126,7 +126,7 @@ await describeMysql('the pool of an application', (server) => {
   })
 
   it.each([
-    ['has no reserve if it is large enough for the groups that use transactions', 2, 1],
+    ['of two connections serves two groups that each run one transaction at a time', 2, 1],
     ['gives its reserve to bus.transaction in a handler', 3, 8],
   ])('%s', async (_, size, concurrency) => {
     const released = Promise.withResolvers<void>()
@@ -158,6 +158,37 @@ await describeMysql('the pool of an application', (server) => {
     }
     await application.bus.drain()
     expect(application.log).toEqual([])
+  })
+
+  it('gives its last connection to the third of three groups that wait for each other, and is degraded meanwhile', async () => {
+    const released = Promise.withResolvers<void>()
+    const contracts = [bill, mail, book]
+    let done = 0
+    await using application = await startApplication(database().url, mysql2, {
+      size: 3,
+      ofStorage: { isolation, connectTimeoutMs: 2000 },
+      handlers: contracts.map((contract) =>
+        defineTransactionalHandler({
+          contract,
+          group: contract.name,
+          async handle(): Promise<void> {
+            await released.promise
+            done += 1
+          },
+        }),
+      ),
+    })
+    const storageHealth = async () =>
+      (await application.bus.health()).parts.find(({ name }) => name === 'storage')
+    try {
+      for (const contract of contracts) await application.bus.send(contract, null)
+      await until(async () => (await storageHealth())?.reason?.includes('enlarge the pool') === true)
+      expect(await storageHealth()).toMatchObject({ status: 'up', degraded: true })
+    } finally {
+      released.resolve()
+    }
+    await application.bus.drain()
+    expect([done, (await storageHealth())?.reason]).toEqual([3, undefined])
   })
 
   it('counts as having the size in the option poolSize', async () => {

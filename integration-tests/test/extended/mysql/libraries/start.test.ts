@@ -3,6 +3,7 @@ import { createBus, defineWorkflow } from '@litebus/bus'
 import { defineHandler, defineJob, defineTransactionalHandler, silentLogger } from '@litebus/core'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { drizzleStorage } from '@litebus/storage-mysql/drizzle'
+import { mysql2Storage } from '@litebus/storage-mysql/mysql2'
 import { prismaStorage } from '@litebus/storage-mysql/prisma'
 import { sequelizeStorage } from '@litebus/storage-mysql/sequelize'
 import { withReplicas } from 'drizzle-orm/mysql-core'
@@ -62,10 +63,9 @@ await describeMysql('the start of a bus', (server) => {
   }
 
   describe.each([earlyPrisma, mariadbSequelize])('with $name', (unusable) => {
-    it('reports that its transactional handlers cannot run', async () => {
+    it('reports in a health check that its transactional handlers cannot run', async () => {
       await using application = await start(unusable, { handlers: [transactional] })
-      await until(() => application.log.length > 0)
-      expect(await statusOf(application)).toBe('down')
+      await until(async () => (await statusOf(application)) === 'down')
       expect(application.log).toEqual([expect.stringContaining(`${unusable.entry}(storage, `)])
     })
 
@@ -121,8 +121,26 @@ await describeMysql('the start of a bus', (server) => {
       ofStorage: { connection },
     })
     proxy.accept()
-    await until(() => application.log.join().includes('no transactional handler or step can run'))
+    await until(async () => {
+      await statusOf(application)
+      return application.log.join().includes('no transactional handler or step can run')
+    })
     expect(await statusOf(application)).toBe('down')
+  })
+
+  it('opens no connection of the pool, which would keep a script from ending', async () => {
+    const { url, query } = database()
+    await query('delete from litebus_inbox_queue')
+    await using scope = new AsyncDisposableStack()
+    const pool = scope.adopt(createPool(url), (one) => one.end())
+    let connections = 0
+    pool.on('connection', () => void (connections += 1))
+    const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
+    const bus = scope.use(createBus({ storage, handlers: [transactional], logger: silentLogger }))
+    await bus.start()
+    await bus.drain()
+    await bus.stop()
+    expect(connections).toBe(0)
   })
 
   it("accepts the transactions of Drizzle's withReplicas, and of its primary database", async () => {
