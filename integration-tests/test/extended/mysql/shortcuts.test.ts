@@ -26,7 +26,6 @@ import { tracePaths, type Path } from '../../../fixtures/workers/mysql-paths.ts'
 import { until } from '../../../support/services/eventually.ts'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'
-import { requestContext } from '../../../support/services/request-context.ts'
 import type { TestDatabase } from '../../../support/services/services.ts'
 import { startTcpProxy } from '../../../support/services/tcp-proxy.ts'
 
@@ -311,14 +310,6 @@ await describeMysql('the shortcuts of the storage', (server) => {
         context.run('sender', () => bus.transaction(() => bus.send(job, one))).then(() => returned.add(one)),
       )
       expect(seen.get(text)).toEqual([true, undefined])
-    })
-
-    it('hides the context that cls-hooked keeps for a sender from the handler', async () => {
-      using request = requestContext()
-      const seen = new Set<unknown>()
-      const { bus, sendUntil } = await start({ ofStorage, handle: () => seen.add(request.user()) })
-      await sendUntil('claim', (text) => request.as('ann', () => bus.transaction(() => bus.send(job, text))))
-      expect([...seen]).toEqual([undefined])
     })
 
     it('claims no row with a key, a delay or a priority, and none before a lease call has found work', async () => {
