@@ -4,6 +4,8 @@ export interface BusVariant {
   readonly broker: 'rabbitmq' | 'kafka' | 'postgres'
   /** The number of ordering keys. @defaultValue one for each event */
   readonly keys?: number
+  /** The option of the transactional handler. @defaultValue one commit for each event */
+  readonly maxPerCommit?: number
   readonly isBatch?: true
   readonly isEncrypted?: true
 }
@@ -21,6 +23,7 @@ const liteBus = { side: 'litebus', broker: 'rabbitmq' } as const
 const cases = new Map<string, Case>([
   ['hand-made', { label: 'Hand-made outbox', side: 'hand-made', broker: 'rabbitmq' }],
   ['litebus', { ...liteBus, label: 'LiteBus' }],
+  ['shared-commits', { ...liteBus, label: 'LiteBus, maxPerCommit: 20', maxPerCommit: 20 }],
   ['pg-transactional-outbox', { label: 'pg-transactional-outbox', side: 'library', broker: 'rabbitmq' }],
   ['kafka', { ...liteBus, label: 'LiteBus, Kafka', broker: 'kafka' }],
   ['postgres', { ...liteBus, label: 'LiteBus, PostgreSQL transport', broker: 'postgres' }],

@@ -8,7 +8,9 @@ export const endToEndBenchmark: Benchmark = {
   summary: 'highest rate of events between two services / a hand-made outbox; also CPU time and latency',
   bar: 0.5,
   async run(context) {
-    const cases = casesOf(context.options['case'] ?? 'hand-made,litebus,pg-transactional-outbox')
+    const cases = casesOf(
+      context.options['case'] ?? 'hand-made,litebus,shared-commits,pg-transactional-outbox',
+    )
     const outcomes = await runContest(cases, context)
     context.say(tableOf(outcomes))
     const [product, floor] = ['litebus', 'hand-made'].map(

@@ -12,7 +12,13 @@ const encryption = {
 }
 
 /** Two buses with default options, apart from the variant. */
-export function liteBusSide({ broker, keys = Infinity, isBatch, isEncrypted }: BusVariant): Side {
+export function liteBusSide({
+  broker,
+  keys = Infinity,
+  maxPerCommit,
+  isBatch,
+  isEncrypted,
+}: BusVariant): Side {
   const contractOf = ({ stream }: Setting) =>
     defineContract<OrderPlaced>({ name: 'order-placed', version: 1, stream })
   const partsOf = async (role: string, setting: Setting) => ({
@@ -44,6 +50,7 @@ export function liteBusSide({ broker, keys = Infinity, isBatch, isEncrypted }: B
           })
         : defineTransactionalHandler<OrderPlaced, PostgresTransaction>({
             contract,
+            ...(maxPerCommit !== undefined && { maxPerCommit }),
             handle: (event, { transaction }) => bill([event], transaction),
           })
       await createBus({ ...(await partsOf('billing', setting)), handlers: [handler] }).start()
