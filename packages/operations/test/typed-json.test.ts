@@ -53,6 +53,7 @@ describe('a typed payload', () => {
     ['{"items": “3”}', 'line 1, column 11 (a smart quote'],
     ["{'items': 3}", 'a single quote'],
     ['{"items":\u00a03}', 'no-break'],
+    ['{\0}\0', 'UTF-16 without a byte order mark'],
     ['{"items":\n[1,', 'line 2, column 4:'],
   ])('that is not JSON is refused with the cause: %j', (text, cause) => {
     expect(() => parse(text)).toThrow(cause)

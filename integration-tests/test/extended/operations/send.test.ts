@@ -139,7 +139,7 @@ describe('litebus send, as the operator role', () => {
       shop.send('notify', payload, '--idempotency-key', 'ticket', ...flags)
     const planOf = async (payload: string, tenant: string): Promise<unknown> =>
       JSON.parse((await send(payload, '--tenant', tenant, '--dry-run', '--json')).out)
-    const { out: id } = await send('{"a":1,"cents":500}', '--tenant', 'acme')
+    const { out: id } = await send('{"a":1,"cents":500}', '--tenant', 'acme', '--delay', '1h')
     expect([
       await planOf('{"cents":500, "a":1}', 'acme'),
       await planOf('{"a":1,"cents":700}', 'acme'),
@@ -151,6 +151,8 @@ describe('litebus send, as the operator role', () => {
     ])
     const corrected = await send('{"a":1,"cents":700}', '--tenant', 'acme')
     expect([corrected.code, corrected.out]).toEqual([0, id])
+    await send('1', '--wait')
+    expect((await send('2')).err).toMatch(/NOT stored. Use a new --idempotency-key\.$/u)
     expect(corrected.err).toMatch(/No job would be stored[^]*differs, and was NOT stored.*litebus correct /u)
   })
 

@@ -1,5 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { createSends, type SendRequest, type SendsOptions } from '@litebus/operations'
+import { createSends, type SendRequest, type SendResult, type SendsOptions } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
 import { commandLine } from '../command-line.ts'
@@ -88,10 +88,7 @@ async function perform(
   const result = await sends.act({ ...request, version: plan.version }, approval)
   for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
-  if (result.count === 0 && result.existing?.payload === 'different')
-    terminal.err(
-      `Your payload differs, and was NOT stored${options.wait === undefined ? '' : '; the outcome below is that of the earlier payload'}. Use a new --idempotency-key, or: ${commandLine('correct', result.id, { file: 'FILE', reason: 'TEXT', ...invocation.scope })}`,
-    )
+  if (result.count === 0) tellOfDifference(invocation, result)
   if (options.wait === undefined) {
     terminal.out(json ? toJson(result) : result.id)
     return true
@@ -102,6 +99,18 @@ async function perform(
   if (json) terminal.out(toJson({ ...result, outcomes }))
   else printOutcomes(invocation, outcomes)
   return outcomes.every(({ state }) => state === 'succeeded')
+}
+
+function tellOfDifference(
+  { terminal, options, scope }: Invocation<SendOptions>,
+  { existing }: SendResult,
+): void {
+  if (existing?.payload !== 'different') return
+  const outcome = options.wait === undefined ? '' : '; the outcome below is that of the earlier payload'
+  const correct = commandLine('correct', existing.id, { file: 'FILE', reason: 'TEXT', ...scope })
+  terminal.err(
+    `Your payload differs, and was NOT stored${outcome}. Use a new --idempotency-key${existing.isCorrectable === true ? `, or: ${correct}` : '.'}`,
+  )
 }
 
 async function readPayload(argument: string | undefined, file: string | undefined): Promise<Buffer | string> {

@@ -42,7 +42,8 @@ export async function compareWithJob(context: Context, id: string, row: NewMessa
     const record = await context.storage.inbox.get(id)
     if (record?.payload !== 'stored') return { id, payload: 'unknown' }
     const isSame = isDeepStrictEqual(await valueOf(record.message), await valueOf(row))
-    return { id, payload: isSame ? 'same' : 'different' }
+    const isCorrectable = record.state !== 'succeeded' && record.state !== 'leased'
+    return { id, payload: isSame ? 'same' : 'different', isCorrectable }
   } catch {
     // The role may not read payloads, or lacks the key. After a write, an error would make the caller repeat the send.
     return { id, payload: 'unknown' }
@@ -50,10 +51,14 @@ export async function compareWithJob(context: Context, id: string, row: NewMessa
 }
 
 /** The note of a plan or result about such a job. */
-export function describeExisting({ id, payload }: ExistingJob): string {
+export function describeExisting({ id, payload, isCorrectable }: ExistingJob): string {
+  const repair =
+    isCorrectable === true
+      ? 'To replace its payload, use correct.'
+      : 'It has run with that payload, or is running.'
   return {
     same: `The job ${id} exists already with this key, and has the same payload.`,
-    different: `Warning: the job ${id} exists already with this key, and its payload differs. It keeps its payload, so yours is discarded. If that job waits or is a dead letter, replace its payload with correct. To run your payload as a second job, use a new idempotency key.`,
+    different: `Warning: the job ${id} exists already with this key, and its payload differs. It keeps its payload, so yours is discarded. ${repair} To run your payload as a second job, use a new idempotency key.`,
     unknown: `Warning: the job ${id} exists already with this key. Its payload is deleted or cannot be read, so it may differ from yours, which is discarded. To run your payload as a second job, use a new idempotency key.`,
   }[payload]
 }

@@ -49,6 +49,8 @@ export interface ExistingJob {
   readonly id: string
   /** How its payload compares with that of the request; `unknown` if it is deleted, or cannot be read or decrypted. */
   readonly payload: 'same' | 'different' | 'unknown'
+  /** True if it waits or is a dead letter, so that a correction can replace its payload. */
+  readonly isCorrectable?: boolean
 }
 
 /** What a send would store. Its `count` is 0 if the job exists already. */

@@ -3,9 +3,10 @@ import { Buffer, isUtf8 } from 'node:buffer'
 
 const endOfInput = 'SyntaxError: Unexpected end of JSON input'
 
-/** What word processors and web pages put in the place of JSON's characters. */
+/** What word processors, web pages and shells put in the place of JSON's characters. */
 const lookalikes: readonly (readonly [RegExp, string])[] = [
   [/[\u2018-\u201f\u00ab\u00bb]/u, 'a smart quote, where JSON needs a straight double quote'],
+  [/\0/u, 'a NUL character, as in UTF-16 without a byte order mark'],
   [/'/u, 'a single quote, where JSON needs a double quote'],
   [/[\u00a0\u2000-\u200b\u202f]/u, 'a no-break or other special space'],
 ]
