@@ -15,6 +15,9 @@ const smallRun = 1000
 const smallBytes = 64 * 1024
 const raiseAfterMs = 60_000
 
+/** How long the held deliveries may take to be settled before their channel closes. */
+const settleWaitMs = 5000
+
 /**
  * RabbitMQ limits the prefetch in messages, and a consumer's limit cannot change. So a subscription starts with the high limit,
  * and replaces its channel if large bodies pile up. Replacing only the consumer would let another instance overtake them.
@@ -46,7 +49,7 @@ export function createAdaptivePrefetch(
       current = next
       changedAt = clock.monotonic()
       onChange(current)
-      channel.retire(held)
+      channel.retire(held, settleWaitMs)
       return false
     },
   }

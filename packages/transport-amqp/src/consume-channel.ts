@@ -30,8 +30,8 @@ export interface ConsumeChannel {
   cancelSpare(): Promise<void>
   /** Sends a settlement; `settled` once its frame has left on the open channel. */
   settle(message: AmqpDriverMessage, how: ChannelSettlement): Promise<SendResult>
-  /** Closes the channel as soon as `held` returns 0, and at the latest after five seconds. */
-  retire(held: () => number): void
+  /** Closes the channel as soon as `held` returns 0, and at the latest after `waitMs`. */
+  retire(held: () => number, waitMs: number): void
   /** Closes the channel; the broker redelivers its unsettled messages. */
   close(): Promise<void>
 }
@@ -64,8 +64,7 @@ interface ConsumeChannelSetup extends ConsumeEvents {
   readonly recorded: boolean | undefined
 }
 
-/** How long the held deliveries may take to be settled before a retiring channel closes. */
-const settleWaitMs = 5000
+/** How often a retiring channel counts the held deliveries. */
 const settleCheckMs = 10
 
 /** Opens a channel to consume on. */
@@ -190,10 +189,10 @@ export async function openConsumeChannel(
       if (tag !== undefined) await driver.cancel(tag)
     },
     settle: (message, how) => (how === 'ack' ? acknowledge(message) : refuse(message, how)),
-    retire(held) {
+    retire(held, waitMs) {
       if (isRetiring) return
       isRetiring = true
-      const deadline = clock.monotonic() + settleWaitMs
+      const deadline = clock.monotonic() + waitMs
       const closeWhenSettled = (): void => {
         if (!open) return
         if (held() > 0 && clock.monotonic() < deadline) clock.schedule(settleCheckMs, closeWhenSettled)

@@ -32,6 +32,8 @@ export interface LocalRequeues {
 
 /** Beyond this many messages, the count of the least recently requeued one is forgotten. */
 const mostCounts = 10_000
+/** How long a channel that has to be replaced waits for the handlers of other keys. That is their default time limit. */
+const handlerWaitMs = 30_000
 
 /** Whether a requeue at the broker could change the order of a subscription's source. */
 export function needsLocalRequeues({ request }: SubscriptionSetup, queue: AmqpQueue): boolean {
@@ -45,13 +47,14 @@ export function needsLocalRequeues({ request }: SubscriptionSetup, queue: AmqpQu
 export function createLocalRequeues(
   { options: { clock }, request, requeueCounts }: SubscriptionSetup,
   queue: AmqpQueue,
-  subscription: () => Pick<ManagedSubscription<Held>, 'add' | 'inFlight' | 'buffered'>,
+  subscription: () => Pick<ManagedSubscription<Held>, 'add' | 'takeUnstarted'>,
 ): LocalRequeues {
+  const unsettled = new Set<Held>()
   /** The deliveries that were requeued here and are not settled, each with the timer of its hold limit. */
   const holds = new Map<Held, Timer>()
 
-  const isOrdered = (facts: DeliveryFacts): boolean =>
-    request.orderOf === undefined || request.orderOf(facts) !== undefined
+  const keyOf = ({ facts }: Held): string | undefined =>
+    request.orderOf === undefined || facts === undefined ? '' : request.orderOf(facts)
   const nameOf = ({ message }: DeliveryFacts): string =>
     JSON.stringify([queue.name, message.messageId, crc32(message.body)])
   const withEarlierRequeues = (facts: DeliveryFacts): DeliveryFacts => {
@@ -69,22 +72,36 @@ export function createLocalRequeues(
     const [oldest] = requeueCounts.keys()
     if (requeueCounts.size > mostCounts && oldest !== undefined) requeueCounts.delete(oldest)
   }
+  /**
+   * Replaces a channel. The deliveries of the keys that keep being requeued go back with it, so it waits only for the other
+   * deliveries that have been handed out.
+   */
+  const retire = (channel: ConsumeChannel): void => {
+    if (channel.isRetiring) return
+    const waitingKeys = new Set([...holds.keys()].map(keyOf))
+    for (const held of subscription().takeUnstarted()) unsettled.delete(held)
+    const running = [...unsettled].filter((held) => !waitingKeys.has(keyOf(held)))
+    channel.retire(
+      () => running.filter((held) => unsettled.has(held)).length,
+      Math.min(handlerWaitMs, maxHoldMs(queue) / 2),
+    )
+  }
   /** A local requeue does not restart the broker's consumer timeout, so the channel is replaced before that ends it. */
   const limitHold = (held: Held, receivedAtMs: number): void => {
     if (holds.has(held)) return
-    const retire = (): void => {
-      held.channel.retire(() => subscription().inFlight + (subscription().buffered ?? 0))
-    }
-    holds.set(held, clock.schedule(Math.max(0, receivedAtMs + maxHoldMs(queue) - clock.monotonic()), retire))
+    const leftMs = Math.max(0, receivedAtMs + maxHoldMs(queue) - clock.monotonic())
+    holds.set(held, clock.schedule(leftMs, retire.bind(undefined, held.channel)))
   }
   const settled = (held: Held): void => {
     holds.get(held)?.cancel()
     holds.delete(held)
+    unsettled.delete(held)
   }
   return {
     add(held, received) {
       held.facts = withEarlierRequeues(received)
       held.receivedAtMs = clock.monotonic()
+      unsettled.add(held)
       subscription().add(held, held.facts)
     },
     isPastLimit: ({ facts }) =>
@@ -93,8 +110,11 @@ export function createLocalRequeues(
       requeueCounts.has(nameOf(facts)),
     requeue(held) {
       const { channel, facts, receivedAtMs = 0 } = held
-      if (facts === undefined || !channel.open || !isOrdered(facts)) return false
-      if (channel.isRetiring) return true
+      const isOrdered = channel.open && keyOf(held) !== undefined
+      if (facts === undefined || !isOrdered || channel.isRetiring) {
+        settled(held)
+        return isOrdered
+      }
       count(facts)
       limitHold(held, receivedAtMs)
       held.facts = { ...facts, redelivered: true, deliveryCount: (facts.deliveryCount ?? 1) + 1 }
@@ -103,7 +123,7 @@ export function createLocalRequeues(
     },
     settled,
     ended(channel) {
-      for (const held of holds.keys()) if (held.channel === channel) settled(held)
+      for (const held of new Set([...unsettled, ...holds.keys()])) if (held.channel === channel) settled(held)
     },
   }
 }

@@ -5,7 +5,7 @@ import { declaredHoldMs } from './capabilities.ts'
 import type { OpenConnection } from './connection.ts'
 import { openConsumeChannel, type ConsumeChannel } from './consume-channel.ts'
 import { readDelivery } from './delivery-facts.ts'
-import { closedTransport } from './errors.ts'
+import { closedTransport, safeText } from './errors.ts'
 import { createLocalRequeues, needsLocalRequeues } from './local-requeues.ts'
 import { createOrderCheck } from './order-check.ts'
 import type { ServerClose } from './server-close.ts'
@@ -46,11 +46,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   /** The broker cancelled the consumers of the current channel. */
   let cancelled = false
   let pausedHold: Timer | undefined
-  /** Pending while a paused subscription replaces its channel. */
-  let replacing: Promise<void> | undefined
 
   const isOver = (): boolean => subscription.ending.aborted
-  const closeChannel = (): Promise<void> | undefined => channel?.close()
   const release = (held: readonly Held[]): void => {
     for (const { channel: on, message } of held) void on.settle(message, 'release')
   }
@@ -69,8 +66,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     const revoked = subscription.lost()
     if (close !== undefined) tellOfClose(logger, close, { source, revoked })
   }
-  const openChannel = async (on: OpenConnection): Promise<ConsumeChannel> => {
-    channel = await openConsumeChannel(on, clock, {
+  const createChannel = (on: OpenConnection): Promise<ConsumeChannel> =>
+    openConsumeChannel(on, clock, {
       recorded: request.recorded,
       onMessage(channel, message) {
         if (!adaptive.admits(channel, message.content.byteLength)) return
@@ -86,6 +83,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
       onCancelled,
       onEnd,
     })
+  const openChannel = async (on: OpenConnection): Promise<ConsumeChannel> => {
+    channel = await createChannel(on)
     cancelled = false
     return channel
   }
@@ -119,16 +118,26 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     }
   }
 
-  /** Returns all deliveries together. The new consumer stands by first, so that the queue is never without one. */
-  const replaceChannel = async (): Promise<void> => {
-    let isAttaching = true
-    channel?.retire(() => Number(isAttaching))
-    channel = undefined
-    subscription.lost()
-    // If this fails, the subscription attaches when it resumes.
-    await attach(subscription.ending).catch(() => undefined)
-    isAttaching = false
-    if (isOver()) await closeChannel()
+  /**
+   * Returns all deliveries together. The old channel closes only once a new consumer stands by, since the broker would
+   * delete a queue without one.
+   */
+  const replaceChannel = async (on: OpenConnection, past: ConsumeChannel): Promise<void> => {
+    let unused: ConsumeChannel | undefined
+    try {
+      unused = await createChannel(on)
+      const isStandingBy = await unused.consume(source, adaptive.current)
+      if (!isStandingBy || channel !== past || isOver() || subscription.state !== 'paused') return
+      ;[channel, unused] = [unused, past]
+      subscription.revoke()
+    } catch (error) {
+      logger.warn('a paused consumer could not return its deliveries; trying again later', {
+        source,
+        reason: safeText(error),
+      })
+    } finally {
+      await unused?.close()
+    }
   }
   /** Limits the hold during a pause: a consumer timeout would close the channel and raise all its delivery counts. */
   const holdWhilePaused = (): void => {
@@ -138,8 +147,8 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         void channel?.close()
         return
       }
-      if (keepsOrder) replacing ??= replaceChannel().finally(() => (replacing = undefined))
-      else release(subscription.takeUnstarted())
+      if (!keepsOrder) release(subscription.takeUnstarted())
+      else if (open !== undefined && channel !== undefined) void replaceChannel(open, channel)
       // A consumer stays attached, so the messages are redelivered at once: restart the timer.
       if (keepsQueue) holdWhilePaused()
     })
@@ -154,9 +163,9 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         if (open === undefined) throw closedTransport()
         return open.lost
       },
-      attach: (signal) => replacing?.then(() => attach(signal)) ?? attach(signal),
+      attach,
       detach: () => channel?.cancel(),
-      close: closeChannel,
+      close: () => channel?.close(),
       giveBack(held) {
         // On an ordered queue, closing the channel requeues these together with the in-flight deliveries.
         if (!keepsOrder) release(held)

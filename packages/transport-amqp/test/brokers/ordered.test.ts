@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { silentLogger, type LogFields } from '@litebus/core'
-import type { Delivery } from '@litebus/core/adapter'
+import { silentLogger, systemClock, type Clock, type LogFields } from '@litebus/core'
+import type { Delivery, SubscribeOptions } from '@litebus/core/adapter'
 import { amqpTransport, type AmqpQueue } from '@litebus/transport-amqp'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
@@ -113,18 +113,22 @@ await describeWithServices(
   'a message of an ordered quorum queue that is requeued',
   ['rabbitmq'],
   ({ rabbitmq }) => {
-    async function arrange(resources: AsyncDisposableStack, declared: Partial<AmqpQueue> = {}) {
+    async function arrange(
+      resources: AsyncDisposableStack,
+      declared: Partial<AmqpQueue> = {},
+      clock = systemClock,
+    ) {
       const vhost = resources.use(await rabbitmq.createVhost())
       const [source, dead] = [`${vhost.prefix}ordered`, `${vhost.prefix}dead`]
       const queues = [
         { name: source, ordered: true, deadLetter: { routingKey: dead }, ...declared },
         { name: dead },
       ]
-      const transport = resources.use(amqpTransport({ url: vhost.url, topology: { queues } }))
-      const receive = async (from = source) => {
+      const transport = resources.use(amqpTransport({ url: vhost.url, topology: { queues }, clock }))
+      const receive = async (from = source, orderOf?: SubscribeOptions['orderOf']) => {
         const deliveries: Delivery[] = []
         const subscription = await transport.consumer.subscribe(
-          { source: from, maxInFlight: 10 },
+          { source: from, maxInFlight: 10, orderOf },
           (delivery) => {
             deliveries.push(delivery)
           },
@@ -178,6 +182,35 @@ await describeWithServices(
       expect((await deadLetters.until(1)).message.messageId).toBe('a')
       expect(receiver.seen()).toEqual(['a×1', 'b×1', 'a×2', 'a×3'])
       expect(await (await receiver.until(2)).accept()).toBe('settled')
+    })
+
+    it('does not interrupt the handler of another key when it goes back to the broker', async () => {
+      await using resources = new AsyncDisposableStack()
+      const time = { skippedMs: 0, timers: 0, endHold: (): void => undefined }
+      const clock: Clock = {
+        ...systemClock,
+        monotonic: () => systemClock.monotonic() + time.skippedMs,
+        schedule(delayMs, callback) {
+          time.timers += 1
+          if (delayMs > 600_000) time.endHold = callback
+          return systemClock.schedule(delayMs, callback)
+        },
+      }
+      const { receive } = await arrange(resources, {}, clock)
+      const receiver = await receive(undefined, ({ message }) => message.messageId)
+      const other = await receiver.until(2)
+      await (await receiver.until(1)).returnToQueue()
+      time.endHold()
+      Object.assign(time, { skippedMs: 10_000, timers: 0 })
+      await eventually(
+        () => {
+          expect(time.timers).toBeGreaterThan(2)
+        },
+        { expectation: 'the channel keeps waiting' },
+      )
+      expect(await other.accept()).toBe('settled')
+      await receiver.until(4)
+      expect(receiver.seen()).toEqual(['a×1', 'b×1', 'a×2', 'a×3'])
     })
 
     it('goes back to the broker with those behind it before the consumer timeout', async () => {
