@@ -40,8 +40,9 @@ async function count(database: Database, axis: AxisNames, includeBlocked: boolea
   const isBlocked = includeBlocked
     ? 'false'
     : `exists (select from ${dead} x where x.lane = q.lane and x.blocks offset 0)`
-  const isHeldBack = `exists (select from (select * from ${queue} w where (w.lane, w.seq) >= (q.lane, 0) and w.lane <= q.lane
-    order by w.lane, w.seq limit 1) w where ${holdsItsKey(axis)} offset 0)`
+  const firstOfLane = `(select * from ${queue} w where (w.lane, w.seq) >= (q.lane, 0) and w.lane <= q.lane
+    order by w.lane, w.seq limit 1)`
+  const isHeldBack = `exists (${heldLanes(axis, firstOfLane)} offset 0)`
   const canRun = `(q.lane is null or not (${isBlocked} or ${isHeldBack}))`
   const head = String(exact + 1)
   const sizeOf = (table: string): string => `(select case when c.reltuples > 0 and c.relpages > 0
@@ -99,12 +100,16 @@ async function count(database: Database, axis: AxisNames, includeBlocked: boolea
   }
 }
 
-/** Whether the queue row `w` is a workflow that waits, and has chosen to hold its ordering key meanwhile. */
-function holdsItsKey({ axis, message }: AxisNames): string {
+/**
+ * Selects the lanes of those of the queue rows `rows` that are waiting workflows with `onWait: 'holdKey'`. The inner filter
+ * keeps the planner from charging a lookup of the message to each row, which would make it compile the statement.
+ */
+function heldLanes({ axis, message }: AxisNames, rows: string): string {
   return axis === 'inbox'
-    ? `w.due_at > now() and w.lifetime ->> 'onWait' = 'holdKey' and exists (select from ${message} m
-      where m.seq = w.seq and m.step_activity in ('sleep', 'signal', 'children') offset 0)`
-    : 'false'
+    ? `select w.lane from (select w.lane, w.seq from ${rows} w
+        where w.lane is not null and w.due_at > now() and w.lifetime ->> 'onWait' = 'holdKey' offset 0) w
+      where exists (select from ${message} m where m.seq = w.seq and m.step_activity in ('sleep', 'signal', 'children') offset 0)`
+    : 'select null::text where false'
 }
 
 /** Counts blocked keys from the index of blocking dead letters, which also finds keys beyond the counted rows. */
@@ -134,7 +139,7 @@ export async function statusCounts(
     'count messages',
     `with blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
     waiting as (select b.lane from blocked b where not $1::boolean
-      union select w.lane from ${axis.queue} w where w.lane is not null and ${holdsItsKey(axis)}),
+      union (${heldLanes(axis, axis.queue)})),
     counted as (select count(*) filter (where q.attempts = 0) as awaiting,
         count(*) filter (where q.lease_expires_at is not null and ${isHeld}) as leased,
         count(*) filter (where q.attempts > 0 and not ${isHeld}) as retried,
