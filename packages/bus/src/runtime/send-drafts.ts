@@ -55,10 +55,12 @@ export function describeSends<TTransaction>(
 export function createSendDrafts<TTransaction>(plan: BusPlan<TTransaction>): SendDrafts {
   const { options, storage, transactions } = plan
   const contracts = ownContracts(plan)
+  const isPlainJson =
+    options.sendMiddleware.length === 0 && contracts.every(({ serializer }) => serializer === undefined)
   return {
     service: options.service,
     encryption: options.encryption,
-    maxMessageBytes: options.maxMessageBytes ?? defaultMaxMessageBytes,
+    ...(isPlainJson && { maxMessageBytes: options.maxMessageBytes ?? defaultMaxMessageBytes }),
     contracts,
     async rowsOf({ name, version }, message, sendOptions, recorded) {
       const contract = contracts.find((one) => one.name === name && one.version === version)

@@ -13,7 +13,7 @@ export interface SendDrafts {
   readonly service: string | undefined
   /** The option of the bus. */
   readonly encryption: EncryptionOptions | undefined
-  /** The option of the bus, or its default. An earlier release does not report it. */
+  /** The limit on a payload. Absent if send middleware or a serializer may shrink it first, and in earlier releases. */
   readonly maxMessageBytes?: number
   /** The contracts that `send` writes to the inbox. */
   readonly contracts: readonly { readonly name: string; readonly version: number }[]
