@@ -533,6 +533,7 @@ export type {
   Timing,
   TimingSum,
   ServiceChange,
+  BoundedCount,
   WorkCount,
   WorkFilter,
   WorkItem,

@@ -1,5 +1,6 @@
 export type {
   BlockedKey,
+  BoundedCount,
   ControlChange,
   Erasure,
   ErasureCounts,
@@ -78,6 +79,7 @@ export { followMessage, type Trail, type TrailStep } from './trail.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
 export { messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
 export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
+export { createListQueries, type ListQueries, type PayloadStart } from './selection/list-queries.ts'
 export { findNearby } from './selection/nearby.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'
 export { storedVersions, type StoredVersion } from './versions.ts'

@@ -109,6 +109,14 @@ export interface WorkCount {
   readonly count: number
 }
 
+/** A count that has stopped after a limited number of rows. */
+export interface BoundedCount {
+  /** The matches among the rows that were examined. */
+  readonly count: number
+  /** Whether no other row can match. */
+  readonly isExact: boolean
+}
+
 /** The waiting and leased messages of a group. */
 export interface GroupLoad {
   /** Its name, or `default`. */
@@ -254,6 +262,21 @@ export interface WorkStore {
   ): Promise<readonly WorkCount[]>
   /** Like `count`, by the name of the current step. It leaves out the messages that have none. @defaultValue the caller counts the items of `browse` */
   countBySteps?(filter: WorkFilter): Promise<readonly WorkCount[]>
+  /**
+   * Counts the matches among about `maxRows` rows of each place in which they can be. Unlike `browse`, it applies the whole
+   * filter. `activity` selects the workflows whose step waits for its next attempt. @defaultValue the caller counts some items of `browse`
+   */
+  countAmong?(
+    axis: Axis,
+    filter: Omit<WorkFilter, 'encryptionKey'> & { readonly activity?: 'retry' | undefined },
+    maxRows: number,
+  ): Promise<BoundedCount>
+  /** The first bytes of the stored bodies of up to 1000 messages. @defaultValue the caller reads each whole message */
+  bodyStarts?(
+    axis: Axis,
+    ids: readonly string[],
+    maxBytes: number,
+  ): Promise<readonly Pick<StoredMessage, 'id' | 'body'>[]>
   /** The number of delayed messages whose current step waits for its next attempt. @defaultValue 0 */
   countRetryingSteps?(): Promise<number>
   /** Atomically stores and audits the signal of an operator. @defaultValue unsupported */

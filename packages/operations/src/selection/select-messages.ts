@@ -2,6 +2,7 @@
 import { InvalidOperationError } from '@litebus/core'
 import type {
   Axis,
+  BoundedCount,
   MessageChange,
   MessageSummary,
   WorkCount,
@@ -33,6 +34,8 @@ import { describeGaps, searchPayloads } from './search-payloads.ts'
 
 /** The ids of an action are held in memory. */
 const maxIds = 500_000
+/** The rows that a bounded count loads, if the store cannot count them. */
+const maxExamined = 1000
 
 function needsScan({
   from,
@@ -182,6 +185,31 @@ export async function countMessages(
     .map(([name, count]) => ({ name, count }))
     .sort((a, b) => b.count - a.count)
     .slice(0, 100)
+}
+
+/** Counts the selected messages among `maxRows` rows, or among fewer if the store cannot apply all criteria. */
+export async function countSome(
+  context: ServiceContext,
+  axis: Axis,
+  criteria: MessageSelection,
+  maxRows: number,
+): Promise<BoundedCount> {
+  const { error, why, payload, encryptionKey, ...filter } = withState(criteria)
+  if (context.work.countAmong !== undefined && (error ?? why ?? payload ?? encryptionKey) === undefined)
+    return context.work.countAmong(axis, filter, maxRows)
+  const rows = await context.work.browse(axis, { ...filter, encryptionKey }, { limit: maxExamined + 1 })
+  const ids = rows.slice(0, maxExamined).map(({ item }) => item.message.id)
+  const isExact = rows.length <= maxExamined
+  if (ids.length === 0 || !needsScan(criteria)) return { count: ids.length, isExact }
+  const situation = await readSituation(context)
+  const { items, next } = await listItems(
+    context,
+    axis,
+    { ...criteria, ids },
+    { limit: ids.length + 1 },
+    situation,
+  )
+  return { count: items.length, isExact: isExact && next === undefined }
 }
 
 /** Filters that any store can apply, and that together select the messages of a change. `count` is the number of those messages. */

@@ -12,11 +12,12 @@ import { readRequest, readShape, textRule } from '../arguments.ts'
 import { createGuardedAction } from '../guarded-action.ts'
 import { readOptions, type Context } from '../options.ts'
 import { auditSend } from './audit.ts'
+import { exampleOf } from './example.ts'
 import { compareWithJob, describeExisting, findByKey } from './existing-job.ts'
 import { parsePayload } from './payload.ts'
 import { readSources, type Source } from './sources.ts'
 import { targetOf } from './target.ts'
-import type { ExistingJob, SendRequest, Sends, SendsOptions } from './types.ts'
+import type { ExistingJob, SendableContract, SendRequest, Sends, SendsOptions } from './types.ts'
 
 const someText = textRule(optional.any(undefined))
 const shape: OptionShape<SendRequest> = {
@@ -50,11 +51,20 @@ export function createSends({ bus, contracts = [], ...options }: SendsOptions): 
       const { partitions, only = partitions?.home } = context.partitioned?.reach ?? {}
       const [one = context] =
         (await context.partitioned?.each.within(only).all((own) => Promise.resolve(own))) ?? []
-      return (await readSources(one, code)).map(({ name, versions, groups, isValidated, refusal }) => ({
-        ...{ name, versions, groups, isValidated },
-        ...(refusal !== undefined && { refusal }),
-      }))
+      return (await readSources(one, code)).map(describeSource)
     },
+  }
+}
+
+function describeSource({ name, versions, groups, isValidated, refusal, known }: Source): SendableContract {
+  const examples = versions.flatMap((version) => {
+    const payload = exampleOf(known.find((one) => one.version === version) ?? {})
+    return payload === undefined ? [] : { version, payload }
+  })
+  return {
+    ...{ name, versions, groups, isValidated },
+    ...(examples.length > 0 && { examples }),
+    ...(refusal !== undefined && { refusal }),
   }
 }
 

@@ -17,6 +17,8 @@ import type { SendableContract, SendsOptions } from './types.ts'
 export interface Source extends SendableContract {
   /** The service's limit on a payload, or 0 for none. */
   readonly maxMessageBytes: number
+  /** Its versions whose code is at hand. */
+  readonly known: SendDrafts['contracts']
   readonly rowsOf: (
     version: number,
     payload: unknown,
@@ -71,7 +73,8 @@ async function draftsOf(bus: object, instances: readonly ServiceInstance[]): Pro
 }
 
 function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Service): Way {
-  const versions = versionsOf(drafts.contracts.filter((one) => one.name === name))
+  const known = drafts.contracts.filter((one) => one.name === name)
+  const versions = versionsOf(known)
   // In an operator's shell, the module may lack the variables from which it creates its transport or its keys.
   if (versions.length === 0 || isNotLocal(name, instances)) return refused(notLocal(name))
   if (
@@ -83,6 +86,7 @@ function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Servic
     )
   return {
     versions,
+    known,
     isValidated: true,
     maxMessageBytes: drafts.maxMessageBytes ?? 0,
     rowsOf: (version, payload, options) => drafts.rowsOf({ name, version }, payload, options, recorded),
@@ -134,6 +138,7 @@ function byReports(
   const maxMessageBytes = limits.length === 0 ? 0 : Math.min(...limits)
   return {
     versions: versionsOf(reports),
+    known,
     isValidated: known.length > 0,
     maxMessageBytes,
     async rowsOf(version, payload, options) {
@@ -168,6 +173,7 @@ function notLocal(name: string): string {
 function refused(refusal: string): Way {
   return {
     versions: [],
+    known: [],
     isValidated: false,
     maxMessageBytes: 0,
     refusal,

@@ -39,6 +39,8 @@ export interface SendableContract {
   readonly groups: readonly string[]
   /** Whether payloads are validated with the contract, and not only as JSON. */
   readonly isValidated: boolean
+  /** The shape of its payload as JSON with placeholders, for each version whose schema implements Standard JSON Schema. */
+  readonly examples?: readonly { readonly version: number; readonly payload: string }[]
   /** Why it cannot be sent with these options. */
   readonly refusal?: string
 }

@@ -30,7 +30,7 @@ export const unfinishedLines: readonly number[] = [
 ]
 
 /** The lines in which a message of each state can be. They let the index pass over the messages of other states. */
-const linesOf: Readonly<Record<MessageState, readonly number[]>> = {
+export const linesOf: Readonly<Record<MessageState, readonly number[]>> = {
   awaiting: unfinishedLines,
   retryScheduled: unfinishedLines,
   leased: [Line.leased],

@@ -6,6 +6,7 @@ import { storeSignal } from '../jobs/signals.ts'
 import { binary } from '../sql/literals.ts'
 import { audit, createActionLists } from './actions.ts'
 import { createBrowsing } from './browse.ts'
+import { createListDetails } from './list-details.ts'
 import { changeMessages, countChanged, operate } from './change-messages.ts'
 import { changeService, hasObject } from './change-service.ts'
 import { createErasing } from './erasure.ts'
@@ -18,6 +19,7 @@ export function createWorkStore(axes: Readonly<Record<Axis, Context>>): WorkStor
   const { inbox } = axes
   return {
     ...createBrowsing(axes),
+    ...createListDetails(axes),
     ...createErasing(axes),
     ...createHistory(axes),
     ...createActionLists(inbox),

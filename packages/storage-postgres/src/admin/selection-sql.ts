@@ -69,6 +69,13 @@ const states: Readonly<Record<MessageState, readonly [table: Alias, condition: s
   parked: ['x', 'x.seq is not null'],
 }
 
+/** Divides states, by default all, into those that share a table. */
+export function tablesOf(
+  wanted: readonly MessageState[] = Object.keys(states) as MessageState[],
+): MessageState[][] {
+  return [...Map.groupBy(wanted, (state) => states[state][0]).values()]
+}
+
 /** The parts of a statement on the selected rows. */
 export interface SelectionSql {
   readonly joins: string

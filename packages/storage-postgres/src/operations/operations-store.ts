@@ -26,6 +26,7 @@ import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { createHistory } from './history.ts'
+import { createListDetails } from './list-details.ts'
 import { blockedKeys, findMessages, narrowsSearch, waitsFor } from './messages.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
@@ -57,6 +58,10 @@ export function createOperationsStore(
   return {
     work: {
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
+      ...createListDetails(
+        readWith({ enable_seqscan: 'off', enable_hashjoin: 'off', enable_mergejoin: 'off' }),
+        names,
+      ),
       ...createActions(read, write, names),
       ...createAuditedSignals(write, names),
       ...createActionLists(read, names),

@@ -1,4 +1,5 @@
 /* How the tools of an operator learn which rows `bus.send` would write. */
+import type { MessageContract } from '../contracts/message-contract.ts'
 import type { NewMessage } from '../messages/new-message.ts'
 import type { SendOptions } from './message-sender.ts'
 import type { EncryptionOptions } from '../../engine-kit/encryption/encryption-options.ts'
@@ -16,7 +17,7 @@ export interface SendDrafts {
   /** The option of the bus, or its default. An earlier release does not report it. */
   readonly maxMessageBytes?: number
   /** The contracts that `send` writes to the inbox. */
-  readonly contracts: readonly { readonly name: string; readonly version: number }[]
+  readonly contracts: readonly Pick<MessageContract<unknown>, 'name' | 'version' | 'schema'>[]
   /** The rows of one message, if the storage had these subscriptions. The send middleware of the bus runs. */
   rowsOf(
     contract: { readonly name: string; readonly version: number },

@@ -1,0 +1,102 @@
+import { InvalidOperationError } from '@litebus/core'
+import { isUuid, type Axis, type BoundedCount } from '@litebus/core/adapter'
+import { readRequest } from '../arguments.ts'
+import { completeWork } from '../complete-storage.ts'
+import { operationsOf } from '../operations.ts'
+import { readOptions, type Context, type OperationsOptions } from '../options.ts'
+import { withPartitionFanOut } from '../partitions/coverage.ts'
+import { inEachStore } from '../partitions/each-store.ts'
+import type { MessageSelection } from '../service-types.ts'
+import { countSome } from './select-messages.ts'
+
+/** The first bytes of a stored body. */
+export interface PayloadStart {
+  /** The id of its message. */
+  readonly id: string
+  /** In a view of several partitions, the one that has it. */
+  readonly partition?: string
+  /** Up to 256 bytes as they are stored, so possibly encrypted. They can end within a character. */
+  readonly bytes: Uint8Array
+}
+
+/** What a list of messages shows besides its rows. */
+export interface ListQueries {
+  /**
+   * Counts the selected messages up to 10,000. It examines about that many rows of their state, so an inexact count can be
+   * lower. With `error`, `why`, `payload` or `encryptionKey`, or a storage that cannot count like this, it examines 1,000.
+   */
+  count(selection?: MessageSelection): Promise<BoundedCount>
+  /**
+   * The starts of the payloads of up to 1,000 messages. It decrypts nothing, and leaves out deleted payloads.
+   *
+   * @throws InvalidOperationError with `hideErrorTexts`.
+   */
+  payloadStarts(axis: Axis, ids: readonly string[]): Promise<readonly PayloadStart[]>
+}
+
+const maxCount = 10_000
+const startBytes = 256
+
+/**
+ * Creates them for one service.
+ *
+ * @throws OptionsError naming every fault.
+ */
+export function createListQueries(options: OperationsOptions): ListQueries {
+  const queries = withPartitionFanOut(readOptions(options), (context) => ({
+    ...operationsOf(context),
+    ...queriesOf(context),
+  }))
+  return {
+    count: (selection) => queries.count(selection),
+    payloadStarts: (axis, ids) => queries.payloadStarts(axis, ids),
+  }
+}
+
+function queriesOf(context: Context): ListQueries {
+  return {
+    async count(selection = {}) {
+      const { axis, ...criteria } = readRequest('selection', selection)
+      const counts = await inEachStore(context, async (one) => {
+        const { work } = one.store
+        if (work === undefined) return { count: 0, isExact: false }
+        return countSome({ ...one, work: completeWork(work), contracts: [] }, axis, criteria, maxCount + 1)
+      })
+      const sum = counts.reduce((total, { count }) => total + count, 0)
+      return {
+        count: Math.min(sum, maxCount),
+        isExact: sum <= maxCount && counts.every(({ isExact }) => isExact),
+      }
+    },
+    async payloadStarts(givenAxis, given) {
+      if (context.hideErrorTexts === true)
+        throw new InvalidOperationError(
+          'expected the permission for payloads to read them, found hideErrorTexts',
+        )
+      if (given.length === 0) return []
+      const { axis, ids = [] } = readRequest('selection', { axis: givenAxis, ids: given })
+      const read = async (one: Context, partition?: string): Promise<PayloadStart[]> =>
+        (await readStarts(one, axis, ids)).map(({ id, body }) => ({
+          id,
+          ...(partition !== undefined && { partition }),
+          bytes: body,
+        }))
+      return (await context.partitioned?.each.read(read))?.flat() ?? read(context)
+    },
+  }
+}
+
+async function readStarts(
+  { store, storage }: Context,
+  axis: Axis,
+  ids: readonly string[],
+): Promise<readonly { readonly id: string; readonly body: Uint8Array }[]> {
+  if (store.work?.bodyStarts !== undefined) return store.work.bodyStarts(axis, ids, startBytes)
+  const starts = []
+  for (const id of ids.filter(isUuid)) {
+    const record = await storage[axis].get(id)
+    if (record?.payload === 'stored')
+      starts.push({ id, body: Uint8Array.from(record.message.body.subarray(0, startBytes)) })
+  }
+  return starts
+}
