@@ -8,13 +8,14 @@ import { handleNode } from './http/node-adapter.ts'
 import { respond } from './http/respond.ts'
 import { requireSameOrigin } from './http/same-origin.ts'
 import { isPartitioned } from './partitions.ts'
-import { actions, exists, pages } from './routes.ts'
+import { actions, exists, pages, slotRoutes } from './routes.ts'
 import { chooseService, openService } from './services.ts'
 import type { ConsoleOptions, OperationsConsole } from './types.ts'
 import { assets } from './ui/assets.ts'
 import { errorView, renderDocument } from './ui/document.ts'
 import { watchPartitions } from './ui/partition-notices.ts'
 import { inService } from './ui/service-scope.ts'
+import { renderSlots } from './ui/slots.ts'
 import type { Visit } from './visit.ts'
 
 const isOrigin = (text: string): boolean => URL.parse(text)?.origin === text
@@ -88,6 +89,11 @@ export function createConsole<Context = unknown>(
   async function get(name: string, visit: Visit): Promise<Response> {
     const asset = assets.get(visit.query.get('asset') ?? '')
     if (asset !== undefined) return respond(200, asset.type, asset.text)
+    const slots = slotRoutes.get(visit.query.get('slots') ?? '')
+    if (slots !== undefined) {
+      requirePermissions(visit.access, slots.needs)
+      return respond(200, 'text/html', renderSlots(await slots.render(visit), visit.name))
+    }
     const frame = { ...visit, title, section: name }
     try {
       const page = pages.get(name)
@@ -130,7 +136,12 @@ export function createConsole<Context = unknown>(
       if (request.method === 'POST') return await post(name, visit, request)
       return respond(405, 'text/plain', 'Use GET or POST.', { allow: 'GET, HEAD, POST' })
     } catch (error) {
-      return respond(statusOf(error), 'text/plain', messageOf(error))
+      return respond(
+        statusOf(error),
+        'text/plain',
+        messageOf(error),
+        error instanceof HttpError ? error.headers : {},
+      )
     }
   }
 

@@ -18,6 +18,8 @@ import { historyPage } from './pages/history.ts'
 import { changeLimits, limitsPage, resetLimits, resetLimitsPage } from './pages/limits.ts'
 import { messagePage } from './pages/message.ts'
 import { messagesPage } from './pages/messages.ts'
+import { payloadSlot, payloadStartSlots } from './pages/payload-slots.ts'
+import { tabCountSlots } from './pages/state-tabs.ts'
 import { overviewPage } from './pages/overview.ts'
 import { changePause, pausePage } from './pages/pause.ts'
 import { payloadPage } from './pages/payload.ts'
@@ -34,11 +36,16 @@ import { progressPage, stopRedrive } from './redrive/progress.ts'
 import { replaysPage, resumeReplay, resumeReplayPage, stopReplay } from './replay/list.ts'
 import { replayPage, startReplay } from './replay/plan.ts'
 import type { Permissions } from './http/access.ts'
-import type { Redirect, View, Visit } from './visit.ts'
+import type { Redirect, Slots, View, Visit } from './visit.ts'
 
 interface PageRoute {
   readonly needs: Permissions
   readonly render: (visit: Visit) => View | Promise<View | Redirect>
+}
+
+interface SlotRoute {
+  readonly needs: Permissions
+  readonly render: (visit: Visit) => Promise<Slots>
 }
 
 interface ActionRoute {
@@ -94,6 +101,13 @@ export const pages: ReadonlyMap<string, PageRoute> = new Map<string, PageRoute>(
     name,
     { needs: permissionsFor(name), render: (visit) => previewPage(name, visit) },
   ]),
+])
+
+/** GET routes by the `slots` parameter. They fill in parts of a page after it has loaded. */
+export const slotRoutes: ReadonlyMap<string, SlotRoute> = new Map<string, SlotRoute>([
+  ['counts', { needs: ['view'], render: tabCountSlots }],
+  ['payload', { needs: ['payloads'], render: payloadSlot }],
+  ['payload-starts', { needs: ['payloads'], render: payloadStartSlots }],
 ])
 
 /** POST routes by the `page` parameter. */

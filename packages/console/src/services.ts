@@ -1,5 +1,7 @@
 import type { Clock, Logger } from '@litebus/core'
 import {
+  createListQueries,
+  type ListQueries,
   createOperations,
   createReruns,
   type Reruns,
@@ -42,6 +44,7 @@ export interface Service {
   /** Only with the option `allowSend`. */
   readonly sends: Sends | undefined
   readonly steps: StepQueries
+  readonly lists: ListQueries
   readonly partitions: WatchedPartitions | undefined
   /** The latest run of `doctor`, with and without error texts. */
   readonly checked: Map<Operations, { readonly at: number; readonly findings: Promise<readonly Finding[]> }>
@@ -53,7 +56,7 @@ export interface Service {
 interface OpenService extends Service {
   readonly withoutErrorTexts: Pick<
     Service,
-    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'reruns' | 'stepReruns'
+    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
   >
 }
 
@@ -70,7 +73,7 @@ export function openService(
     hideErrorTexts: boolean,
   ): Pick<
     Service,
-    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'reruns' | 'stepReruns'
+    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
   > => {
     // Validates the storage before it is read.
     const basic = createOperations({ ...options, hideErrorTexts })
@@ -82,6 +85,7 @@ export function openService(
       signals: createSignals({ ...options, hideErrorTexts, contracts }),
       uncheckedSignals: createSignals({ ...options, hideErrorTexts }),
       steps: createStepQueries({ ...options, hideErrorTexts }),
+      lists: createListQueries({ ...options, hideErrorTexts }),
       stepReruns: createStepReruns({ ...options, hideErrorTexts }),
       reruns: createReruns({ ...options, hideErrorTexts }),
     }

@@ -29,6 +29,8 @@ export interface View {
   readonly section?: string
   /** The text of the search box. */
   readonly search?: string
+  /** Whether it has the switch "Show payloads". */
+  readonly offersPayloads?: boolean
   /** How often the browser updates it; absent for never. */
   readonly refreshMs?: number | undefined
 }
@@ -37,6 +39,9 @@ export interface View {
 export interface Redirect {
   readonly location: string
 }
+
+/** The answer that fills the slots of a page, by their names. */
+export type Slots = ReadonlyMap<string, Content>
 
 /** The usual refresh interval. */
 export const refreshMs = 5000

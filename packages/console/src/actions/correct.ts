@@ -9,6 +9,7 @@ import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import { planCard, planLayout } from '../ui/plan.ts'
 import { workOf, type View, type Visit } from '../visit.ts'
+import { asTypedField, requireExactNumbers } from './as-typed.ts'
 import { catalog } from './catalog.ts'
 
 /** In a URL-encoded form, one byte of a payload can take six. */
@@ -59,6 +60,7 @@ export async function correctionPage(visit: Visit): Promise<View> {
           ),
           detail('The message keeps its place in its ordering key, and the original payload is kept.'),
         ),
+        asTypedField(),
         reasonField(visit),
       ),
     ),
@@ -89,6 +91,7 @@ export async function confirmCorrection(visit: Visit, form: URLSearchParams): Pr
       409,
       'The payload has changed since this form was opened. Nothing was saved; reload the page.',
     )
+  requireExactNumbers(form)
   const { count } = await workOf(visit).act({ action: 'correct', axis, id, body }, approval)
   if (count === 0)
     throw new HttpError(409, 'A worker has taken the message. Nothing was changed; cancel it first.')

@@ -8,6 +8,7 @@ import {
   button,
   card,
   detail,
+  facts,
   link,
   notice,
   reasonField,
@@ -18,8 +19,8 @@ import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
-import { planCard, planLayout } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
+import { asTypedField, describePadding, doubtOf } from './as-typed.ts'
 
 const heading = 'New job'
 
@@ -51,7 +52,7 @@ export function copyLink(visit: Visit, { axis, id, bytes, contractName }: Messag
   )
 }
 
-/** The list of contracts or, for one of them, the plan and the form of a new job. */
+/** The list of contracts or, for one of them, the form of a new job. */
 export async function sendPage(visit: Visit): Promise<View> {
   const { query, read, operations } = visit
   const contracts = await read(sendsOf(visit).contracts())
@@ -69,7 +70,7 @@ export async function sendPage(visit: Visit): Promise<View> {
   return {
     heading,
     tools: button(urlOf('send'), 'All contracts'),
-    content: planLayout(plan(contract, original), form(visit, contract, original)),
+    content: [card(name, form(visit, contract, original)), about(contract, original)],
   }
 }
 
@@ -107,50 +108,70 @@ async function readOriginal({ query, access, operations, read }: Visit): Promise
   return { message: details.message, payload: formatPayload(body) }
 }
 
-function plan(
-  { name, versions, groups, isValidated }: SendableContract,
-  original: Original | undefined,
-): Content {
-  const version = original?.message.contractVersion
-  return planCard(
-    '1 job would be stored.',
-    {
-      Contract: name,
+function about({ groups, isValidated }: SendableContract, original: Original | undefined): Content {
+  return card(
+    'About this job',
+    facts({
       'Handler groups': groups.join(', '),
       'Copy of': original && messageLink(original.message),
       Validation: isValidated
         ? 'The payload is validated with the contract.'
         : 'Only the JSON syntax is checked here. The schema is checked before the handler runs.',
-    },
-    [
-      'The handlers run as if the application had sent it. This cannot be undone.',
-      original !== undefined &&
-        'Warning: The copy is a new message with a new id. Each handler repeats its effects, such as a charge. Headers and the idempotency key are not copied.',
-      version !== undefined &&
-        !versions.includes(version) &&
-        `Warning: The original has version ${String(version)}. Adapt its payload to the version in the form.`,
-    ].filter((note) => note !== false),
+      Effect: 'The handlers run as if the application had sent it. This cannot be undone.',
+    }),
   )
 }
 
-function form(visit: Visit, { name, versions }: SendableContract, original: Original | undefined): Content {
+function warnings({ versions }: SendableContract, original: Original | undefined): Content {
+  const version = original?.message.contractVersion
+  return notice(
+    'warning',
+    tag(
+      'p',
+      original === undefined
+        ? 'If the same work was sent before, its effects are repeated, so a customer can be charged again. Only the idempotency key of the earlier job prevents that.'
+        : 'The copy is a new message with a new id. Each handler repeats its effects, so a customer can be charged again. Headers and the idempotency key are not copied.',
+    ),
+    version !== undefined &&
+      !versions.includes(version) &&
+      tag('p', `The original has version ${String(version)}. Adapt its payload to the version in the form.`),
+  )
+}
+
+/** An example stands beside the field, so that it cannot be sent by mistake. */
+function exampleList({ examples = [] }: SendableContract): Content {
+  return (
+    examples.length > 0 &&
+    tag(
+      'div.examples',
+      examples.map(({ version, payload }) => [`Example for version ${String(version)}`, tag('pre', payload)]),
+    )
+  )
+}
+
+function form(visit: Visit, contract: SendableContract, original: Original | undefined): Content {
+  const { name, versions } = contract
   const { tenantId, orderingKey, contractVersion } = original?.message ?? {}
   const field = (label: string, attributes: Parameters<typeof element>[1]): Content =>
     tag('label', label, element('input', { autocomplete: 'off', ...attributes }))
   return actionForm(
-    urlOf('send', { contract: name }),
+    urlOf('send', { contract: name, copy: original?.message.id }),
     'Send job',
     // With this id, a second submit finds the job of the first, on any replica.
     element('input', { type: 'hidden', name: 'id', value: uuidV7() }),
     tag(
-      'label',
-      'Payload',
-      element(
-        'textarea',
-        { name: 'body', rows: 8, required: true, spellcheck: 'false', autocomplete: 'off' },
-        original?.payload,
+      'div.payload-field',
+      tag(
+        'label',
+        'Payload',
+        element(
+          'textarea',
+          { name: 'body', rows: 10, required: true, spellcheck: 'false', autocomplete: 'off' },
+          original?.payload,
+        ),
+        detail('In JSON. For a job without a payload, enter null.'),
       ),
-      detail('In JSON. For a job without a payload, enter null.'),
+      exampleList(contract),
     ),
     tag(
       'div.fields',
@@ -166,9 +187,11 @@ function form(visit: Visit, { name, versions }: SendableContract, original: Orig
       field('Delay in seconds', { name: 'delay', type: 'number', min: 0 }),
       field('Tenant', { name: 'tenant', value: tenantId }),
       field('Ordering key', { name: 'key', value: orderingKey }),
+      field('Idempotency key', { name: 'idempotency-key' }),
     ),
-    field('Idempotency key', { name: 'idempotency-key' }),
+    asTypedField(),
     reasonField(visit),
+    warnings(contract, original),
   )
 }
 
@@ -180,26 +203,59 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   if (messageId === undefined) throw new HttpError(400, 'Open the form first. Nothing was changed.')
   if (delay !== undefined && !/^\d{1,9}$/u.test(delay))
     throw new HttpError(400, 'Give the delay as a whole number of seconds. Nothing was changed.')
-  const { id, count } = await sends.act(
-    {
-      contract: visit.query.get('contract') ?? '',
-      version: version === undefined ? undefined : Number(version),
-      body: fields.get('body') ?? '',
-      tenant: textOf('tenant'),
-      orderingKey: textOf('key'),
-      afterMs: delay === undefined ? undefined : Number(delay) * 1000,
-      idempotencyKey: textOf('idempotency-key'),
-      messageId,
-    },
-    { actor: visit.access.actor, reason: reasonOf(fields) },
-  )
-  return urlOf('message', { axis: 'inbox', id, existed: count === 0 ? '' : undefined })
+  const approval = { actor: visit.access.actor, reason: reasonOf(fields) }
+  const copy = visit.query.get('copy')
+  const copied =
+    copy === null ? undefined : (await visit.read(visit.operations.message('inbox', copy)))?.message
+  const request = {
+    contract: visit.query.get('contract') ?? '',
+    version: version === undefined ? undefined : Number(version),
+    body: fields.get('body') ?? '',
+    tenant: asCopied(textOf('tenant'), copied?.tenantId),
+    orderingKey: asCopied(textOf('key'), copied?.orderingKey),
+    afterMs: delay === undefined ? undefined : Number(delay) * 1000,
+    idempotencyKey: textOf('idempotency-key'),
+    messageId,
+  }
+  const doubt = doubtOf(fields, [
+    request.tenant === copied?.tenantId ? undefined : describePadding('tenant', request.tenant),
+    request.orderingKey === copied?.orderingKey
+      ? undefined
+      : describePadding('ordering key', request.orderingKey),
+    describePadding('idempotency key', request.idempotencyKey),
+  ])
+  if (doubt !== undefined) {
+    // Nobody should be asked to insist on a job that is refused anyway.
+    await visit.read(sends.preview(request))
+    throw doubt
+  }
+  const { id, count, existing } = await sends.act(request, approval)
+  const comparison = existing?.payload === 'same' ? undefined : existing?.payload
+  return urlOf('message', { axis: 'inbox', id, existed: comparison ?? (count === 0 ? '' : undefined) })
+}
+
+/** A browser removes line breaks from a field, which would give the copy another tenant or key. */
+function asCopied(submitted: string | undefined, original: string | undefined): string | undefined {
+  return submitted === original?.replaceAll(/[\r\n]/gu, '') ? original : submitted
 }
 
 /** On the page of a message: says that a send has found it instead of creating it. */
 export function repeatNotice({ query }: Visit): Content {
-  return (
-    query.has('existed') &&
-    notice('info', 'This job existed already, and keeps its payload. No second one was created.')
+  const existed = query.get('existed')
+  if (existed === null) return undefined
+  if (existed === '')
+    return notice('info', 'This job existed already, and keeps its payload. No second one was created.')
+  return notice(
+    'warning',
+    tag(
+      'strong',
+      existed === 'different'
+        ? 'This job existed already, and its payload differs from yours. It keeps its payload, so yours was discarded.'
+        : 'This job existed already. Its payload is deleted or cannot be read, so it may differ from yours, which was discarded.',
+    ),
+    tag(
+      'p',
+      'If it waits or is a dead letter, correct its payload. To run your payload as a second job, use a new idempotency key.',
+    ),
   )
 }

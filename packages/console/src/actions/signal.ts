@@ -19,6 +19,7 @@ import { messageLink } from '../ui/messages.ts'
 import { parameterForm, planCard, planLayout, selectionSummary } from '../ui/plan.ts'
 import { pageSize, workOf, type View, type Visit } from '../visit.ts'
 import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
+import { asTypedField, requireExactNumbers } from './as-typed.ts'
 import { readSelection, selectionUrl } from './selection.ts'
 
 export const signalPermissions: Permissions = ['act', 'signal']
@@ -165,9 +166,11 @@ function payloadFields(version: number | undefined): Content {
       element('input', { name: 'version', type: 'number', min: 1, required: true, value: version }),
       detail('As the workflow declares it. A higher version makes the workflow wait for a deployment.'),
     ),
+    asTypedField(),
   ]
 }
 
 function payloadOf(form: URLSearchParams): { body: string; version: number } {
+  requireExactNumbers(form)
   return { body: form.get('body') ?? '', version: Number(form.get('version')) }
 }

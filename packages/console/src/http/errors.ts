@@ -3,10 +3,13 @@ import { isLiteBusError } from '@litebus/core'
 /** A refused request, with a message for its user. */
 export class HttpError extends Error {
   readonly status: number
+  /** Further headers of the response. */
+  readonly headers: Record<string, string>
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, headers: Record<string, string> = {}) {
     super(message)
     this.status = status
+    this.headers = headers
   }
 }
 

@@ -25,6 +25,7 @@ import { reworded } from '../ui/wording.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { jobSection } from './job.ts'
 import { messageLinks } from './message-links.ts'
+import { offersPayloads, payloadSection } from './payload-slots.ts'
 import { stepsSection } from './steps.ts'
 
 const tones: Record<WaitReason['code'], Tone> = {
@@ -50,6 +51,7 @@ export async function messagePage(visit: Visit): Promise<View> {
     heading: message.contractName,
     status: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
     section: details.steps === undefined ? 'messages' : 'workflows',
+    offersPayloads: offersPayloads(visit),
     refreshMs: reason && refreshMs,
     tools: [
       access.permissions.includes('payloads') &&
@@ -79,6 +81,7 @@ export async function messagePage(visit: Visit): Promise<View> {
             offer(visit, 'unsubscribe', { contract: message.contractName, group: message.group }),
           reason.waitsFor && (await blocker(reason.waitsFor, visit)),
         ),
+      offersPayloads(visit) && bytes !== undefined && payloadSection(message),
       await stepsSection(details, visit),
       await jobSection(details, visit),
       tag('div.columns', card('Details', properties(details)), card('Timeline', timeline(details, visit))),

@@ -3,14 +3,17 @@ import { isUuid } from '@litebus/core/adapter'
 import { contractScope, sendersKeyOf } from '@litebus/core/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
+import { redriveAllLink } from '../redrive/selection-of-list.ts'
 import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { messageRows } from '../ui/message-rows.ts'
-import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
+import { stateLabel } from '../ui/messages.ts'
 import { requestedPage, workOf, type Redirect, type View, type Visit } from '../visit.ts'
 import { changeLink } from './pause.ts'
+import { offersPayloads, payloadStartCell, payloadStartSource } from './payload-slots.ts'
+import { isOfUnfinished, stateTabs } from './state-tabs.ts'
 
 const filters = [
   'axis',
@@ -36,7 +39,7 @@ const dimensions = ['state', 'group', 'contract', 'tenant', 'step'] as const
 /** The fields in which the search field looks for a text, in this order. */
 const searched = ['contract', 'orderingKey', 'tenant', 'group', 'step', 'error'] as const
 
-/** Lists a selection. It is counted only on request, since that reads all its messages. */
+/** Lists a selection. It is counted exactly only on request, since that reads all its messages. */
 export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const work = workOf(visit)
   const page = visit.query.get('page') ?? 'messages'
@@ -70,8 +73,10 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   })
   return {
     heading: page === 'workflows' ? 'Workflows' : 'Messages',
+    offersPayloads: offersPayloads(visit),
     tools: [
       selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
+      items.length > 0 && redriveAllLink(visit, selection),
       selectionActions(visit, selection, items),
     ],
     content: tag(
@@ -81,7 +86,10 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
       }),
       tag(
         'div.views',
-        stateTabs(page, selection),
+        stateTabs(page, selection, {
+          count: items.length,
+          isExact: next === undefined && !visit.query.has('after'),
+        }),
         tag('div.tabs', detail('Count by'), choices(visit, 'by', by, dimensions)),
       ),
       counts,
@@ -90,7 +98,9 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
         : messageRows(visit, items, {
             narrow: (fields) => selectionUrl(page, { ...selection, ...fields }),
             actions: rowActions(visit, selection, items),
+            payloadOf: offersPayloads(visit) ? payloadStartCell : undefined,
           }),
+      offersPayloads(visit) && payloadStartSource(items),
       coverage && [
         detail(
           `Searched ${counted(coverage.examined, 'message')}, ${next !== undefined && coverage.reached ? `as far as ${formatTime(coverage.reached)}` : 'to the end'}.`,
@@ -130,49 +140,6 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     .map(({ id }) => id)
   if (ids.length > 0) return { ...selection, ids }
   return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
-}
-
-/** Leads to the same filters in each state. */
-function stateTabs(page: string, selection: MessageSelection): Content {
-  const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Content =>
-    element(
-      'a.button',
-      {
-        href: selectionUrl(page, {
-          ...selection,
-          state: undefined,
-          outcome: undefined,
-          why: undefined,
-          activity: undefined,
-          ...filters,
-        }),
-        'aria-current': isCurrent ? 'true' : undefined,
-      },
-      label,
-    )
-  return tag(
-    'div.tabs',
-    tab(selection.ids ? 'Any state' : 'Unfinished', isOfUnfinished({ ...selection, ids: undefined })),
-    stateNames.map((state) => [
-      tab(stateLabel(state), state === selection.state, { state }),
-      state === 'retryScheduled' &&
-        selection.axis === 'inbox' &&
-        tab('Retrying a step', selection.activity === 'retry', { activity: 'retry' }),
-    ]),
-    tab(outcomeLabel('cancelled'), selection.outcome === 'cancelled', { outcome: 'cancelled' }),
-  )
-}
-
-function isOfUnfinished({
-  state,
-  ids,
-  why,
-  activity,
-  outcome,
-  handledFrom,
-  handledBefore,
-}: MessageSelection): boolean {
-  return (state ?? ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) === undefined
 }
 
 function countLinks(

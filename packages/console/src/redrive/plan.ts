@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { isUuid } from '@litebus/core/adapter'
-import { paceDefaults, type RedrivePlan } from '@litebus/redrive'
+import { paceDefaults, type DeadLetterFilter, type RedrivePlan } from '@litebus/redrive'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { causeTable } from '../pages/dead-letters.ts'
@@ -14,7 +14,6 @@ import {
   reasonField,
   table,
   urlOf,
-  type Query,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
@@ -22,7 +21,8 @@ import { messageLink } from '../ui/messages.ts'
 import { planCard, planLayout, selectionSummary } from '../ui/plan.ts'
 import { reworded } from '../ui/wording.ts'
 import type { View, Visit } from '../visit.ts'
-import { filterOf, findAudited, readCauses, selectionOf } from './selection.ts'
+import { listSummary, readFilter } from './selection-of-list.ts'
+import { findAudited, readCauses, selectionOf } from './selection.ts'
 
 /** Shows what a redrive would do, with the form that approves it. */
 export async function planPage(visit: Visit): Promise<View> {
@@ -36,8 +36,9 @@ export async function planPage(visit: Visit): Promise<View> {
     }
   }
   const selection = selectionOf(visit)
-  const plan = await read(operations.deadLetters.plan({ ...filterOf(selection), alone: isAlone(visit) }))
-  const { key, message, tenant } = selection
+  const filter = await readFilter(visit, selection)
+  const plan = await read(operations.deadLetters.plan({ ...filter, alone: isAlone(visit) }))
+  const { key, message, tenant, list } = selection
   const { stages, ratePerSecond } = paceDefaults
   return {
     ...frame,
@@ -47,9 +48,14 @@ export async function planPage(visit: Visit): Promise<View> {
           `${counted(plan.count, 'dead letter')} would be retried.`,
           {
             Selection:
-              (key ?? message) === undefined
-                ? undefined
-                : selectionSummary({ 'Ordering key': key, Tenant: tenant || undefined }, message?.split(' ')),
+              list !== undefined
+                ? listSummary(list)
+                : (key ?? message) === undefined
+                  ? undefined
+                  : selectionSummary(
+                      { 'Ordering key': key, Tenant: tenant || undefined },
+                      message?.split(' '),
+                    ),
             'Parents and children': familyChoice(plan, visit),
             Pace: `Each cause is retried in stages: ${stages.join(' message, then ')}, then the rest at up to ${String(ratePerSecond)} per second. If a message fails again, the rest of its cause stays.`,
           },
@@ -94,7 +100,7 @@ async function approvalForm(plan: RedrivePlan, visit: Visit): Promise<Content> {
   // Excludes later dead letters, which would otherwise outdate every plan during an incident.
   const before = String(Math.max(...seen.map(Number)) + 1)
   const selection = { ...selectionOf(visit), before }
-  const digest = await digestOf(plan, selection, visit)
+  const digest = await digestOf(plan, await readFilter(visit, selection), visit)
   return actionForm(
     urlOf('redrive', {
       ...selection,
@@ -109,8 +115,8 @@ async function approvalForm(plan: RedrivePlan, visit: Visit): Promise<Content> {
 }
 
 /** Includes the counts of all matches: beyond the size limit of a plan, others replace dead letters that are gone. */
-async function digestOf(plan: RedrivePlan, selection: Query, visit: Visit): Promise<string> {
-  const matches = await readCauses(visit, filterOf(selection))
+async function digestOf(plan: RedrivePlan, filter: DeadLetterFilter, visit: Visit): Promise<string> {
+  const matches = await readCauses(visit, filter)
   const counts = [...plan.groups, ...matches.groups].map(
     ({ groupId, count }) => `${groupId}:${String(count)}`,
   )
@@ -126,11 +132,9 @@ export async function approveRedrive(visit: Visit, form: URLSearchParams): Promi
   const reason = reasonOf(form)
   const refusal = await read(operations.redriveRefusal())
   if (refusal !== undefined) throw new HttpError(403, refusal)
-  const selection = { ...selectionOf(visit), before }
-  const plan = await read(
-    operations.deadLetters.plan({ ...filterOf(selection), alone: isAlone(visit), redriveId: id }),
-  )
-  const isUnchanged = (await digestOf(plan, selection, visit)) === digest
+  const filter = await readFilter(visit, { ...selectionOf(visit), before })
+  const plan = await read(operations.deadLetters.plan({ ...filter, alone: isAlone(visit), redriveId: id }))
+  const isUnchanged = (await digestOf(plan, filter, visit)) === digest
   const url = urlOf('progress', { ...selectionOf(visit), id })
   // A repeated submit, perhaps to another replica, leads to the redrive that the first one started.
   if (runs.get(id) !== undefined || (await findAudited(visit, id)) !== undefined) return url

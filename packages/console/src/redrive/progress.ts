@@ -5,14 +5,8 @@ import { counted, formatCount } from '../ui/format.ts'
 import { failureText, searchLink } from '../ui/messages.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
 import { problemsOf, type StartedRedrive } from './runs.ts'
-import {
-  countLetters,
-  filterOf,
-  findAudited,
-  readCauses,
-  selectionOf,
-  withoutCancelled,
-} from './selection.ts'
+import { listSummary, readFilter } from './selection-of-list.ts'
+import { countLetters, findAudited, readCauses, selectionOf, withoutCancelled } from './selection.ts'
 
 const frame = { heading: 'Redrive', section: 'dead-letters' }
 
@@ -150,10 +144,11 @@ function approvalCard(
   { actor, reason }: Pick<StartedRedrive, 'actor' | 'reason'>,
   visit: Visit,
 ): Content {
-  const { key, message } = selectionOf(visit)
+  const { key, message, list } = selectionOf(visit)
   return card(
     'Approval',
     facts({
+      Selection: list && listSummary(list),
       'Ordering key': searchLink(key),
       Message: message?.split(' ').map((one) => tag('p', searchLink(one))),
       'Approved by': actor,
@@ -177,7 +172,7 @@ export async function stopRedrive({ runs, query, access }: Visit): Promise<strin
 
 /** A redrive includes cancelled messages only by id or cause. */
 async function readRemaining(visit: Visit): ReturnType<typeof readCauses> {
-  const filter = filterOf(selectionOf(visit))
+  const filter = await readFilter(visit, selectionOf(visit))
   const causes = await readCauses(visit, filter)
   return (filter.messageIds ?? filter.groups)
     ? causes

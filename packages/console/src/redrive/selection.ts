@@ -14,9 +14,9 @@ export function storeOf(name: string | null): 'inbox' | 'outbox' {
 
 /** The parameters of the URL that select dead letters at any time. */
 export function selectionOf({ query }: Visit): Query {
-  const { place, cause, key, group, tenant } = Object.fromEntries(query)
+  const { place, cause, key, group, tenant, list } = Object.fromEntries(query)
   const message = query.has('message') ? query.getAll('message').join(' ').trim() : undefined
-  return { place, cause, message, key, group, tenant }
+  return { place, cause, message, key, group, tenant, list }
 }
 
 export function filterOf({ place, cause, message, key, group, tenant, before }: Query): DeadLetterFilter {

@@ -1,4 +1,5 @@
 import { client } from './client.ts'
+import { fillSlots } from './fill-slots.ts'
 import { localTime } from './local-time.ts'
 import { styles } from './styles.ts'
 
@@ -9,5 +10,11 @@ const icon = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect 
 export const assets: ReadonlyMap<string, { readonly type: string; readonly text: string }> = new Map([
   ['icon', { type: 'image/svg+xml', text: icon }],
   ['styles', { type: 'text/css', text: styles }],
-  ['script', { type: 'text/javascript', text: `(${client.toString()})();(${localTime.toString()})()` }],
+  [
+    'script',
+    {
+      type: 'text/javascript',
+      text: [client, localTime, fillSlots].map((script) => `(${script.toString()})()`).join(';'),
+    },
+  ],
 ])

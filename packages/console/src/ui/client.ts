@@ -65,12 +65,13 @@ export function client(): void {
     const alert = form.querySelector('[role=alert]')
     if (form.method !== 'post' || button === null || alert === null) return
     event.preventDefault()
+    const body = JSON.stringify(Object.fromEntries(new FormData(form)))
     button.disabled = true
     alert.textContent = ''
     void fetch(form.action, {
       method: 'POST',
       headers: { accept: 'application/json', 'content-type': 'application/json' },
-      body: JSON.stringify(Object.fromEntries(new FormData(form))),
+      body,
       redirect: 'error',
       signal: AbortSignal.timeout(60_000),
     })
@@ -80,6 +81,12 @@ export function client(): void {
           else if (response.headers.get('content-type')?.startsWith('text/plain')) alert.textContent = text
           else
             alert.textContent = `The application or a proxy answered with status ${String(response.status)}.`
+          const token = response.headers.get('litebus-as-typed')
+          if (token === null) return
+          const label = Object.assign(document.createElement('label'), { className: 'choice' })
+          const choice = { type: 'checkbox', name: 'as-typed', value: token }
+          label.append(Object.assign(document.createElement('input'), choice), 'Use it as typed')
+          alert.append(label)
         }),
       )
       .catch(() => {

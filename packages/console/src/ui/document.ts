@@ -108,6 +108,8 @@ function header(view: View, frame: Frame): Content {
       'div.session',
       tag('label.live', element('input', { type: 'checkbox', id: 'live', checked: true }), 'Auto-refresh'),
       tag('label.zone', element('input', { type: 'checkbox', id: 'local-time' }), 'Local time'),
+      view.offersPayloads === true &&
+        tag('label.zone', element('input', { type: 'checkbox', id: 'show-payloads' }), 'Show payloads'),
       detail(access.actor),
     ),
   )

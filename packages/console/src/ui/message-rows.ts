@@ -11,13 +11,15 @@ interface RowOptions {
   readonly narrow: (fields: MessageSelection) => string
   /** The controls that act on selected rows. Without them, no row can be selected. */
   readonly actions: Content
+  /** The cell for the start of a payload, if the user may see it. */
+  readonly payloadOf: ((item: ExplainedMessage) => Content) | undefined
 }
 
 /** A table with one line for each message. */
 export function messageRows(
   visit: Visit,
   items: readonly ExplainedMessage[],
-  { narrow, actions }: RowOptions,
+  { narrow, actions, payloadOf }: RowOptions,
 ): Content {
   const filterLink = (field: 'group' | 'tenant' | 'step', value: string | undefined): Content =>
     value && link(narrow({ [field]: value }), value)
@@ -39,10 +41,14 @@ export function messageRows(
       Partition: ({ message }) => message.partition,
       Key: ({ message }) => searchLink(message.orderingKey),
       'Idempotency key': ({ message }) => searchLink(sendersKeyOf(message)),
+      Payload: (item) => payloadOf?.(item),
       Why: (item) => explanation(item, visit),
       Stored: ({ message }) => relativeTime(message.createdAt, visit),
     },
-    { oneLine: 'Why', headings: { Select: checkbox('Select all rows') } },
+    {
+      oneLine: 'Why',
+      headings: { Select: checkbox('Select all rows'), Payload: tag('span.payload', 'Payload') },
+    },
   )
   return [
     items.some(({ assumesHandlerName }) => assumesHandlerName) && unknownHandlerName(),

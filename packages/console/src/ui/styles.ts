@@ -54,6 +54,7 @@ nav a[aria-current] { color: var(--info); font-weight: 600 }
 .session { display: grid; gap: 4px; margin-top: auto; padding-inline: 10px }
 .search { display: flex; gap: 6px; max-width: 320px }
 .live, .zone { display: flex; align-items: center; gap: 6px; color: var(--muted); font-size: 12.5px }
+body:not(:has(#show-payloads:checked)) :is(.payload, th:has(.payload), .rows td[data-label=Payload]) { display: none !important }
 body:has(#local-time:checked) .utc { display: none }
 body:not(:has([data-refresh-ms])) .live { display: none }
 input { accent-color: var(--info) }
@@ -77,6 +78,14 @@ button:disabled { opacity: .5; cursor: progress }
 .action label { display: grid; gap: 4px; font-weight: 500 }
 .action .fields { display: grid; grid-template-columns: 1fr 1fr; gap: inherit }
 .action:has(textarea) { max-width: 860px }
+.action:has(.payload-field) { max-width: none }
+.action:has(.payload-field) .fields { grid-template-columns: repeat(auto-fit, minmax(min(150px, 100%), 1fr)) }
+.payload-field { display: flex; flex-wrap: wrap; align-items: start; gap: inherit }
+.payload-field label { flex: 2 1 380px }
+.examples { display: grid; flex: 1 1 240px; gap: 4px; color: var(--muted) }
+.examples pre { max-height: 207px; overflow: auto; color: var(--text) }
+.action [role=alert] { white-space: pre-wrap }
+.action label.choice { display: flex; align-items: center; gap: 6px }
 .action textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; resize: vertical }
 .action label input, .action .fields select, .action textarea { border-color: var(--muted) }
 summary { cursor: pointer }
@@ -100,6 +109,7 @@ main > .filter-bar > input[type=search] { background: var(--card) }
 .chip::after { content: '×' / 'Remove' }
 .views { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 4px 16px }
 .tabs { display: flex; flex-wrap: wrap; align-items: center; gap: 2px; font-size: 13px }
+.tabs .count { color: var(--text); font-size: 12px; font-variant-numeric: tabular-nums; font-weight: 600 }
 .tabs small { margin-right: 4px }
 .tabs .button { padding: 2px 8px; border-color: transparent; color: var(--muted) }
 .tabs .button:hover, .tabs .button[aria-current] { color: var(--info) }
@@ -161,7 +171,9 @@ td .buttons { gap: 4px 6px }
 .rows td > div:has(.id) a { font-weight: 600 }
 .rows td.wide { width: 100%; min-width: 130px; max-width: 0; color: var(--muted) }
 .rows .wide > div, .rows td > div:has(.button) { max-width: none }
-.rows .wide code { color: var(--text) }
+.rows td[data-label=Payload] { width: 40%; min-width: 180px; max-width: 0 }
+.rows td[data-label=Payload] > div { max-width: none }
+.rows [data-label=Payload] code, .rows .wide code { color: var(--text) }
 .rows small { display: inline; margin-left: 6px }
 .rows .button { padding: 1px 6px; font-size: 12px }
 .rows tr > :first-child { padding-left: 3px }
@@ -202,6 +214,7 @@ td .buttons { gap: 4px 6px }
 .plan .warning th { color: var(--warning); font-weight: 600 }
 
 .columns:has(figure) { gap: 16px 36px; margin-top: 6px }
+figure { display: grid; align-content: space-between }
 figcaption { display: flex; flex-wrap: wrap; gap: 0 10px; margin-bottom: 6px; color: var(--muted); font-size: 12px }
 figcaption strong { margin-right: auto; color: var(--text) }
 figcaption span::before { content: '● '; color: var(--tone) }
@@ -242,7 +255,7 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
   nav a { outline-offset: -2px }
   nav a[aria-current], header .button[aria-current] { scroll-initial-target: nearest }
   header .button { flex: none }
-  .session { display: flex; justify-content: space-between; width: 100%; padding: 0 }
+  .session { display: flex; flex-wrap: wrap; gap: 4px 12px; justify-content: space-between; width: 100%; padding: 0 }
   main, #stale { padding-inline: 16px }
 }
 @media (max-width: 860px) {
@@ -280,7 +293,7 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
   .rows input { width: 18px; height: 18px }
   .rows [data-label=Message] { flex: 1 0 60% }
   .rows td > div:has(.id) { max-width: 200px }
-  .rows td.wide, .rows td:has(.button) { order: 1; flex: 0 0 100%; max-width: 100% }
+  .rows td.wide, .rows td[data-label=Payload], .rows td:has(.button) { order: 1; flex: 0 0 100%; max-width: 100% }
   .workflow td:nth-child(-n + 2) { width: 100%; margin-bottom: 4px }
   .workflow td:nth-child(n + 3) { display: flex; gap: 4px }
   .plan th, .plan td, .plan td:has(.button) { display: block; width: auto; padding: 0; border: 0 }
