@@ -64,9 +64,22 @@ await describeWithServices('new jobs in a browser', ['chromium', 'postgres'], (s
 
     await page.getByRole('link', { name: 'Send a copy…' }).click()
     expect(await page.getByLabel('Payload').inputValue()).toContain('4 Jan 2027, 20:00:00 UTC')
+    await page.getByLabel('Tenant').fill('acme ')
     await submit('{"items": 4}')
+    await page.getByRole('alert').getByText('the tenant "acme " begins or ends').waitFor()
+    await page.getByLabel('Use it as typed').check()
+    await page.getByRole('button', { name: 'Send job' }).click()
     await page.getByText('"cents": 1000').waitFor()
     expect(page.url()).not.toContain(id)
+
+    expect(await page.locator('main').innerText()).not.toContain('"items"')
+    await page.getByLabel('Show payloads').check()
+    await page.getByText('"items": 4').waitFor()
+    await page.getByRole('link', { name: 'Messages', exact: true }).click()
+    await page.getByRole('link', { name: /^Succeeded \d+$/u }).click()
+    await page.getByText('{"items":4}').waitFor()
+    await page.getByLabel('Show payloads').uncheck()
+    await page.getByText('{"items":4}').waitFor({ state: 'hidden' })
 
     // The choice outlasts a navigation and a refresh.
     await page.getByRole('link', { name: 'Overview' }).click()

@@ -109,6 +109,7 @@ main > .filter-bar > input[type=search] { background: var(--card) }
 .chip::after { content: '×' / 'Remove' }
 .views { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 4px 16px }
 .tabs { display: flex; flex-wrap: wrap; align-items: center; gap: 2px; font-size: 13px }
+.tabs:has(.count) { flex: 1 1 900px }
 .tabs .count { color: var(--text); font-size: 12px; font-variant-numeric: tabular-nums; font-weight: 600 }
 .tabs small { margin-right: 4px }
 .tabs .button { padding: 2px 8px; border-color: transparent; color: var(--muted) }

@@ -11,7 +11,7 @@ const controls: Readonly<Record<string, string>> = {
 }
 
 const quotedOrFlag = /"[^"]*"|(\b(?:pass|add) [\w:' ]{1,40}| with sends)? \((?:rerun )?--([a-z-]+)[^()]*\)/gu
-const quotedOrTime = /"[^"]*"|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/gu
+const quotedOrTime = /"[^"]*"|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{3})?Z/gu
 
 /** A sentence with the controls of the console in place of CLI flags, and with readable times. */
 export function reworded(sentence: string): string {

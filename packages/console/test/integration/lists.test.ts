@@ -85,6 +85,7 @@ it.each([
     'Step "2030-01-31T09:00:00.000Z" ends 2030-01-31T09:00:00.123Z.',
     'Step "2030-01-31T09:00:00.000Z" ends 31 Jan 2030, 09:00:00 UTC.',
   ],
+  ['Its next tick is at 2030-01-31T09:00:00Z.', 'Its next tick is at 31 Jan 2030, 09:00:00 UTC.'],
   ['Steps: "build (--release) ." (1).', 'Steps: "build (--release) ." (1).'],
 ])('a plan words "%s" for the console', (note, shown) => {
   expect(reworded(note)).toBe(shown)

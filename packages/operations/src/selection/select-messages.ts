@@ -94,15 +94,34 @@ export async function listMessages(
   const situation = await readSituation(context)
   const page = await listItems(context, axis, criteria, request, situation)
   const items: ExplainedMessage[] = []
+  // A selection by reason has to agree with its actions, which examine the whole queue.
+  const explaining = criteria.why === undefined ? withoutQueueScan(context, situation) : situation
   for (const item of page.items) {
     const stepFailure = await stepFailureOf(context, item.message)
     items.push({
-      ...(await explain(item, situation)),
+      ...(await explain(item, explaining)),
       ...(stepFailure && { stepFailure }),
       ...(criteria.step !== undefined && (await currentStepIdOf(context, item.message, situation.instances))),
     })
   }
   return { ...page, items }
+}
+
+/** Asks only for the groups of a page whether they have a processor. */
+function withoutQueueScan(context: Context, situation: Situation): Situation {
+  const answers = new Map<string, Promise<boolean>>()
+  const ask = async (axis: Axis, group: string): Promise<boolean> => {
+    const found = await inEachStore(context, async ({ store }) => store.hasProcessor?.(axis, group))
+    return found.includes(undefined) ? situation.hasProcessor(axis, group) : found.includes(true)
+  }
+  return {
+    ...situation,
+    hasProcessor(axis, group) {
+      const answer = answers.get(`${axis} ${group}`) ?? ask(axis, group)
+      answers.set(`${axis} ${group}`, answer)
+      return answer
+    },
+  }
 }
 
 async function listItems(

@@ -14,8 +14,6 @@ export interface Path {
   /** The tables of `joined`, in the order in which they are read. */
   readonly from: string
   readonly where: string
-  /** The columns that the server needs in ORDER BY before `seq`, to see that the range is already sorted. */
-  readonly sortedBy?: readonly string[]
 }
 
 /** The columns of the index `kind`. A service has few combinations of them. */
@@ -27,6 +25,14 @@ interface Kind {
 
 /** The columns of the table `message` that have the name of a text, each with an index of its own. */
 export type NamedColumn = 'ordering_key' | 'correlation' | 'causation' | 'source'
+
+/** Each pair of a group and a tenant costs a statement to find, and a page of rows to read. */
+const maxRanges = 32
+
+/** With another condition, the ranges of `#pastBacklog` might be read to their ends, which the primary key does faster. */
+function isAllSucceeded({ states, ...others }: RowSelection): boolean {
+  return states?.join() === 'succeeded' && Object.values<unknown>(others).every((one) => one === undefined)
+}
 
 /** The paths of one store. They are meant for one scan, because they remember which kinds of messages exist. */
 export class Paths {
@@ -56,7 +62,8 @@ export class Paths {
     if (tenants !== undefined) return this.ofTenants(tenants)
     if (selection.handledFrom !== undefined)
       return [await this.#endedSince(selection.handledFrom, selection.handledBefore)]
-    if ((groups ?? contracts) === undefined) return [this.all()]
+    if ((groups ?? contracts) === undefined)
+      return (isAllSucceeded(selection) ? await this.#pastBacklog() : undefined) ?? [this.all()]
     const wanted = await this.ofKinds(
       ({ group, contract }) => (groups?.includes(group) ?? true) && (contracts?.includes(contract) ?? true),
     )
@@ -110,14 +117,28 @@ export class Paths {
         from,
         where: `${isReady} AND ${isAmong('grp', groups, literal)} AND ${isAmong('tenant', tenants, literal)}`,
       },
-      ...groups.flatMap((group) =>
-        tenants.map((tenant) => ({
-          from,
-          where: `ready_line IS NULL AND grp = ${literal(group)} AND tenant = ${literal(tenant)} AND ready_place IS NULL`,
-          sortedBy: ['ready_line', 'grp', 'tenant', 'ready_place'],
-        })),
-      ),
+      ...groups.flatMap((group) => tenants.map((tenant) => this.#notReady(group, tenant))),
     ]
+  }
+
+  #notReady(group: string, tenant: string): Path {
+    return {
+      from: joined(this.#t, 'tenant'),
+      where: `ready_line IS NULL AND grp = ${literal(group)} AND tenant = ${literal(tenant)} AND ready_place IS NULL`,
+    }
+  }
+
+  /** All rows except the ready ones, which can be a long backlog. Undefined if that takes too many ranges. */
+  async #pastBacklog(): Promise<readonly Path[] | undefined> {
+    const paths: Path[] = []
+    for (let rest = 'TRUE'; paths.length <= maxRanges;) {
+      const [row] = await this.#read(`SELECT grp, tenant FROM ${this.#t.queue} FORCE INDEX (tenant)
+        WHERE ready_line IS NULL AND (${rest}) ORDER BY grp, tenant LIMIT 1`)
+      if (row === undefined) return paths
+      paths.push(this.#notReady(text(row.grp), text(row.tenant)))
+      rest = `grp > ${literal(row.grp)} OR grp = ${literal(row.grp)} AND tenant > ${literal(row.tenant)}`
+    }
+    return undefined
   }
 
   async #hasShortHistory({ where }: Path): Promise<boolean> {

@@ -105,11 +105,13 @@ function pagerOf(
   const [beyond, direction] = isNewestFirst ? ['<', 'DESC'] : ['>', 'ASC']
   const sign = isNewestFirst ? -1 : 1
   async function readPage(some: readonly Path[], rest: string | undefined): Promise<number[]> {
-    const queries = some.map(({ from, where, sortedBy = [] }) => {
-      const order = [...sortedBy, 'seq'].map((column) => `${column} ${direction}`)
-      return `SELECT seq FROM ${from} WHERE ${allOf([where, conditionOf(selection), scan.where, rest])}
-        ORDER BY ${order.join()} LIMIT ${literal(pageSize)}`
-    })
+    const queries = some.map(
+      ({
+        from,
+        where,
+      }) => `SELECT seq FROM ${from} WHERE ${allOf([where, conditionOf(selection), scan.where, rest])}
+        ORDER BY seq ${direction} LIMIT ${literal(pageSize)}`,
+    )
     const seqs = new Set<number>()
     for (const chunk of bySize(queries, ({ length }) => length, 256 * 1024))
       for (const { seq } of await read(unionOf(chunk))) seqs.add(integer(seq))

@@ -1,10 +1,9 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
 import { isUuid, selectionOfWork, type Axis, type RowSelection, type WorkStore } from '@litebus/core/adapter'
-import { Paths, type Path } from '../admin/access-paths.ts'
+import { Paths } from '../admin/access-paths.ts'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import type { Context } from '../database/context.ts'
 import { conditionOf, hasJson, joined, linesOf, stateName } from '../database/selection-sql.ts'
-import { Line } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal } from '../sql/literals.ts'
 import { integer, uuid } from '../sql/rows.ts'
 
@@ -20,11 +19,13 @@ export function createListDetails(
       const selection = selectionOfWork(filter)
       const condition = allOf([conditionOf(selection), activity && isRetryingStep])
       const total = { count: 0, isExact: true }
-      for (const { from, where } of pathsOf(context, selection)) {
+      const isRetrying = activity !== undefined || filter.state === 'retryScheduled'
+      for (const rows of rangesOf(context, selection, isRetrying)) {
+        if (total.count >= maxRows) return { ...total, isExact: false }
         const [row] = await operatorsReader(
           context,
         )(`SELECT COUNT(*) AS examined, SUM(is_selected) AS count FROM (
-          SELECT ${condition} AS is_selected FROM ${from} WHERE ${where} LIMIT ${literal(maxRows)}) examined`)
+          SELECT ${condition} AS is_selected FROM ${rows} LIMIT ${literal(maxRows)}) examined`)
         total.count += integer(row?.count)
         total.isExact &&= integer(row?.examined) < maxRows
       }
@@ -39,21 +40,26 @@ export function createListDetails(
   }
 }
 
-/** Ranges of indexes that together have each selected row once. */
-function pathsOf(context: Context, { ids, orderingKeys, states, outcome }: RowSelection): Path[] {
-  const paths = new Paths(context.t, operatorsReader(context))
-  if (ids !== undefined) return [paths.ofIds(ids)]
-  if (orderingKeys !== undefined) return [paths.named('ordering_key', orderingKeys)]
-  const inLines = (lines: readonly number[]): Path => paths.inLines(isAmong('line', lines, literal))
-  if (outcome === 'cancelled') {
-    const parked = inLines(linesOf.parked)
+/** Ranges of indexes that together have each selected row once, as the clauses from `FROM` on. */
+function rangesOf(context: Context, selection: RowSelection, isRetrying: boolean): string[] {
+  const { t } = context
+  const { ids, orderingKeys, states = [], outcome, groups, from, before } = selection
+  const paths = new Paths(t, operatorsReader(context))
+  const named =
+    ids === undefined ? orderingKeys && paths.named('ordering_key', orderingKeys) : paths.ofIds(ids)
+  if (named !== undefined) return [`${named.from} WHERE ${named.where}`]
+  // The table of messages has the bodies, so reading it costs far more than the queue.
+  const by = (index: string): string =>
+    (groups ?? from ?? before) === undefined
+      ? `${t.queue} q FORCE INDEX (${index}) LEFT JOIN ${t.side} s USING (seq)`
+      : joined(t, index)
+  // Each line has a range of its own, so that a backlog does not hide the leased rows. A retry is due last.
+  const inLine = (line: number, condition = 'TRUE'): string =>
+    `${by('line')} WHERE line = ${literal(line)} AND ${condition} ${isRetrying ? 'ORDER BY grp DESC, place DESC' : ''}`
+  if (outcome === 'cancelled')
     return [
-      { from: joined(context.t, 'kind'), where: 'is_cancelled = 1' },
-      { ...parked, where: `${parked.where} AND NOT is_cancelled` },
+      `${by('kind')} WHERE is_cancelled = 1`,
+      ...linesOf.parked.map((line) => inLine(line, 'NOT is_cancelled')),
     ]
-  }
-  const lines = [...new Set(states?.flatMap((state) => linesOf[state]))]
-  // In the index, a backlog comes before the leased rows, and would hide them.
-  const parts = [lines.filter((line) => line !== Line.leased), lines.filter((line) => line === Line.leased)]
-  return parts.filter(({ length }) => length > 0).map(inLines)
+  return [...new Set(states.flatMap((state) => linesOf[state]))].map((line) => inLine(line))
 }

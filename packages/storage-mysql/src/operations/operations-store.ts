@@ -63,6 +63,12 @@ export function createOperationsStore(installation: Installation): OperationsSto
         hasProcessor: integer(leased) > 0,
       }))
     },
+    async hasProcessor(axis, group) {
+      const { queue, side } = installation[axis].t
+      const rows = await read(`SELECT 1 FROM ${queue} FORCE INDEX (line) LEFT JOIN ${side} USING (seq)
+        WHERE line = ${literal(Line.leased)} AND grp = ${literal(group)} AND ${stateName} = 'leased' LIMIT 1`)
+      return rows.length > 0
+    },
     activity: (axis, windowMs, intervals) => readActivity(installation[axis], windowMs, intervals),
     async oldestPayloadAgeMs(axis) {
       const { t } = installation[axis]

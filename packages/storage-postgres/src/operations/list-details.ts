@@ -1,9 +1,14 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
-import { isUuid, type WorkStore } from '@litebus/core/adapter'
+import { isUuid, type Axis, type WorkStore } from '@litebus/core/adapter'
 import { selectionOfWork } from '@litebus/core/internal'
 import { currentStepOf, isHeld, selectionSql, tablesOf } from '../admin/selection-sql.ts'
+import { lineOrder } from '../schema/current/line.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
+import { eachPriority, storedGroup } from '../sql/stored-message.ts'
+
+/** The rows of each line among which a lease is looked for. */
+const front = '10000'
 
 /** Creates the bounded counts and the starts of payloads. `read` has to prefer indexes to scans and hash joins. */
 export function createListDetails(read: Run, names: Names): Pick<WorkStore, 'countAmong' | 'bodyStarts'> {
@@ -40,4 +45,16 @@ export function createListDetails(read: Run, names: Names): Pick<WorkStore, 'cou
       return rows.map(([id, body]) => ({ id: String(id), body: Buffer.from(String(body), 'base64') }))
     },
   }
+}
+
+/** Whether a processor waits for the messages of a group, or holds one at the front of its lines. */
+export async function hasProcessor(read: Run, names: Names, axis: Axis, group: string): Promise<boolean> {
+  const [[found] = []] = await read(
+    `select (exists (select from ${names.sleeper} s where s.axis = $1::text and s.group_name = $2::text and s.expires_at > now())
+      or exists (select from ${eachPriority}, lateral (select q.lease_expires_at from ${names[axis].queue} q
+        where q.group_name = $2::text and q.priority = p_priority and not q.is_asleep order by ${lineOrder} limit ${front}) q
+        where ${isHeld}))::text`,
+    [axis, storedGroup(group)],
+  )
+  return found === 'true'
 }

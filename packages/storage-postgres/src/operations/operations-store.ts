@@ -26,7 +26,7 @@ import { diagnose } from './diagnose.ts'
 import { createFamilies } from './families.ts'
 import { enqueueCallers } from './function-access.ts'
 import { createHistory } from './history.ts'
-import { createListDetails } from './list-details.ts'
+import { createListDetails, hasProcessor } from './list-details.ts'
 import { blockedKeys, findMessages, narrowsSearch, waitsFor } from './messages.ts'
 import { createReruns } from './reruns.ts'
 import { createPayloadScan } from './scan-payloads.ts'
@@ -47,6 +47,7 @@ export function createOperationsStore(
       return withPlannerSettings(database, 'inspect the storage', settings, watch)(text, values)
     }
   const read = readWith({})
+  const byIndex = readWith({ enable_seqscan: 'off', enable_hashjoin: 'off', enable_mergejoin: 'off' })
   const write: Write = async (work) => {
     await migrated()
     // The transaction of a handler may hold a row for long, and this one holds key mutexes while it waits.
@@ -58,10 +59,7 @@ export function createOperationsStore(
   return {
     work: {
       ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
-      ...createListDetails(
-        readWith({ enable_seqscan: 'off', enable_hashjoin: 'off', enable_mergejoin: 'off' }),
-        names,
-      ),
+      ...createListDetails(byIndex, names),
       ...createActions(read, write, names),
       ...createAuditedSignals(write, names),
       ...createActionLists(read, names),
@@ -109,6 +107,7 @@ export function createOperationsStore(
         hasProcessor: hasProcessor === 'true',
       }))
     },
+    hasProcessor: (axis, group) => hasProcessor(byIndex, names, axis, group),
     async oldestPayloadAgeMs(axis) {
       const [row] = await read(
         `select ${milliseconds('now() - min(d.ended_at)')} from ${names[axis].done} d where not d.payload_deleted`,
