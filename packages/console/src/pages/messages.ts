@@ -1,6 +1,6 @@
 import { describeGaps, findNearby, type MessageSelection, type WorkCount } from '@litebus/operations'
 import { isUuid } from '@litebus/core/adapter'
-import { contractScope, sendersKeyOf } from '@litebus/core/internal'
+import { contractScope, repairOf, sendersKeyOf } from '@litebus/core/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { redriveAllLink } from '../redrive/selection-of-list.ts'
@@ -76,7 +76,8 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
     offersPayloads: offersPayloads(visit),
     tools: [
       selection.contract && changeLink(visit, 'pause', contractScope + selection.contract, 'Pause contract…'),
-      items.length > 0 && redriveAllLink(visit, selection),
+      (next !== undefined || items.some(({ message }) => repairOf(message) === 'redrive')) &&
+        redriveAllLink(visit, selection),
       selectionActions(visit, selection, items),
     ],
     content: tag(

@@ -67,6 +67,19 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
     )
   })
 
+  it('recognizes a processor without a bus by its lease', async () => {
+    await using data = await testStorage(kind)
+    const storage = data.open()
+    await using scope = new AsyncDisposableStack()
+    scope.defer(async () => storage[Symbol.asyncDispose]?.())
+    const message = { contractName: 'order', contractVersion: 1, body: Buffer.from('1') }
+    await storage.inbox.append([1, 2].map(() => ({ ...message, id: crypto.randomUUID() })))
+    const { text } = openConsole({ storage })
+    expect(await text('?page=messages')).toContain('No running instance')
+    await storage.inbox.lease({ owner: 'w', limit: 1, leaseMs: 600_000, maxAttempts: 5 })
+    expect(await text('?page=messages&state=awaiting')).toMatch(/^(?!.*No running instance).*1 row/su)
+  })
+
   it('has the start of each payload as text, and no byte of it without the permission', async () => {
     await using service = await startService(kind)
     const { storage } = service
