@@ -1,7 +1,12 @@
 import { expect, it } from '@jest/globals'
 import { createConsole } from '@litebus/console'
 import { silentLogger, uuidV7 } from '@litebus/core'
-import { combinePartitions, createServiceOperations, type OperationsStorage } from '@litebus/operations'
+import {
+  createListQueries,
+  combinePartitions,
+  createServiceOperations,
+  type OperationsStorage,
+} from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
 import { openInstallation, readGrants, writeGrants, job } from '../../../support/operations/installation.ts'
@@ -68,6 +73,11 @@ async function openIncident() {
 
 it('shows and changes both partitions in the CLI and the console', async () => {
   await using site = await openIncident()
+  const lists = createListQueries({ storage: site.storage })
+  expect(await lists.count({ state: 'awaiting' })).toEqual({ count: 10, isExact: true })
+  const letters = (await site.operations.messages({ state: 'parked' })).items.map(({ message }) => message.id)
+  const starts = await lists.payloadStarts('inbox', letters)
+  expect(starts.map(({ partition }) => partition).sort()).toEqual(['eu', 'us'])
   for (const command of [
     'status',
     'messages',

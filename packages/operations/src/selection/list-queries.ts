@@ -74,7 +74,7 @@ function queriesOf(context: Context): ListQueries {
           'expected the permission for payloads to read them, found hideErrorTexts',
         )
       if (given.length === 0) return []
-      const { axis, ids = [] } = readRequest('selection', { axis: givenAxis, ids: given })
+      const { axis, ids } = readRequest('selection', { axis: givenAxis, ids: given })
       const read = async (one: Context, partition?: string): Promise<PayloadStart[]> =>
         (await readStarts(one, axis, ids)).map(({ id, body }) => ({
           id,
