@@ -67,7 +67,7 @@ export interface Connection {
   readonly endAtClient: AbortController
 }
 
-export type NetworkFault =
+type NetworkFault =
   /** Both sides see a reset. The packets in transit, such as acks and requeues, are lost. */
   | 'cut'
   /** The broker gives the instance up, which goes on with its deliveries, and does not know yet. */

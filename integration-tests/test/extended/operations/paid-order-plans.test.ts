@@ -93,10 +93,10 @@ describe('plans and refusals, which change no order', () => {
   })
 
   test.each(['show $ID', 'messages $ID', 'blocked-keys --key $KEY', 'payload $ID'])(
-    '%s advises no redrive after the timeout of a signal, but after a failed step',
+    '%s offers a redrive after the timeout of a signal, as after a failed step',
     async (command) => {
       const redrive = /litebus .*redrive|then redrive/u
-      expect(await shop.run(`litebus ${command}`, 'timed-out')).not.toMatch(redrive)
+      expect(await shop.run(`litebus ${command}`, 'timed-out')).toMatch(redrive)
       expect(await shop.run(`litebus ${command}`, 'failed')).toMatch(redrive)
     },
   )

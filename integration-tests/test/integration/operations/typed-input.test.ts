@@ -50,11 +50,9 @@ describe('the plan of an extra run of a schedule', () => {
 })
 
 describe.each(storageKinds)('in %s', (kind) => {
-  const trial = defineJob<unknown>({ name: 'trial', version: 1 })
-  const [note, paid] = ['note', 'paid'].map((name) => defineContract<unknown>({ name, version: 1 })) as [
-    typeof trial,
-    typeof trial,
-  ]
+  const trial = defineJob<unknown, unknown>({ name: 'trial', version: 1 })
+  const note = defineContract<unknown>({ name: 'note', version: 1 })
+  const paid = defineContract<unknown>({ name: 'paid', version: 1 })
 
   /** A workflow that waits for a signal, and a message behind it. */
   async function open(onWait?: 'holdKey') {
