@@ -39,6 +39,8 @@ export interface SendableContract {
   readonly groups: readonly string[]
   /** Whether payloads are validated with the contract, and not only as JSON. */
   readonly isValidated: boolean
+  /** The shape of its payload as JSON with placeholders, for each version whose schema implements Standard JSON Schema. */
+  readonly examples?: readonly { readonly version: number; readonly payload: string }[]
   /** Why it cannot be sent with these options. */
   readonly refusal?: string
 }
@@ -49,6 +51,8 @@ export interface ExistingJob {
   readonly id: string
   /** How its payload compares with that of the request; `unknown` if it is deleted, or cannot be read or decrypted. */
   readonly payload: 'same' | 'different' | 'unknown'
+  /** True if it waits or is a dead letter, so that a correction can replace its payload. */
+  readonly isCorrectable?: boolean
 }
 
 /** What a send would store. Its `count` is 0 if the job exists already. */
