@@ -23,6 +23,7 @@ export {
 export { unquoted } from './util/options/unquoted.ts'
 export { processWide } from './util/process/process-wide.ts'
 export { checkCommand, commandLine, type CheckCommand } from './util/process/command-line.ts'
+export { urgentWriteListeners } from './engine-kit/writers/urgent-writes.ts'
 export { isPadded } from './util/text/padded.ts'
 export { warnOfMissingInternal, type SdkInternal } from './util/logging/missing-internal.ts'
 export { createLogThrottle, type LogThrottle } from './util/logging/log-throttle.ts'

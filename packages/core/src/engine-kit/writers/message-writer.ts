@@ -36,6 +36,7 @@ import {
   warnOfRepeat,
 } from './check-write-options.ts'
 import { prepareNow, type WriterSettings } from './prepare-message.ts'
+import { urgentWriteListeners } from './urgent-writes.ts'
 import { cipherOf } from '../encryption/cipher.ts'
 import { encryptionRule, type EncryptionOptions } from '../encryption/encryption-options.ts'
 
@@ -216,6 +217,8 @@ export function createMessageWriter<TTransaction>(
     )
     for (const item of items) warnOfOptions(item, warn)
     const results = await append(messages, transaction)
+    if (axis === 'outbox' && items.some(({ options }) => options?.priority === 'high'))
+      for (const listener of urgentWriteListeners) listener()
     for (const [index, item] of items.entries()) {
       const from = item.options?.from
       if (from === undefined || results[index]?.status !== 'existing') continue
