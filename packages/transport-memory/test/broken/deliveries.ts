@@ -92,6 +92,7 @@ export const brokenDeliveries: readonly BrokenTransport[] = [
         },
       })),
     noticedBy: [
+      'ordering: two consumers that hand a busy key back and forth each receive it in order',
       'ordering: a message that was given back comes before those behind it',
       'ordering: a message that was given back with a delay holds up those behind it',
     ],
