@@ -117,6 +117,7 @@ const specialChecks: Readonly<Record<string, string>> = {
   checkWorkflowsKey: 'Now.checkWorkflowsKey satisfies symbol',
   busEncryption: 'Now.busEncryption satisfies symbol',
   leaseKey: 'Now.leaseKey satisfies symbol',
+  sendDraftsKey: 'Now.sendDraftsKey satisfies symbol',
   stepHostKey: 'Now.stepHostKey satisfies symbol',
   storedMessageKey: 'Now.storedMessageKey satisfies symbol',
   defineWorkflow: `Now.defineWorkflow(released<${workflowOptions('Released', 'Now')}>()) satisfies ReturnType<typeof Released.defineWorkflow<string, 1, 2>>`,
