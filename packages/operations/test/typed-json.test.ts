@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
+import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { describeRounding } from '../src/index.ts'
 import { parsePayload } from '../src/sends/payload.ts'
 
