@@ -25,7 +25,7 @@ async function relayWith(firstMs = 2) {
       gaps.push(clock.monotonic() - endedAt)
       isPolling = true
       for (let row = 0; row < load.rows; row += 1) await elsewhere.send(orderPlaced, {})
-      await sleep(clock, load.tookMs[gaps.length % load.tookMs.length]!)
+      await sleep(clock, load.tookMs[gaps.length % load.tookMs.length] ?? firstMs)
       endedAt = clock.monotonic()
       isPolling = false
       return { ...(await storage.outbox.lease(request)), ...load.batch }
