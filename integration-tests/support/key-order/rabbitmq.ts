@@ -21,6 +21,8 @@ interface Consumer {
   readonly prefetch: number
   /** By delivery tag. */
   readonly unacked: Map<number, Stored>
+  /** Requeues that the queue has yet to apply. It frees their slots in the step that puts them back. */
+  readonly requeued: readonly Stored[]
   readonly deliver: (message: Stored) => void
 }
 
@@ -38,7 +40,7 @@ export function simulatedRabbitmq(
 
   const dispatch = (): void => {
     const [active] = consumers
-    while (active !== undefined && active.unacked.size < active.prefetch) {
+    while (active !== undefined && active.unacked.size + active.requeued.length < active.prefetch) {
       const message = returned.shift() ?? fresh.shift()
       if (message === undefined) return
       active.deliver(message)
@@ -119,7 +121,7 @@ export function simulatedRabbitmq(
               if (!isClosing) onMessage(delivery)
             })
           }
-          consumer = { prefetch, unacked, deliver }
+          consumer = { prefetch, unacked, requeued, deliver }
           consumers.add(consumer)
           queueMicrotask(dispatch)
           return { consumerTag: 'tag' }
