@@ -69,7 +69,7 @@ export function createSnsCalls(options: ResolvedSqsOptions): SnsCalls {
     const sdk = await (loading ??= loadSns())
     const settings = client === undefined ? await snsSettings(options) : {}
     if (isClosed) throw transportClosed('SQS')
-    const sns = (client ??= new sdk.SNSClient(settings))
+    const sns = (client ??= new sdk.SNS(settings))
     const command = commandOf(sdk)
     return sendCommand(command, (abortSignal) => sns.send(command, { abortSignal }), {
       clock: options.clock,

@@ -1,5 +1,6 @@
+import { SNS } from '@aws-sdk/client-sns'
 import { SQSClient } from '@aws-sdk/client-sqs'
-import { describe, expect, test } from '@jest/globals'
+import { describe, expect, jest, test } from '@jest/globals'
 import { sqsTransport } from '@litebus/transport-sqs'
 import { topologyOf } from '../../../integration-tests/support/transports/service-topology.ts'
 
@@ -41,4 +42,10 @@ describe.each(['clientOptions', 'client'])('SNS requests, with the SQS endpoint 
     const own = { endpoint: 'http://127.0.0.1:1' }
     expect(await snsHostFor('https://sqs-fips.us-east-2.amazonaws.com', way, own)).toBe('127.0.0.1')
   })
+})
+
+test('SNS requests go through the class SNS, which the tests of an application can mock', async () => {
+  using send = jest.spyOn(SNS.prototype, 'send')
+  await snsHostFor('https://127.0.0.1', 'clientOptions')
+  expect(send).toHaveBeenCalled()
 })
