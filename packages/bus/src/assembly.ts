@@ -29,9 +29,7 @@ export function planBus<TTransaction>(given: BusOptions<TTransaction>): Blueprin
   const { storage, telemetry = noTelemetry } = options
   const { partitions } = storage
   // A storage gets the telemetry from its processors, and a bus that only sends has none.
-  if (options.sendOnly && telemetry !== noTelemetry)
-    for (const { inbox } of partitions?.stores.values() ?? [storage])
-      inbox.recordedBy?.(isolateTelemetry(telemetry))
+  if (options.sendOnly && telemetry !== noTelemetry) storage.adoptTelemetry?.(isolateTelemetry(telemetry))
   if (partitions !== undefined) {
     const planned = planPartitions(options, partitions)
     return {

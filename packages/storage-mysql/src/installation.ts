@@ -28,7 +28,7 @@ export interface Server {
   readonly connections: Connections
   readonly database: Database
   readonly givenUp: Readonly<Record<Axis, GivenUpLog>>
-  /** Adopts the telemetry of a processor, to count dropped messages and to open connections without spans. */
+  /** Adopts the telemetry of a processor or bus, to count dropped messages and to open connections without spans. */
   readonly recordedBy: (telemetry: Telemetry) => void
   installation(prefix: string): Installation
   close(): Promise<void>

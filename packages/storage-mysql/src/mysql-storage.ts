@@ -26,7 +26,7 @@
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/lease.ts` for leasing,
  * `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
-import { ArgumentError, type Logger, type MessageStore } from '@litebus/core'
+import { ArgumentError, type Logger, type MessageStore, type Telemetry } from '@litebus/core'
 import {
   adoptLogger,
   shareAbsence,
@@ -116,6 +116,8 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   installations(): Promise<readonly MysqlInstallation<TTransaction>[]>
   /** Makes a storage without the option `logger` write to that of its bus. A bus calls this method. */
   adoptLogger(logger: Logger): void
+  /** Makes the storage open its own connections without spans. A bus that only sends calls this method. */
+  adoptTelemetry?(telemetry: Telemetry): void
   /** Closes the connections that the storage has opened. It never closes a pool of the application. Idempotent. */
   close(): Promise<void>
 }
@@ -212,6 +214,7 @@ function storageOf<TTransaction>(
     adoptLogger(ofBus) {
       adoptLogger(options.logger, ofBus)
     },
+    adoptTelemetry: server.recordedBy,
     close: () => server.close(),
     [Symbol.asyncDispose]: () => server.close(),
   }

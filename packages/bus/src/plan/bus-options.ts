@@ -105,6 +105,8 @@ export interface BusStorage<TTransaction> extends Partial<AsyncDisposable> {
    * of its own should use it from then on. `adoptableLogger` and `adoptLogger` of `@litebus/core/adapter` implement this.
    */
   adoptLogger?(logger: Logger): void
+  /** Receives the telemetry of a bus that only sends, so that the storage can open its own connections without spans. */
+  adoptTelemetry?(telemetry: Telemetry): void
   /**
    * Closes the idle connections that the storage has opened itself. The storage stays usable, and connects again if needed.
    * It should ignore further calls, since they show that it outlives its buses, as with a bus for each request.

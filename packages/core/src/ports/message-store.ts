@@ -261,8 +261,8 @@ export interface MessageStore<TTransaction = unknown>
   /** Whether it recognizes a repeated id with `bodyDigest` and `isSameBody`. @defaultValue false */
   readonly supportsEncryption?: boolean
   /**
-   * Receives the telemetry of a processor of this store, or of a bus that only sends, so that driver instrumentations do
-   * not record the store's own work.
+   * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's work
+   * for processors.
    * @defaultValue driver instrumentations record it
    */
   recordedBy?(telemetry: Telemetry): void
