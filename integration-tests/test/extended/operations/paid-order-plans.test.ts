@@ -62,6 +62,8 @@ describe('plans and refusals, which change no order', () => {
       expect(await shop.run(`litebus ${command}`, 'held')).not.toContain('rerun')
     const plan = 'litebus rerun $ID --from-step charge --dry-run'
     await shop.run('litebus pause --contract checkout --reason repair')
+    // A held job is tried again from time to time, and a pause does not end a run that has begun.
+    await shop.settle()
     expect(await shop.run(plan, 'held')).toMatch(
       /workflow has changed.*gets a new stepId.*charged again.*roll the release back/u,
     )
