@@ -1,5 +1,5 @@
 import { format } from 'prettier'
-import { allInstruments, type Instrument } from '../../packages/core/src/adapter.ts'
+import { allInstruments, type Instrument } from '../../packages/core/src/util/telemetry/instruments.ts'
 
 export const instrumentsPageUrl = new URL('../../docs/reference/instruments.md', import.meta.url)
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
-import { createBus, defineResumableHandler, defineWorkflow, type BusOptions } from '../src/index.ts'
+import { createBus, defineWorkflow, type BusOptions } from '../src/index.ts'
 
 const contract = defineContract<string>({ name: 'signed-up', version: 1 })
 const handle = () => undefined
@@ -51,8 +51,6 @@ describe('a storage that leaves a feature out', () => {
 
   it.each([
     ['inbox.steps', transactional],
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- it needs less than a workflow
-    ['inbox.steps.workflows', defineResumableHandler({ contract, handle })],
     ['inbox.steps.workflows.lifetime', workflow],
   ])('starts silently if no handler needs %s', async (path, handler) => {
     expect(await warningsAtStart({ storage: storageWithout(path), handlers: [handler] })).toEqual([])

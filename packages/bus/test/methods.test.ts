@@ -72,14 +72,13 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     expect(await service.notesAfter(150_000)).toEqual(notesFor('acme'))
   })
 
-  it('a job is read through the method, a decorator, and the function of an earlier version', async () => {
+  it('a job is read through the method, and through the function on a decorator', async () => {
     await using service = await open([doubler])
     const { bus } = service
     const { id } = await bus.send(job, 21)
     await service.notesAfter(5000)
     const decorated = Object.fromEntries(Object.entries(bus)) as unknown as MessageBus
-    const earlier = Reflect.get(bus, Symbol.for('litebus.job')) as MessageBus['jobOf']
-    for (const found of [bus.jobOf(job, id), jobOf(decorated, job, id), earlier(job, id)])
+    for (const found of [bus.jobOf(job, id), jobOf(decorated, job, id)])
       expect(await found.status()).toEqual({ state: 'succeeded', result: 42 })
   })
 

@@ -12,13 +12,11 @@ export function isPostgresUrl(text: string): boolean {
 
 /** A list in the style of ADO.NET. Unlike in a list of libpq, a semicolon follows the first value. */
 const semicolonList = /^[a-z][a-z _-]*=\s*(?:"[^"]*"\s*|'[^']*'\s*|[^;="'\s][^;=]*);/iu
-/** Npgsql has such lists too. PostgreSQL's storage says what to pass in their place. */
-const ofNpgsql = /;\s*port\s*=\s*5432\s*(?:;|$)/iu
 
 /** Whether the value of `--database` names a MySQL or MariaDB server: as a URL, a command of the client, or a list. */
 export function isMysqlUrl(given = ''): boolean {
   const text = unquoted(given)
-  if (semicolonList.test(text)) return !ofNpgsql.test(text)
+  if (semicolonList.test(text)) return true
   return /^(?:(?:jdbc:)?(?:mysql|mysql2|mariadb)(?:\+\w+)?:|(?:mysql|mariadb)\s)/iu.test(text)
 }
 

@@ -17,7 +17,6 @@ it.each([
   'host=db.example',
   'host=db.example password=a;b=c',
   "password='a;b' host=db.example",
-  'Host=db.example;Port=5432;Username=app',
   '/run/postgresql',
 ])('leaves %s to PostgreSQL', (text) => {
   expect(isMysqlUrl(text)).toBe(false)

@@ -19,14 +19,19 @@ async function withConfig(content: string | Buffer, env = {}): Promise<Ran> {
   }
 }
 
-it.each(['utf8', 'utf16le'] as const)(
-  'reads a config file with a byte order mark in %s',
-  async (encoding) => {
-    expect((await withConfig(Buffer.from('\ufeff{"service":"a-b"}', encoding))).out).toContain(
-      '"litebus_a_b"',
-    )
-  },
-)
+it('reads a config file with a byte order mark', async () => {
+  expect((await withConfig('\ufeff{"service":"a-b"}')).out).toContain('"litebus_a_b"')
+})
+
+it.each([
+  ['Windows-1252', Buffer.from('{"schema":"köln"}', 'latin1')],
+  ['UTF-16', Buffer.from('\ufeff{"schema":"a"}', 'utf16le')],
+])('refuses a config file in %s', async (_, bytes) => {
+  expect(await withConfig(bytes)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('save the file as UTF-8'),
+  })
+})
 
 it('names the line of a syntax error', async () => {
   expect((await withConfig('{\n"schema":"a",\n}')).err).toContain('syntax error in line 3')

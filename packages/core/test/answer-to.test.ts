@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { systemClock } from '../src/index.ts'
-import { answerIfAny, answerTo, boundCalls } from '../src/adapter.ts'
+import { boundCalls, withTimeout, withTimeoutOr } from '../src/adapter.ts'
 
 const never = (): Promise<never> => Promise.withResolvers<never>().promise
 const patient = { clock: systemClock, limitMs: 600_000 }
@@ -9,7 +9,7 @@ const hasty = { clock: systemClock, limitMs: 1 }
 describe("a wait for a client's answer", () => {
   it('rejects with the abort reason when the connection is lost', async () => {
     const lost = new AbortController()
-    const waiting = answerTo(never(), { ...patient, lost: lost.signal })
+    const waiting = withTimeout(never(), { ...patient, signal: lost.signal })
     lost.abort(new Error('the socket closed'))
     await expect(waiting).rejects.toThrow('the socket closed')
   })
@@ -20,15 +20,15 @@ describe("a wait for a client's answer", () => {
       lost.abort()
       return new Error('late')
     }
-    await expect(answerTo(never(), { ...hasty, lost: lost.signal, onLate })).rejects.toThrow('late')
-    expect(await answerIfAny<string>(never(), hasty)).toBeUndefined()
+    await expect(withTimeout(never(), { ...hasty, signal: lost.signal, onLate })).rejects.toThrow('late')
+    expect(await withTimeoutOr<string, undefined>(never(), hasty, undefined)).toBeUndefined()
   })
 
   it('releases a result that arrives after the timeout, but not a timely result', async () => {
     const released = Promise.withResolvers<string>()
     const late = Promise.withResolvers<string>()
-    expect(await answerTo(Promise.resolve('in time'), patient, released.resolve)).toBe('in time')
-    await expect(answerTo(late.promise, hasty, released.resolve)).rejects.toThrow('no answer within 1 ms')
+    expect(await withTimeout(Promise.resolve('in time'), patient, released.resolve)).toBe('in time')
+    await expect(withTimeout(late.promise, hasty, released.resolve)).rejects.toThrow('no answer within 1 ms')
     late.resolve('late')
     expect(await released.promise).toBe('late')
   })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
-import { backoffDelayMs, backoffFaults, clampTimerMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
+import { backoffDelayMs, clampTimerMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
 
 const anyNumber = fc.oneof(
   fc.double(),
@@ -66,18 +66,6 @@ describe('backoffDelayMs', () => {
   it('stays at the initial delay when fixed, and at 0 when that is 0', () => {
     expect(backoffDelayMs(50, { kind: 'fixed', initialDelayMs: 70, jitter: 'none' }, () => 0)).toBe(70)
     expect(backoffDelayMs(5000, { initialDelayMs: 0, jitter: 'none' }, () => 0)).toBe(0)
-  })
-})
-
-describe('backoffFaults', () => {
-  it('names every fault at once', () => {
-    const wrong = { initialDelayMs: -1, multiplier: 0.5, maxDelayMs: Number.NaN, jitter: 'some' as 'full' }
-    expect(backoffFaults('backoff', wrong)).toEqual([
-      'expected backoff.initialDelayMs to be a finite number of at least 0, found -1',
-      'expected backoff.multiplier to be a finite number of at least 1, found 0.5',
-      'expected backoff.maxDelayMs to be a finite number of at least 0, found NaN',
-      "expected backoff.jitter to be 'full', 'equal' or 'none', found some",
-    ])
   })
 })
 

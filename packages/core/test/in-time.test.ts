@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import type { Clock } from '../src/index.ts'
-import { inTime, within, withinOr } from '../src/adapter.ts'
+import { withTimeout, withTimeoutOr } from '../src/adapter.ts'
 
 /** A clock whose timers run when the test says so. */
 function stoppedClock(): { readonly clock: Clock; readonly pending: Set<() => void> } {
@@ -21,9 +21,9 @@ const never = (): Promise<never> => Promise.withResolvers<never>().promise
 describe('a wait with a timeout', () => {
   const { clock, pending } = stoppedClock()
   const waits = {
-    inTime: <T>(work: Promise<T>) => inTime(work, { clock, limitMs: 5, onLate: () => new Error('late') }),
-    within: <T>(work: Promise<T>) => within(clock, 5, work),
-    withinOr: <T>(work: Promise<T>) => withinOr(work, { clock, limitMs: 5, otherwise: 'otherwise' }),
+    withTimeout: <T>(work: Promise<T>) =>
+      withTimeout(work, { clock, limitMs: 5, onLate: () => new Error('late') }),
+    withTimeoutOr: <T>(work: Promise<T>) => withTimeoutOr(work, { clock, limitMs: 5 }, 'otherwise'),
   }
 
   it.each(Object.entries(waits))(
@@ -47,7 +47,7 @@ describe('a wait with a timeout', () => {
     { work: 'work that fails', of: () => Promise.reject(new Error('fails')), rejects: 'fails' },
     { work: 'work that is late', of: never, rejects: 'late' },
   ])('rejects or returns the fallback for $work', async ({ of, rejects }) => {
-    const ended = Promise.allSettled([waits.inTime(of()), waits.withinOr(of())])
+    const ended = Promise.allSettled([waits.withTimeout(of()), waits.withTimeoutOr(of())])
     await new Promise(setImmediate)
     for (const ring of pending) ring()
     expect(await ended).toEqual([

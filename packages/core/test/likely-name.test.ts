@@ -23,9 +23,9 @@ it.each(['retries', 'x', 'no', 'a'.repeat(100_000)])(
   },
 )
 
-it('a deprecated option is accepted, but not listed', () => {
+it('an internal option is accepted, but not listed', () => {
   const read = (given: object) =>
-    readOptions('worker', given, { shape: { ...shape, sharedBudget: 'object?' } })
-  expect(read({ sharedBudget: {} })).toEqual({ sharedBudget: {} })
-  expect(() => read({ x: 1 })).toThrow(/there are: (?!.*sharedBudget)/u)
+    readOptions('worker', given, { shape: { ...shape, keepsFirstBody: 'boolean?' } })
+  expect(read({ keepsFirstBody: true })).toEqual({ keepsFirstBody: true })
+  expect(() => read({ x: 1 })).toThrow(/there are: (?!.*keepsFirstBody)/u)
 })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { readHeaders, readTrace, readVisibility } from '../src/adapter.ts'
+import { readHeaders, readTrace } from '../src/adapter.ts'
+import { visibilityOf } from '../src/transport-kit/wire/visibility-header.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 const now = Date.UTC(2026, 0, 1)
@@ -8,7 +9,7 @@ describe('optional headers that no store could keep', () => {
   it.each(['0001-01-01T00:00:00Z', '1969-12-31T23:59:59Z'])(
     'a message scheduled for %s is due immediately',
     (at) => {
-      expect(readVisibility({ 'litebus-visible-after': at }, now)).toBeUndefined()
+      expect(visibilityOf({ 'litebus-visible-after': at }, now)).toBe('unreadable')
     },
   )
 
@@ -18,7 +19,7 @@ describe('optional headers that no store could keep', () => {
     '2026-01-02 03:04:05+00',
     '2026-01-02T05:34:05+0230',
   ])('%s is parsed as a timestamp, in UTC if it has no zone', (at) => {
-    const visibility = readVisibility({ 'litebus-visible-after': at }, Date.UTC(2026, 0, 1))
+    const visibility = visibilityOf({ 'litebus-visible-after': at }, Date.UTC(2026, 0, 1))
     expect(visibility).toEqual({ at: new Date('2026-01-02T03:04:05Z') })
   })
 

@@ -8,12 +8,8 @@ import {
   type TransportCapabilities,
 } from '@litebus/core/adapter'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import {
-  createDeliveryPipeline,
-  createSettlementBudget,
-  settleDelivery,
-  type DeliveryPipeline,
-} from '../src/index.ts'
+import { createDeliveryPipeline, settleDelivery, type DeliveryPipeline } from '../src/index.ts'
+import { createSettlementBudget } from '../src/settle-delivery.ts'
 
 /** A message of the fake broker: its name and delivery count. */
 interface Sent {

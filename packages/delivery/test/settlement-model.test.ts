@@ -2,12 +2,8 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import {
-  createSettlementBudget,
-  settleDelivery,
-  type HandoffResult,
-  type SettlementDecision,
-} from '../src/index.ts'
+import { settleDelivery, type HandoffResult, type SettlementDecision } from '../src/index.ts'
+import { createSettlementBudget } from '../src/settle-delivery.ts'
 import { createLedger, type SettlementTerminal } from '../src/ledger.ts'
 
 const budgetMs = 1000

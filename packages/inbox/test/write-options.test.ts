@@ -129,7 +129,7 @@ describe('received bytes', () => {
 
   it('that the caller has validated are not validated again', async () => {
     const { inbox } = bench()
-    const receipt = await inbox.accept(orderPlaced, order, { body: text('?'), bodyIsValidated: true }) // eslint-disable-line @typescript-eslint/no-deprecated
+    const receipt = await inbox.accept(orderPlaced, order, { body: text('?'), bodyIsValidated: true })
     expect(receipt.outcome).toBe('accepted')
   })
 })

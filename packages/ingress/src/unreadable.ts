@@ -89,7 +89,7 @@ export async function unreadableItem(
     )
     .digest('hex')
   const messageId = sourceId === undefined ? undefined : nameRows(source).idOf(`unreadable ${digest}`)
-  const options = definedOptions<WriteOptions>({ body, bodyIsValidated: true, headers, messageId, sourceId }) // eslint-disable-line @typescript-eslint/no-deprecated
+  const options = definedOptions<WriteOptions>({ body, bodyIsValidated: true, headers, messageId, sourceId })
   return { contract: unreadableContract, message: undefined, options }
 }
 

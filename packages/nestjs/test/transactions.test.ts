@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { jobOf, sendBatch, type ResumableContext, type RevisedWorkflowContext } from '@litebus/bus'
+import { jobOf, sendBatch, type RevisedWorkflowContext } from '@litebus/bus'
 import {
   defineContract,
   defineJob,
@@ -16,14 +16,7 @@ import {
 import { defineSaga, readSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { Inject } from '@nestjs/common'
-import {
-  LiteBusService,
-  OnMessage,
-  OnResumable,
-  OnWorkflow,
-  provideSaga,
-  type TransactionHostLike,
-} from '../src/index.ts'
+import { LiteBusService, OnMessage, OnWorkflow, provideSaga, type TransactionHostLike } from '../src/index.ts'
 import { getTestBus, withTestBus } from '../src/testing.ts'
 import { application, Transactional, TransactionHost } from './host-application.ts'
 import { invoiced, placed, start, type Order } from './fixture.ts'
@@ -292,30 +285,33 @@ it('sends a request from SQL to a decorated handler, beside a host and requireTr
   expect(seen).toEqual([{ id: '7' }])
 })
 
-it.each(
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-  [OnWorkflow, OnResumable].flatMap((On) =>
-    [{}, { transactionHost: false }].map((options) => [options, On.name, On] as const),
-  ),
-)('joins the sends of providers to their step, with %j and %s', async (options, _name, On) => {
-  class Resuming {
-    @Inject(LiteBusService) bus!: LiteBusService
-    @On(placed, { backoff: { initialDelayMs: 0 } })
-    async issue(_: Order, { transactionalStep }: ResumableContext) {
-      for (const name of 'ab') {
-        await transactionalStep(name, async ({ attempt }) => {
-          await this.bus.send(invoiced, { id: 'equal' })
-          await this.bus.send(invoiced, { id: name + String(attempt) })
-          if (attempt === 1 && name === 'b') fail()
-        })
+it.each([{}, { transactionHost: false }])(
+  'joins the sends of providers to their step, with %j',
+  async (options) => {
+    class Resuming {
+      @Inject(LiteBusService) bus!: LiteBusService
+      @OnWorkflow(placed, { backoff: { initialDelayMs: 0 } })
+      async issue(_: Order, { transactionalStep }: RevisedWorkflowContext) {
+        for (const name of 'ab') {
+          await transactionalStep(name, async ({ attempt }) => {
+            await this.bus.send(invoiced, { id: 'equal' })
+            await this.bus.send(invoiced, { id: name + String(attempt) })
+            if (attempt === 1 && name === 'b') fail()
+          })
+        }
       }
     }
-  }
-  await using app = await application([Resuming], { options }).start()
-  const bus = getTestBus(app)
-  await bus.deliver(placed, { id: '7' })
-  expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual(['equal', 'a1', 'equal', 'b2'])
-})
+    await using app = await application([Resuming], { options }).start()
+    const bus = getTestBus(app)
+    await bus.deliver(placed, { id: '7' })
+    expect((await bus.sent(invoiced)).map(({ payload }) => payload.id)).toEqual([
+      'equal',
+      'a1',
+      'equal',
+      'b2',
+    ])
+  },
+)
 
 it('cleans up after the cancellation of a workflow, and gives it its revision', async () => {
   const rent = defineJob<Order>({ name: 'rent', version: 1 })
@@ -344,7 +340,7 @@ it('refuses a transaction around a workflow', async () => {
   class Wrapped {
     @Transactional()
     @OnWorkflow(placed)
-    issue(_: Order, { sleep }: ResumableContext) {
+    issue(_: Order, { sleep }: RevisedWorkflowContext) {
       return sleep('nap', 1000)
     }
   }

@@ -72,17 +72,14 @@ it('queues nothing after its signal has aborted', async () => {
   expect(await operations.replay({ ...request, ...options })).toMatchObject({ queued: 2, isFinished: false })
 })
 
-it('warns of deleted messages, of duplicates, and of a missing or earlier relay', async () => {
+it('warns of deleted messages, of duplicates, and of a missing relay', async () => {
   const { operations, storage, world } = await arrange(3)
   const warnings = async (from: number) =>
     (await operations.planReplay({ from: new Date(from) })).warnings.join()
   expect(await warnings(0)).toMatch(/^Consumers without an inbox get duplicates.*No running instance/u)
   world.now += 10
   await storage.outbox.runRetention({ retentionMs: 1, dedupRetentionMs: 1000, limit: 2 })
-  await storage.instances.announce({ id: uuidV7(), sources: [], handles: [], sends: ['placed'] }, 1000)
-  expect(await warnings(-1)).toMatch(
-    /deleted 2 messages.*no record of published messages before 1970.*earlier release/u,
-  )
+  expect(await warnings(-1)).toMatch(/deleted 2 messages.*no record of published messages before 1970/u)
 })
 
 it.each<object>([

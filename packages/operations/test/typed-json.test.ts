@@ -41,20 +41,19 @@ describe('a typed payload', () => {
     expect(describeRounding('9007199254740993')).toContain('rounded')
   })
 
-  it('is read in UTF-16 of both byte orders', () => {
-    const little = Buffer.from('\uFEFF{"name":"Zoë 🚀"}\r\n', 'utf16le')
-    for (const body of [little, Buffer.from(little).swap16()])
-      expect(parse(body).value).toEqual({ name: 'Zoë 🚀' })
+  it('is read in UTF-8 with a byte order mark, and refused in any other encoding', () => {
+    const text = '\uFEFF{"name":"Zoë"}\r\n'
+    expect(parse(Buffer.from(text)).value).toEqual({ name: 'Zoë' })
+    const little = Buffer.from(text, 'utf16le')
+    for (const body of [little, Buffer.from(little).swap16(), Buffer.from(text.slice(1), 'latin1')])
+      expect(() => parse(body)).toThrow('save the file as UTF-8')
   })
 
   it.each([
     [' \r\n', 'empty input'],
-    ['{“items”: 3}', 'line 1, column 2 (a smart quote'],
-    ['{"items": “3”}', 'line 1, column 11 (a smart quote'],
-    ["{'items': 3}", 'a single quote'],
-    ['{"items":\u00a03}', 'no-break'],
-    ['{\0}\0', 'UTF-16 without a byte order mark'],
-    ['{"items":\n[1,', 'line 2, column 4:'],
+    ['{\n“items”: 3}', 'a syntax error at line 2, column 1:'],
+    ['{"items": “3”}', 'a syntax error:'],
+    ['at position 7', 'a syntax error:'],
   ])('that is not JSON is refused with the cause: %j', (text, cause) => {
     expect(() => parse(text)).toThrow(cause)
   })

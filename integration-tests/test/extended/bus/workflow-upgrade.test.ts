@@ -6,14 +6,7 @@ import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { withReleasedStorage } from '../../../support/compatibility/released-schema.ts'
 import { postgres, until } from '../../../support/services/index.ts'
-import {
-  child,
-  hour,
-  note,
-  parent,
-  succeeded,
-  workflow,
-} from '../../../support/storages/resumable-service.ts'
+import { child, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 
 const id = crypto.randomUUID()
 const released = (handler: string, work = '') => `

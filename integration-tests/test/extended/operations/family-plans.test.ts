@@ -12,7 +12,7 @@ import {
   type MessageStore,
 } from '@litebus/core'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
-import { by, hour } from '../../../support/storages/resumable-service.ts'
+import { by, hour } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 

@@ -7,7 +7,7 @@ import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { openShop } from '../../../support/operations/partitioned-shop.ts'
 import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
 import { eventually } from '../../../support/services/index.ts'
-import { child, parent, workflow } from '../../../support/storages/resumable-service.ts'
+import { child, parent, workflow } from '../../../support/storages/workflow-service.ts'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 

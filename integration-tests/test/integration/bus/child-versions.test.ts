@@ -9,7 +9,7 @@ import {
   parent,
   resumable,
   succeeded,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 /** Both versions have the same shape, so only the recorded version tells their results apart. */

@@ -19,7 +19,7 @@ import {
   parent,
   resumable,
   succeeded,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 function failing(times: number) {

@@ -16,7 +16,7 @@ import {
   succeeded,
   type Handle,
   type Options,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('resumable handlers in %s', (kind) => {

@@ -199,13 +199,13 @@ describe('a file', () => {
 
   it.each([
     ['a BOM and CRLF', Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
-    ['UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le')],
     ['YAML', Buffer.from(stringify(document, { sortMapEntries: true }))],
   ])('gives the same result with %s', async (_, bytes) => {
     expect(await contracts(bytes, billing(v1))).toEqual(await contracts(document, billing(v1)))
   })
 
   it.each([
+    ['save the file as UTF-8', Buffer.from(`\uFEFF${text}`, 'utf16le')],
     ['AsyncAPI version 3', ''],
     ['AsyncAPI version 3', 'openapi: 3.1.0'],
     ['a LiteBus service', 'asyncapi: 3.0.0'],

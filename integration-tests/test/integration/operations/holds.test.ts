@@ -6,7 +6,7 @@ import type { OperationsStore, WaitReason } from '@litebus/core/adapter'
 import { createOperations } from '@litebus/operations'
 import { by, idle, inMemory, minute } from '../../../support/operations/in-memory.ts'
 import { job } from '../../../support/operations/installation.ts'
-import { hour, note, parent, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+import { hour, note, parent, workflow, type Flow } from '../../../support/storages/workflow-service.ts'
 
 type Service = Awaited<ReturnType<typeof inMemory>>
 type Handlers = NonNullable<BusOptions<unknown>['handlers']>
@@ -91,23 +91,6 @@ it.each<Case>([
       }
       const transaction = () => Promise.reject(new Error('the pool is exhausted'))
       await deploy(service, scope, [workflow(flow, { revision: 2, transaction })])
-    },
-  },
-  {
-    hold: 'olderRelease',
-    names: unclaimed,
-    says: /needs LiteBus 1\.2/u,
-    advises: /with LiteBus 1\.2/u,
-    async arrange({ bus, clock }) {
-      const { operations } = bus.storage
-      if (operations === undefined) throw new Error('expected a storage with operations')
-      const older = (await operations.instances()).map((one) => ({
-        ...one,
-        keepsWorkflowLifetime: false,
-        withholdsSends: false,
-      }))
-      await Promise.all([bus.stop(), clock.advance(5 * minute)])
-      jest.spyOn(operations, 'instances').mockResolvedValue(older)
     },
   },
   {

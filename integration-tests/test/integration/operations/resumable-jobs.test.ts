@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, silentLogger as logger } from '@litebus/core'
 import { createReruns } from '@litebus/operations'
-import { by, child, note, open, parent } from '../../../support/storages/resumable-service.ts'
+import { by, child, note, open, parent } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('a resumable job in %s', (kind) => {

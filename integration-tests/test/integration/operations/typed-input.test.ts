@@ -99,19 +99,20 @@ describe.each(storageKinds)('in %s', (kind) => {
     )
   })
 
-  it('a correction and a signal refuse a repeated field, warn of rounding, and read UTF-16', async () => {
+  it('a correction and a signal refuse a repeated field and UTF-16, and warn of rounding', async () => {
     await using service = await open('holdKey')
     const { operations, id, behind } = service
     const signals = createSignals(service.options)
     const plans = [
-      (body: string) => operations.preview({ action: 'correct', id: behind, body }),
-      (body: string) => signals.preview({ id, signal: 'paid', version: 1, body }),
+      (body: string | Uint8Array) => operations.preview({ action: 'correct', id: behind, body }),
+      (body: string | Uint8Array) => signals.preview({ id, signal: 'paid', version: 1, body }),
     ]
     for (const plan of plans) {
       await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
+      await expect(plan(Buffer.from('\uFEFF"Zoë"', 'utf16le'))).rejects.toThrow('save the file as UTF-8')
       expect((await plan('[9007199254740993]')).notes.join()).toContain('line 1, column 2 has more digits')
     }
-    const body = Buffer.from('\uFEFF"Zoë"', 'utf16le')
+    const body = Buffer.from('"Zoë"')
     await operations.act({ action: 'correct', id: behind, body }, by)
     expect(Buffer.from((await operations.payload('inbox', behind))?.body ?? []).toString()).toBe('"Zoë"')
     await signals.act({ id, signal: 'paid', version: 1, body }, by)

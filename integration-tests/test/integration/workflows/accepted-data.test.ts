@@ -4,7 +4,7 @@ import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
 import { z } from 'zod'
-import { by, hour, succeeded } from '../../../support/storages/resumable-service.ts'
+import { by, hour, succeeded } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 

@@ -3,7 +3,7 @@ import { defineWorkflow, isStepError } from '@litebus/bus'
 import { defineJob, defineHandler, defineTransactionalHandler, postpone } from '@litebus/core'
 import { executionOf } from '@litebus/core/internal'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
-import { hour, open, parent, succeeded, workflow } from '../../../support/storages/resumable-service.ts'
+import { hour, open, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 const codeOf = (error: unknown) => (isStepError(error) ? error.code : String(error))

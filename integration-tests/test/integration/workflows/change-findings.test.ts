@@ -5,7 +5,7 @@ import { silentLogger as logger } from '@litebus/core'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../support/services/index.ts'
-import { hour, parent, type Flow } from '../../../support/storages/resumable-service.ts'
+import { hour, parent, type Flow } from '../../../support/storages/workflow-service.ts'
 
 const nothing = () => undefined
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import type { WorkflowOptions } from '@litebus/bus'
 import { retry, silentLogger as logger } from '@litebus/core'
-import { hour, open, succeeded, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+import { hour, open, succeeded, workflow, type Flow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('a changed workflow in %s', (kind) => {

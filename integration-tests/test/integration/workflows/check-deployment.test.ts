@@ -10,14 +10,7 @@ import { drizzleOnPg } from '../../../support/libraries/drizzle.ts'
 import { openBilling } from '../../../support/operations/installation.ts'
 import { runCli } from '../../../support/processes/run-cli.ts'
 import { eventually } from '../../../support/services/index.ts'
-import {
-  child,
-  hour,
-  note,
-  parent,
-  workflow,
-  type Flow,
-} from '../../../support/storages/resumable-service.ts'
+import { child, hour, note, parent, workflow, type Flow } from '../../../support/storages/workflow-service.ts'
 import type { DatabaseOfKind } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 

@@ -23,7 +23,7 @@ import {
   workflow,
   type Flow,
   type Options,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const checkout =

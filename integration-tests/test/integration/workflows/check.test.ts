@@ -30,7 +30,7 @@ import {
   workflow,
   type Flow,
   type Options,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 

@@ -18,7 +18,7 @@ import {
   workflow,
   type Handle,
   type Options,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
 
 const doubling = defineHandler({ contract: child, group: 'children', handle: (n) => 2 * n })

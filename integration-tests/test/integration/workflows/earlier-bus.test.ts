@@ -3,7 +3,7 @@ import { createBus } from '@litebus/bus'
 import { defineHandler, silentLogger as logger } from '@litebus/core'
 import type { Lease } from '@litebus/core/adapter'
 import { createInboxProcessor } from '@litebus/inbox'
-import { hour, parent, succeeded, workflow } from '../../../support/storages/resumable-service.ts'
+import { hour, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 import { testStorage } from '../../../support/storages/tested-storages.ts'
 
 it('only a current bus leases a job that needs its lifetime, even if the other packages are current', async () => {

@@ -13,7 +13,7 @@ import {
   succeeded,
   workflow,
   type Flow,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const cleansUp = { onCancel: 'throw' } as const

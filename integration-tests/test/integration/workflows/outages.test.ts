@@ -3,14 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, postpone, silentLogger as logger, systemClock } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
-import {
-  child,
-  hour,
-  note,
-  parent,
-  succeeded,
-  workflow,
-} from '../../../support/storages/resumable-service.ts'
+import { child, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const paid = defineContract<string>({ name: 'paid', version: 1, receiver: 'shop' })

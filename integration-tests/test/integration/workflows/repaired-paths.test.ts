@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { by, hour, open, workflow } from '../../../support/storages/resumable-service.ts'
+import { by, hour, open, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 

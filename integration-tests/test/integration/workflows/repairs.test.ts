@@ -13,7 +13,7 @@ import {
   workflow,
   type Flow,
   type Options,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 

@@ -5,7 +5,7 @@ import { defineHandler, defineJob, reject, silentLogger as logger, type HandlerC
 import type { WorkflowStore } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { until } from '../../../support/services/index.ts'
-import { by, hour, note, parent, succeeded, workflow } from '../../../support/storages/resumable-service.ts'
+import { by, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
 
 const [charge, payment] = [

@@ -14,7 +14,7 @@ import {
   parent as job,
   succeeded,
   workflow,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const amount = defineContract({ name: 'amount', version: 1, schema: z.number() })

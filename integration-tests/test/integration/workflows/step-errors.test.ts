@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import { isStepError, type StepError } from '@litebus/bus'
 import { silentLogger as logger } from '@litebus/core'
-import { hour, open, workflow, type Flow } from '../../../support/storages/resumable-service.ts'
+import { hour, open, workflow, type Flow } from '../../../support/storages/workflow-service.ts'
 import { storageKind } from '../../../support/storages/tested-storages.ts'
 
 it('the error of a step keeps what identifies it in each run, and no nested secrets', async () => {

@@ -22,7 +22,7 @@ import {
   succeeded,
   workflow,
   type Flow,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const fail = () => Promise.reject(new Error('down'))

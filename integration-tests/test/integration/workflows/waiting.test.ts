@@ -8,7 +8,7 @@ import {
   parent as job,
   succeeded,
   workflow,
-} from '../../../support/storages/resumable-service.ts'
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('a waiting workflow in %s', (kind) => {

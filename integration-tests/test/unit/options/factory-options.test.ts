@@ -66,8 +66,6 @@ const plumbing = {
   telemetry: core.noTelemetry,
   clock: core.systemClock,
 }
-const signal = new AbortController().signal
-const intake = { pause: () => undefined, resume: () => undefined, suspend: () => undefined }
 
 const table: Readonly<Record<string, Row>> = {
   createInbox: row(inbox.createInbox, {
@@ -110,16 +108,6 @@ const table: Readonly<Record<string, Row>> = {
   createDeliveryPipeline: row(consumer.createDeliveryPipeline, {
     needs: ['transport', 'source', 'handle', 'logger', 'telemetry', 'clock'],
     complete: { ...plumbing, transport, source: 'q', handle: () => Promise.resolve('acked') },
-    open: true,
-  }),
-  createHandoff: row(consumer.createHandoff, {
-    needs: ['transport', 'intake', 'stopping', 'forcing', 'logger', 'telemetry', 'clock', 'random'],
-    complete: { ...plumbing, transport, intake, stopping: signal, forcing: signal, random: Math.random },
-    open: true,
-  }),
-  createStoreOutage: row(consumer.createStoreOutage, {
-    needs: ['intake', 'stopping', 'source', 'logger', 'clock', 'random'],
-    complete: { ...plumbing, intake, stopping: signal, source: 'q', random: Math.random },
     open: true,
   }),
   createHost: row(host.createHost, { needs: ['parts'], complete: { parts: [] } }),
@@ -173,8 +161,6 @@ const others = [
   'createLinkedList',
   'createLogThrottle',
   'createPublishCall',
-  'createSettlementAuthority',
-  'createSettlementBudget',
   'createSubscription',
   'createTimeoutBudget',
   'createTransport',

@@ -16,7 +16,7 @@ const ofOneCopy = [
   'core/src/api/errors/litebus-error.ts',
   'core/src/store-kit/stores/nested-transactions.ts',
   'inbox/src/batches.ts',
-  'saga/src/compat/read-saga.ts',
+  'saga/src/read-saga.ts',
   'storage-memory/src/partition.ts',
   'storage-mysql/src/{database/lease-facts,lease/abandoned,lease/tidy,pool/driver}.ts',
   'storage-mysql/src/libraries/{drizzle,mikro-orm,mysql2,prisma}.ts',

@@ -112,7 +112,7 @@ export function unwrap(
     ...identity,
     body: Buffer.from(body, 'base64'),
     visibility: dueAt === undefined ? undefined : { at: new Date(dueAt) },
-    bodyIsValidated: true, // eslint-disable-line @typescript-eslint/no-deprecated
+    bodyIsValidated: true,
   })
   return { contract, message: undefined, options: withWiring(options, { sagaRequests }) }
 }

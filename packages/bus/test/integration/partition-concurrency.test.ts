@@ -38,30 +38,6 @@ describe('the concurrency of partitions', () => {
     expect({ most, handled: f.handled.length }).toEqual({ most: concurrency, handled: 72 })
   })
 
-  it('is shared with another group that has the same deprecated sharedConcurrency', async () => {
-    await using f = partitionFixture()
-    const handlers = ['one', 'two'].map((group) =>
-      defineHandler({
-        contract: placed,
-        group,
-        async handle() {
-          f.handled.push(group)
-          await sleep(f.clock, 10_000)
-        },
-      }),
-    )
-    const bus = await f.start({
-      handlers,
-      publishes: [placed],
-      worker: { concurrency: 1, sharedConcurrency: {} }, // eslint-disable-line @typescript-eslint/no-deprecated
-    })
-    await bus.publish(placed, 1, { tenantId: 'b1' })
-    await f.clock.advance(5000)
-    const atFirst = f.handled.length
-    await f.clock.advance(20_000)
-    expect([atFirst, f.handled.length]).toEqual([1, 2])
-  })
-
   it('leaves a slot to the others while the handlers of one partition hang', async () => {
     await using f = partitionFixture()
     const bus = await f.start({

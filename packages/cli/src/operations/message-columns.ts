@@ -69,7 +69,6 @@ const holds: Readonly<Record<string, string>> = {
   changedWorkflow: 'held, since its workflow has changed',
   newerVersion: 'held for a newer contract version',
   noSteps: 'held, since its handler has no steps',
-  olderRelease: 'held for a later LiteBus',
   openSender: 'held by an open transaction',
   noTransaction: 'held for a connection',
   unknownTenant: 'held for the partition of its tenant',

@@ -5,7 +5,7 @@ import {
   open,
   parent,
   workflow,
-} from '../../../../integration-tests/support/storages/resumable-service.ts'
+} from '../../../../integration-tests/support/storages/workflow-service.ts'
 import { storageKinds } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole } from '../arrange.ts'
 

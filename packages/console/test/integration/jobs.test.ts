@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { defineResumableHandler, jobOf, reportProgress } from '@litebus/bus'
+import { defineWorkflow, jobOf, reportProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, defineJob, postpone } from '@litebus/core'
 import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
@@ -33,8 +33,7 @@ it('the message page lists steps and waits, with their values as text', async ()
   await using data = await testStorage(storageKind)
   const storage = data.open()
   const contract = defineJob<number>({ name: 'report', version: 1 })
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-  const handler = defineResumableHandler({
+  const handler = defineWorkflow({
     contract,
     async handle(_, { step, sleep, runAll }) {
       await step('<b>load', () => '<b>stored')

@@ -6,7 +6,7 @@ import {
   open,
   succeeded,
   workflow,
-} from '../../../../integration-tests/support/storages/resumable-service.ts'
+} from '../../../../integration-tests/support/storages/workflow-service.ts'
 import { storageKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole, operator, urlIn } from '../arrange.ts'
 

@@ -39,12 +39,12 @@ export interface WriteOptions extends Omit<
   /**
    * True if the caller has already decoded and validated `body` under this contract, as an ingress does, so that this
    * is not repeated. The caller must then also enforce `maxMessageBytes`.
-   * @deprecated Set by LiteBus. Pass it on, but do not set it.
+   * Only LiteBus sets it. A wrapper passes it on.
    */
   readonly bodyIsValidated?: boolean
   /**
    * True if another body under a known `messageId` is a repeat, and not a conflict.
-   * @deprecated Set by LiteBus. Pass it on, but do not set it.
+   * Only LiteBus sets it. A wrapper passes it on.
    */
   readonly keepsFirstBody?: boolean
   /**

@@ -63,7 +63,7 @@ async function draftsOf(bus: object, instances: readonly ServiceInstance[]): Pro
   const drafts = await (bus as { [sendDraftsKey]?: () => Promise<SendDrafts | undefined> })[sendDraftsKey]?.()
   if (drafts === undefined)
     throw new ArgumentError(
-      'expected a bus from createBus, or the MessageBusService of NestJS, found another value: if it is one of these, update @litebus/bus or @litebus/nestjs',
+      'expected a bus from createBus, or the MessageBusService of NestJS, found another value',
     )
   const other = instances.find(({ service = drafts.service }) => service !== drafts.service)
   if (other === undefined) return drafts

@@ -15,7 +15,7 @@ export interface SendRequest {
   readonly contract: string
   /** The version of that contract. @defaultValue the one that the service sends */
   readonly version?: number | undefined
-  /** Its payload as JSON, in UTF-8, or in UTF-16 with a byte order mark. An object must not have a field twice. */
+  /** Its payload as JSON, in UTF-8. An object must not have a field twice. */
   readonly body: Uint8Array | string
   /** Its tenant. @defaultValue none */
   readonly tenant?: string | undefined

@@ -72,19 +72,13 @@ export function parseConnectionString(given: string): ParsedConnection {
 }
 
 function settingsIn(text: string): readonly Setting[] {
-  if (/@(?:tcp|unix)\([^@]*\)\/[^@]*$/u.test(text))
-    throw new ConnectionStringFault(
-      "the form of Go's driver: write a URL, with host:port in place of tcp(host:port)",
-    )
-  if (/^mysql:\w+=/iu.test(text))
-    throw new ConnectionStringFault(
-      "the form of PHP's PDO: remove the prefix mysql:, and add User and Password",
-    )
   if (/^(?:jdbc:)?(?:mysql|mysql2|mariadb)(?:\+\w+)?:\/\//iu.test(text))
     return settingsOfUrl(text.replace(/^jdbc:/iu, ''))
   if (/^(?:mysql|mariadb)\s/u.test(text)) return settingsOfCommand(text)
   if (/^[a-z][a-z _-]*=/iu.test(text)) return settingsOfKeywords(text)
-  throw new ConnectionStringFault('a string of another form')
+  throw new ConnectionStringFault(
+    'a string of another form: pass a URL, a JDBC URL, a list such as Server=…;Database=…, or a command line of mysql',
+  )
 }
 
 function settingsOfUrl(text: string): readonly Setting[] {

@@ -27,15 +27,10 @@ export function readConnectionString(given: string): ConnectionString {
   if (/^(?:$|\/|[a-z][a-z\d+.-]*:(?:[/?]|$)|[^=]*\?(?:.*&)?host=)/iu.test(text)) return fromUrl(text)
   const keywords = keywordsOf(text)
   if (keywords !== undefined) return fromKeywords(text, keywords)
-  return { text, fault: `${expected}, found ${describe(text)}` }
-}
-
-function describe(text: string): string {
-  if (/(?:^|\s)psql\s/u.test(text)) return 'a psql command with options'
-  if (/^(?:export\s+)?[A-Z_]+=["']?[a-z:]+\/\//u.test(text)) return 'the name of a variable before the URL'
-  if (/^[\w ]+=[^;]*;/u.test(text)) return 'settings that are separated by semicolons, as for .NET'
-  if (/^["']|["']$/u.test(text)) return 'a quotation mark at only one end'
-  return 'text that is neither a URL nor a list of keywords such as host=… dbname=…'
+  return {
+    text,
+    fault: `${expected}, found text of another form; pass a URL, a JDBC URL, psql with only a URL, or keywords such as host=… dbname=…`,
+  }
 }
 
 /**

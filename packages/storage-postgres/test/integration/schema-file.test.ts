@@ -4,7 +4,7 @@ import { postgres } from '../../../../integration-tests/support/services/index.t
 import { expectedVersion } from '../../src/schema/migrations.ts'
 import { releasedChecksums } from '../migration-checksums.ts'
 import { checksumOf, readDefinitions, type Definition } from '../schema-definitions.ts'
-import { objectComments, releasedComments } from '../schema-comments/objects.ts'
+import { objectComments } from '../schema-comments/objects.ts'
 import { tableComments } from '../schema-comments/tables.ts'
 
 const file = new URL('../../schema.sql', import.meta.url)
@@ -17,13 +17,12 @@ const header = `-- The current schema, for reading and review. To install it, us
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.`
 
-const keyOf = ({ name }: Definition) => (name in releasedComments ? name : name.replace(/\/\d+$/u, ''))
+const keyOf = ({ name }: Definition) => name.replace(/\/\d+$/u, '')
 const columnLine = /^ {2}([a-z_]+) .*$/gmu
 
 function commented(definition: Definition): string {
   const { kind, name, text } = definition
-  if (kind !== 'table')
-    return `-- ${String(releasedComments[name] ?? objectComments[keyOf(definition)])}.\n${text};`
+  if (kind !== 'table') return `-- ${String(objectComments[keyOf(definition)])}.\n${text};`
   const [comment = '', columns = {}] = tableComments[name] ?? []
   expect(Object.keys(columns).sort()).toEqual(
     [...text.matchAll(columnLine)].map(([, column]) => column).sort(),
@@ -41,23 +40,17 @@ it('schema.sql shows and explains the schema that the migrations install', async
   const rows = all.filter(
     ({ owner, name }) => !name.startsWith('outbox_') && owner?.startsWith('outbox_') !== true,
   )
-  expect(new Set(Object.keys({ ...tableComments, ...objectComments, ...releasedComments }))).toEqual(
-    new Set(rows.map(keyOf)),
-  )
-  const current = rows.filter(({ name }) => !(name in releasedComments))
+  expect(new Set(Object.keys({ ...tableComments, ...objectComments }))).toEqual(new Set(rows.map(keyOf)))
   const ofKind = (kind: string) =>
     Object.keys(objectComments).flatMap((key) =>
-      current.filter((one) => one.kind === kind && keyOf(one) === key),
+      rows.filter((one) => one.kind === kind && keyOf(one) === key),
     )
   const sections = {
     '1. Sequences': ofKind('sequence'),
     '2. Tables, each with its indexes and triggers': Object.keys(tableComments).flatMap((table) =>
-      current.filter(({ owner }) => owner === table),
+      rows.filter(({ owner }) => owner === table),
     ),
     '3. Functions': ofKind('function'),
-    '4. Kept only for packages of schema versions 2 and 3': rows.filter(
-      ({ name }) => name in releasedComments,
-    ),
   }
   const parts = Object.entries(sections).flatMap(([title, objects]) => [
     `-- ======== ${title} ========`,

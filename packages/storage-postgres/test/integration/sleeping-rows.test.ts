@@ -92,14 +92,6 @@ it.each([2, 10])('recovers a lost run of up to %d rows that had slept', async (m
   expect(idsOf(await lease())).toEqual(ids.slice(2))
 })
 
-it('resumes a key whose anchor the functions of version 3 have handled', async () => {
-  await store.storage.inbox.settle([{ kind: 'succeeded', lease: first.lease }])
-  await sql(`select inbox_lease_lanes('', 4, 2, 10, 'old', 60000, 5, 'block', '{}', null, null)`)
-  expect(await lease()).toEqual([])
-  await sql(`delete from inbox_queue where owner = 'old'`)
-  expect(idsOf(await lease())).toEqual(ids.slice(3))
-})
-
 it('resumes ready rows after the clock was set back', async () => {
   await store.storage.inbox.release([first.lease], { delayMs: 0 })
   await sql("update inbox_queue set queued_at = queued_at + interval '1 hour'")

@@ -128,22 +128,3 @@ export const objectComments: Record<string, string> = {
   citus_mark: 'Makes Citus use two-phase commit. Its triggers are disabled on other servers',
   citus_prepare: 'Hands citus_marker to Citus, and enables one trigger per call',
 }
-
-const formerAppend = 'The overload without the columns of version 4'
-
-/** Objects that only packages of schema versions 2 and 3 use. A function has the number of its arguments. */
-export const releasedComments: Record<string, string> = {
-  inbox_queue_contract: 'Ordering keys by contract, for lease_lanes',
-  inbox_queue_tenant: 'New rows by tenant, for lease_shares',
-  'inbox_append/18': formerAppend,
-  'inbox_append_new/18': formerAppend,
-  'inbox_append_waiting/18': formerAppend,
-  'inbox_append_one/7': formerAppend,
-  'inbox_append_one_new/7': formerAppend,
-  'inbox_append_one_full/14': formerAppend,
-  'inbox_lease_ready/15': 'Leases rows without an ordering key',
-  'inbox_lease_lanes/16': 'Leases rows with an ordering key',
-  'inbox_lease_shares/8': 'Leases for tenants in turn',
-  'inbox_lease_suspect/9': 'Leases one suspect',
-  'inbox_sweep/9': 'Ends lost leases',
-}

@@ -85,11 +85,6 @@ export interface ConfluentAdmin {
   deleteTopics?(request: { topics: string[] }): Promise<unknown>
   /** Deletes groups. @defaultValue `litebus verify` leaves its groups */
   deleteGroups?(groups: string[]): Promise<unknown>
-  /** The members of groups. @deprecated It is no longer called. */
-  describeGroups?(
-    groups: string[],
-    options?: { timeout?: number },
-  ): Promise<{ readonly groups: readonly { readonly members: readonly unknown[] }[] }>
   /** The id of the cluster, from version 1.11. @defaultValue a mirrored topic is taken for a recreated one */
   clusterId?(options?: { timeout?: number }): Promise<string>
   /** Names of all topics. */

@@ -62,7 +62,7 @@ export function requestHandler<TTransaction>(
       await (context as typeof context & MessageSender<TTransaction>)[method](contract, payload, {
         ...(orderingKey !== undefined && { orderingKey }),
         ...(uniqueKey == null
-          ? messageId !== undefined && { messageId, keepsFirstBody: true } // eslint-disable-line @typescript-eslint/no-deprecated
+          ? messageId !== undefined && { messageId, keepsFirstBody: true }
           : { uniqueKey }),
         ...(priority != null && { priority }),
         ...(Object.keys(headers).length > 0 && { headers }),

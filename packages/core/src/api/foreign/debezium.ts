@@ -56,7 +56,7 @@ const operations: Readonly<Record<string, string>> = { c: 'created', u: 'updated
 function textInside({ body }: Pick<InboundMessage, 'body'>): string | undefined {
   if (firstCharacterOf(body) !== '"') return undefined
   try {
-    const inner: unknown = JSON.parse(new TextDecoder().decode(body))
+    const inner: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body))
     return typeof inner === 'string' ? inner : undefined
   } catch {
     return undefined

@@ -112,8 +112,6 @@ export interface TimeoutBudgets {
   allowsFailure(category: FailureCategory, contract: string, step?: string, isThrottled?: boolean): boolean
   /** Adds tokens to the budget of this handler or step. */
   succeeded(contract: string, step?: string): void
-  /** Milliseconds until each budget has a token. Only earlier versions of `@litebus/consumer` call this. */
-  untilToken(): number
 }
 
 /**
@@ -145,11 +143,6 @@ export function createTimeoutBudgets(
         .get(contract)
         ?.get(step ?? ofHandler)
         ?.succeeded(),
-    untilToken: () =>
-      Math.max(
-        0,
-        ...[...byContract.values()].flatMap((kept) => [...kept.values()].map((one) => one.untilToken())),
-      ),
   }
 }
 

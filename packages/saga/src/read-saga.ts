@@ -3,7 +3,7 @@ import type { EncryptionOptions, MessageContract, MessageStore, SagaInstance } f
 import { readSagaInstance } from '@litebus/core/adapter'
 import { busEncryption, cipherOf, encryptedSagas, missingKeyOf } from '@litebus/core/internal'
 
-/** A bus has the symbol, the method or both, depending on its version. A decorator of one has at most the method. */
+/** A bus has the symbol and the method. A decorator of one has at most the method. */
 interface SagaReader<TState> {
   readonly [busEncryption]?: EncryptionOptions
   readSaga?(saga: object, key: string, options: object): Promise<SagaInstance<TState> | undefined>
@@ -11,7 +11,7 @@ interface SagaReader<TState> {
 
 const delegating = new AsyncLocalStorage<object>()
 
-/** `bus.readSaga` as a function, for a bus that is typed as `LiteBus` or comes from an earlier version. */
+/** `bus.readSaga` as a function, for a bus that is typed as `LiteBus`. */
 export async function readSaga<TState>(
   bus: { readonly storage: { readonly inbox: Pick<MessageStore<never>, 'sagas'> } },
   saga: { readonly state: MessageContract<TState> },

@@ -1,9 +1,7 @@
 /* A service with one job that has steps, its child and a message that it can send. */
 import {
-  defineResumableHandler,
   defineWorkflow,
   type BusOptions,
-  type ResumableContext,
   type RevisedWorkflowContext,
   type WorkflowOptions,
 } from '@litebus/bus'
@@ -19,7 +17,6 @@ import {
 import { createServiceOperations, type Action } from '@litebus/operations'
 import { testStorage, type StorageKind } from './tested-storages.ts'
 
-export type Handle = (context: ResumableContext, n: number) => Promise<unknown>
 export type Options = Omit<BusOptions<unknown>, 'storage'>
 
 export const hour = 3_600_000
@@ -28,14 +25,6 @@ export const child = defineJob<number, number>({ name: 'child', version: 1 })
 export const note = defineContract<string>({ name: 'note', version: 1 })
 export const by = { actor: 'on-call', reason: 'test' }
 export const succeeded = (result: unknown) => ({ state: 'succeeded', result })
-export const resumable = (handle: Handle, group = 'default') =>
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-  defineResumableHandler({
-    contract: parent,
-    group,
-    maxAttempts: 2,
-    handle: (n, context) => handle(context, n),
-  })
 
 export type Flow = (context: RevisedWorkflowContext, n: number) => Promise<unknown>
 export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'contract' | 'handle'> = {}) =>
@@ -44,7 +33,7 @@ export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'con
 /** A child doubles its number, unless `hangs` or `fails` has that. */
 export async function open(
   kind: StorageKind,
-  handle: Handle | ReturnType<typeof workflow>,
+  handle: Flow | ReturnType<typeof workflow>,
   options: Options = {},
 ) {
   const scope = new AsyncDisposableStack()
@@ -52,7 +41,7 @@ export async function open(
   const notes: string[] = []
   const [hangs, fails] = [new Set([0]), new Set([-1])]
   const handlers = [
-    typeof handle === 'function' ? resumable(handle) : handle,
+    typeof handle === 'function' ? workflow(handle) : handle,
     defineHandler({ contract: note, handle: (text) => void notes.push(text) }),
     defineHandler({
       contract: child,
