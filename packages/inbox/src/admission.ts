@@ -1,7 +1,7 @@
 /* A job or timer can be cancelled between its lease and its start, as while it is prefetched. */
-import type { MessageContract } from '@litebus/core'
+import type { MessageContract, InboxStore } from '@litebus/core'
 import type { Lease, LeasedEnvelope } from '@litebus/core/adapter'
-import { coalesce, isJob, type CompleteStore } from '@litebus/core/internal'
+import { coalesce, isJob } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import type { Outcome } from './dispatch-in-transaction.ts'
 
@@ -15,20 +15,18 @@ export type Admit = (
 
 /** Both checks precede the handler's transaction. Inside it, they would need a second connection. */
 export function createAdmission(
-  store: Pick<CompleteStore, 'jobs' | 'startTimers'>,
+  store: Pick<InboxStore, 'jobs' | 'startTimers'>,
   onError: (lease: Lease, error: unknown) => void,
 ): Admit {
   const { jobs } = store
-  const readLeased =
-    jobs &&
-    coalesce(
-      async (ids: readonly (readonly string[])[]) =>
-        new Set(
-          (await jobs.read(ids.flat())).flatMap(({ id, state, isStopping }) =>
-            state === 'leased' && isStopping !== true ? id : [],
-          ),
+  const readLeased = coalesce(
+    async (ids: readonly (readonly string[])[]) =>
+      new Set(
+        (await jobs.read(ids.flat())).flatMap(({ id, state, isStopping }) =>
+          state === 'leased' && isStopping !== true ? id : [],
         ),
-    )
+      ),
+  )
   const startTogether = coalesce(async (calls: readonly (readonly string[])[]) => ({
     cancelled: await store.startTimers(calls.flat()),
     isShared: calls.length > 1,
@@ -45,7 +43,7 @@ export function createAdmission(
     const timerIds = envelopes.flatMap(({ message }) => message.timerId ?? [])
     let cancelled: readonly (string | undefined)[] | undefined = []
     try {
-      if (readLeased !== undefined && isJob(contract)) {
+      if (isJob(contract)) {
         const ids = envelopes.map(({ lease }) => lease.id)
         const leased = await readLeased(ids)
         if (!ids.every((id) => leased.has(id)) || !context.begin())

@@ -7,6 +7,7 @@ import {
   type Logger,
   type StoredMessage,
   type Telemetry,
+  type InboxStore,
 } from '@litebus/core'
 import {
   classifyHandlerFailure,
@@ -16,12 +17,7 @@ import {
   type RegisteredHandler,
   type Span,
 } from '@litebus/core/adapter'
-import {
-  inFreshContext,
-  isTransactionEndedByHandler,
-  type CompleteStore,
-  type DecodedRow,
-} from '@litebus/core/internal'
+import { inFreshContext, isTransactionEndedByHandler, type DecodedRow } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import type { Admit } from './admission.ts'
 import type { HandlerCall } from './handler-call.ts'
@@ -33,7 +29,7 @@ import type { createStepFence } from './step-host.ts'
 
 interface BatchParts<TTransaction> {
   readonly registry: HandlerRegistry<TTransaction>
-  readonly store: CompleteStore<TTransaction>
+  readonly store: InboxStore<TTransaction>
   readonly largestBatch: number
   readonly clock: Clock
   readonly logger: Logger
@@ -48,11 +44,10 @@ interface BatchParts<TTransaction> {
   readonly onNoTransaction: (lease: Lease, error: unknown) => void
 }
 
-/** Creates the dispatcher of batches, for a store that supports them. */
+/** Creates the dispatcher of batches. */
 export function createBatches<TTransaction>(parts: BatchParts<TTransaction>): BatchDispatcher {
-  const { registry, telemetry, decode, admit, fence, contextOf, onNoTransaction } = parts
-  const store = parts.store as Required<CompleteStore<TTransaction>>
-  const pauses = createSharedCommitPauses(parts.clock, parts.logger, parts.store)
+  const { store, registry, telemetry, decode, admit, fence, contextOf, onNoTransaction } = parts
+  const pauses = createSharedCommitPauses(parts.clock, parts.logger, store)
   const dispatch = async (
     envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
     context: DispatchContext,

@@ -15,6 +15,7 @@ import {
   type HandlerResult,
   type Logger,
   type Telemetry,
+  type InboxStore,
 } from '@litebus/core'
 import {
   classifyFailure,
@@ -32,7 +33,6 @@ import {
   missingKeyOf,
   timerCallsOf,
   type Cipher,
-  type CompleteStore,
   type DecodedRow,
 } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
@@ -56,7 +56,7 @@ import type { WaitedMs } from './waits.ts'
 /** Options of {@link createDispatcher}. */
 export interface DispatcherOptions<TTransaction> {
   readonly registry: HandlerRegistry<TTransaction>
-  readonly store: CompleteStore<TTransaction>
+  readonly store: InboxStore<TTransaction>
   readonly cipher: Cipher
   /**
    * The most messages that any handler takes in one transaction (`maxMessages` or `maxPerCommit`). It is 0 if
@@ -292,8 +292,8 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
    * the schema in an earlier run, the workflow continues with the payload that the earlier run has stored.
    */
   function refused(envelope: LeasedEnvelope, context: DispatchContext, error: unknown): Outcome {
-    const lifetime = store.steps?.workflows?.lifetime
-    if (envelope.hasSteps !== true || lifetime === undefined || !isLiteBusError(error, 'PAYLOAD_INVALID'))
+    const lifetime = store.steps.workflows.lifetime
+    if (envelope.hasSteps !== true || !isLiteBusError(error, 'PAYLOAD_INVALID'))
       return undecodable(envelope, error)
     return decodeAccepted(envelope.message, registry.contracts, cipher, lifetime).then(
       (row) => (row === undefined ? undecodable(envelope, error) : start(envelope, row, context)),

@@ -36,11 +36,6 @@ export class HandlerCompletion<TTransaction> {
   /** Nothing is awaited before the first statement. */
   async #complete(transaction: TTransaction): Promise<void> {
     const { store, lease, dispatch } = this.#terms
-    if (store.completeIn === undefined) {
-      throw new InvalidOperationError(
-        'expected a store that completes messages in transactions of the application, found one that does not: use a transactional handler',
-      )
-    }
     if (this.#completion !== undefined) {
       throw new InvalidOperationError('expected one call of completeIn per message, found a second one')
     }

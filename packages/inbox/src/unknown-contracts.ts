@@ -1,4 +1,4 @@
-import type { Clock, StoredMessage, Telemetry } from '@litebus/core'
+import type { Clock, StoredMessage, Telemetry, InboxStore } from '@litebus/core'
 import {
   deploymentDelayMs,
   transportInstruments,
@@ -7,7 +7,7 @@ import {
   type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { forwardedCopy, type CompleteStore } from '@litebus/core/internal'
+import { forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { WaitedMs } from './waits.ts'
 
@@ -18,7 +18,7 @@ export type UnknownContractPolicy = (
 ) => DispatchOutcome | Promise<DispatchOutcome>
 
 interface UnknownContractOptions {
-  readonly store: Pick<CompleteStore, 'forward'>
+  readonly store: Pick<InboxStore, 'forward'>
   readonly replace: ((message: StoredMessage) => Promise<readonly NewMessage[] | undefined>) | undefined
   readonly forwardTo: GroupsOf | undefined
   readonly isIgnored: (contractName: string) => boolean

@@ -19,7 +19,7 @@ export function createWaits(
   const starts = new Map<string, Promise<number>>()
   const storedMs = async (messageId: string, name: string): Promise<number> => {
     const claim = (holder: string) =>
-      store?.chores?.run({ name: JSON.stringify(['wait', group, name]), holder, holdMs }, () =>
+      store?.chores.run({ name: JSON.stringify(['wait', group, name]), holder, holdMs }, () =>
         Promise.resolve({ holder, messageId }),
       )
     // Only the first claim succeeds, and all others learn its age.

@@ -32,7 +32,7 @@ type Notes = Awaited<ReturnType<StreamNotes['list']>>
 const text = textRule(required.kind('text'))
 
 async function readNotes({ storage }: Context): Promise<Notes> {
-  return (await storage.subscriptions?.streams?.list()) ?? []
+  return await storage.subscriptions.streams.list()
 }
 
 /** Creates the operations on alarms. */
@@ -53,7 +53,7 @@ export function createAlarmOperations(context: Context): AlarmOperations {
           `expected a stream or queue with an alarm (${[...known].join(', ') || 'this service has none'}), found ${name}`,
         )
       const value = Math.floor(context.clock.now())
-      await context.storage.subscriptions?.streams?.set({ stream: name, fact: 'acknowledged', value, by })
+      await context.storage.subscriptions.streams.set({ stream: name, fact: 'acknowledged', value, by })
     },
   }
 }

@@ -56,13 +56,14 @@ export interface OptionalReads extends Required<Pick<RerunStore, 'countSent' | '
 /** The optional reads of a storage and of its `operations`. */
 export function optionalReads(storage: OperationsStorage, store: OperationsStore): OptionalReads {
   return {
-    steps: async (axis, id) => storage[axis].steps?.read(id) ?? [],
-    job: async (axis, id) => (await storage[axis].jobs?.read([id]))?.[0],
-    signals: async (axis, ...given) => storage[axis].steps?.workflows?.readSignals(...given) ?? [],
+    steps: async (axis, id) => (axis === 'inbox' ? storage.inbox.steps.read(id) : []),
+    job: async (axis, id) => (axis === 'inbox' ? (await storage.inbox.jobs.read([id]))[0] : undefined),
+    signals: async (axis, ...given) =>
+      (axis === 'inbox' ? storage.inbox.steps.workflows?.readSignals(...given) : undefined) ?? [],
     rerunTerms: async (ids) => storage.inbox.rerunCopies?.read(ids) ?? new Map(),
-    sagas: async (...given) => storage.inbox.sagas?.list(...given) ?? [],
-    stuckSagas: async (...given) => storage.inbox.sagas?.listStuck?.(...given) ?? [],
-    jobIdsOfSaga: async (...given) => storage.inbox.sagas?.jobIdsOf?.(...given) ?? [],
+    sagas: async (...given) => storage.inbox.sagas.list(...given),
+    stuckSagas: async (...given) => storage.inbox.sagas.listStuck(...given),
+    jobIdsOfSaga: async (...given) => storage.inbox.sagas.jobIdsOf(...given),
     families: async (ids) => store.families?.read(ids) ?? [],
     replays: async (...given) => store.replays?.list(...given) ?? [],
     countSent: async (ids) => store.reruns?.countSent?.(ids) ?? [],

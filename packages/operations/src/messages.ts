@@ -83,9 +83,7 @@ export async function findMessages(
 /** The row of a handler group stores its idempotency key with a prefix, which names the first group that had the handler. */
 async function readLineages(context: Context): Promise<string[]> {
   const found = await inEachStore(context, async ({ storage: { subscriptions: store } }) => {
-    const { subscriptions, lineages = [] } = (await store?.read?.()) ?? {
-      subscriptions: (await store?.list()) ?? [],
-    }
+    const { subscriptions, lineages = [] } = await store.read()
     return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
   }).catch((error: unknown) => {
     if (isDenial(context, error)) return []
@@ -156,7 +154,7 @@ async function unroutedWarning(
   { axis, id, state, createdAt }: MessageSummary,
 ): Promise<string | undefined> {
   if (axis !== 'outbox' || state !== 'succeeded') return undefined
-  const notes = ((await storage.subscriptions?.streams?.list()) ?? []).filter(
+  const notes = (await storage.subscriptions.streams.list()).filter(
     ({ fact, value, ageMs }) =>
       fact === 'unrouted' && value > 0 && clock.now() - ageMs >= createdAt.getTime(),
   )

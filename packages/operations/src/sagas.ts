@@ -6,8 +6,9 @@ import type {
   SagaRecord,
   SagaStatus,
   WorkFilter,
+  SagaStore,
 } from '@litebus/core/adapter'
-import { encryptedSagas, timerOfSaga } from '@litebus/core/internal'
+import { timerOfSaga, decryptedSagas } from '@litebus/core/internal'
 import { assertListsByKey } from './encryption/keys-in-use.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
@@ -66,7 +67,7 @@ export interface SagaOperations {
   sagaState(selection: SagaSelection): Promise<Uint8Array | undefined>
 }
 
-/** Creates the queries of sagas. A storage that does not support them has none. */
+/** Creates the queries of sagas.  */
 export function createSagaOperations({
   storage: { inbox },
   store,
@@ -74,9 +75,12 @@ export function createSagaOperations({
   work,
   cipher,
 }: ServiceContext): SagaOperations {
-  const read = async (selection: SagaSelection, sagas = inbox.sagas): Promise<SagaRecord | undefined> => {
+  const read = async (
+    selection: SagaSelection,
+    sagas: Pick<SagaStore, 'read'> = inbox.sagas,
+  ): Promise<SagaRecord | undefined> => {
     const { saga, key, tenant: tenantId } = readRequest('saga', selection)
-    return sagas?.read({ saga, key, tenantId })
+    return sagas.read({ saga, key, tenantId })
   }
   const timerOf = async (instance: SagaKey, name: string): Promise<PendingTimer | undefined> => {
     const { key, contractName, tenantId = '' } = timerOfSaga(instance, name)
@@ -139,9 +143,7 @@ export function createSagaOperations({
       return { ...summaryOf(record), timeouts, ...(await messagesOf(record)) }
     },
     async sagaState(selection) {
-      const record = await read(selection, inbox.sagas && encryptedSagas(inbox.sagas, cipher)).catch(() =>
-        read(selection),
-      )
+      const record = await read(selection, decryptedSagas(inbox.sagas, cipher)).catch(() => read(selection))
       return record?.status === 'waiting' ? undefined : record?.body
     },
   }

@@ -1,4 +1,4 @@
-import type { MessageStore } from '@litebus/core'
+import type { MessageStore, InboxStore } from '@litebus/core'
 import type {
   ControlLog,
   OperationsStore,
@@ -6,25 +6,30 @@ import type {
   RedriveAudit,
   SubscriptionStore,
   TimerStore,
+  JobStore,
+  SagaStore,
+  StepStore,
 } from '@litebus/core/adapter'
 import type { StorePlaceOptions } from '@litebus/redrive'
 
-/** The parts of a storage that operators use. */
+/** The parts of a storage that operators use. A view of several partitions has only these. */
 export interface OperationsStorage {
   /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] &
-    Pick<
-      MessageStore,
-      'statusCounts' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'partition' | 'explainError'
-    >
+  readonly inbox: OperationsStorage['outbox'] &
+    Pick<InboxStore, 'partition'> &
+    Partial<Pick<InboxStore, 'rerunCopies'>> & {
+      readonly jobs: Pick<JobStore, 'read'>
+      readonly steps: Pick<StepStore, 'read'> & Partial<Pick<StepStore, 'workflows'>>
+      readonly sagas: Pick<SagaStore, 'read' | 'list' | 'listStuck' | 'jobIdsOf'>
+    }
   /** The outbox. */
-  readonly outbox: OperationsStorage['inbox']
+  readonly outbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'explainError'>
   /** Its queries; a storage without them is rejected. */
   readonly operations?: OperationsStore
   /** Its pauses; a storage without them is rejected. */
   readonly control?: ControlLog
   /** The contracts that each handler group gets. */
-  readonly subscriptions?: SubscriptionStore
+  readonly subscriptions: SubscriptionStore
   /** Its schedules. */
   readonly timers?: Pick<TimerStore, 'state'>
   /** The redrive audit. @defaultValue an audit in memory */

@@ -23,7 +23,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
   const traces = [
     ...pauses,
     ...((await control.limits?.current()) ?? []),
-    ...((await storage.subscriptions?.list()) ?? []),
+    ...(await storage.subscriptions.list()),
     ...(await store.backlogs('inbox')),
   ]
   const contractsOf = ({ processors = [] }: LiveInstance): string[] =>
@@ -115,7 +115,7 @@ export async function requireGroup(context: Context, group: string): Promise<voi
 async function requireContract({ store, control, storage }: Context, contract: string): Promise<void> {
   const known = [
     ...(await store.instances()).flatMap(({ handles, sends }) => [...handles, ...sends]),
-    ...((await storage.subscriptions?.list()) ?? []).map((one) => one.contract),
+    ...(await storage.subscriptions.list()).map((one) => one.contract),
     ...pausedContractsOf(await control.pauses()),
   ]
   if (known.includes(contract)) return

@@ -16,7 +16,7 @@ export interface StorePlaceOptions {
 }
 
 const shape: OptionShape<StorePlaceOptions> = {
-  store: { members: ['axis', 'purge', 'query', 'requeue'] },
+  store: { members: ['axis', 'deadLetters', 'get', 'purge', 'query', 'requeue'] },
   name: optional.derived(optional.kind('text?', undefined), ({ store }: StorePlaceOptions) => store.axis),
   principal: 'text?',
 }
@@ -30,7 +30,7 @@ export function storePlace(options: StorePlaceOptions): DeadLetterPlace {
   const { store, name, principal } = resolveOptions<StorePlaceOptions, 'principal'>('store place', options, {
     shape,
   }).options
-  const { find, ...counting } = createStoreSearch(store, { place: name, origin: store.axis })
+  const { find, ...counting } = createStoreSearch(store.deadLetters, { place: name, origin: store.axis })
   return {
     name,
     ...(principal === undefined ? {} : { principal }),
@@ -94,10 +94,7 @@ async function change(
 }
 
 function parkedOf(store: StorePlaceOptions['store'], ids: readonly string[]): Promise<readonly string[]> {
-  return idsOf(
-    store.deadLetters?.read({ ids }, { limit: ids.length, history: false }) ??
-      readRecords(store, { ids, states: ['parked'] }),
-  )
+  return idsOf(store.deadLetters.read({ ids }, { limit: ids.length, history: false }))
 }
 
 async function idsOf(records: AsyncIterable<MessageRecord>): Promise<readonly string[]> {

@@ -1,7 +1,5 @@
-import type { MessageFilter, MessageStore } from '@litebus/core'
 import {
   definedOptions,
-  isUuid,
   type DeadLetterCause,
   type DeadLetterCount,
   type DeadLetterReader,
@@ -10,9 +8,8 @@ import {
 } from '@litebus/core/adapter'
 import { defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
-import { errorsOf, groupIdOf, matchesFilter, maxErrors, type DeadLetterGroup } from './groups.ts'
+import { errorsOf, groupIdOf, maxErrors, type DeadLetterGroup } from './groups.ts'
 import type { DeadLetterPlace } from './place.ts'
-import { readRecords } from './read-records.ts'
 
 type Location = Pick<DeadLetter, 'place' | 'origin'>
 
@@ -22,15 +19,8 @@ export interface StoreSearch extends Pick<DeadLetterPlace, 'groups'> {
   readonly find: (filter: DeadLetterFilter, limit: number) => Promise<readonly DeadLetter[]>
 }
 
-/** Lets the store filter and count. A store that cannot do so is read message by message. */
-export function createStoreSearch(
-  store: Pick<MessageStore<never>, 'query' | 'deadLetters'>,
-  location: Location,
-): StoreSearch {
-  return store.deadLetters === undefined ? scanning(store, location) : searching(store.deadLetters, location)
-}
-
-function searching(reader: DeadLetterReader, location: Location): StoreSearch {
+/** Lets the store filter and count.  */
+export function createStoreSearch(reader: DeadLetterReader, location: Location): StoreSearch {
   /** The causes of the last count, by group id. An id is a hash, which the store cannot search for. */
   let knownCauses: ReadonlyMap<string, DeadLetterCause> = new Map()
   const remember = (counts: readonly DeadLetterCount[]): void => {
@@ -56,28 +46,6 @@ function searching(reader: DeadLetterReader, location: Location): StoreSearch {
       const letters: DeadLetter[] = []
       for await (const record of reader.read(search, { limit, history }))
         letters.push(letterOf(record, location, history))
-      return letters
-    },
-  }
-}
-
-function scanning(store: Pick<MessageStore<never>, 'query'>, location: Location): StoreSearch {
-  return {
-    async find(filter, limit) {
-      const { contracts, tenants } = filter
-      // Ids that are not UUIDs belong to broker messages.
-      const ids = filter.messageIds?.filter(isUuid)
-      const parked = definedOptions<MessageFilter>({ states: ['parked'], ids, contracts, tenants })
-      const letters: DeadLetter[] = []
-      for await (const record of readRecords(store, parked, { withBodies: true })) {
-        const letter = letterOf(
-          { ...record, bytes: record.message.body.byteLength },
-          location,
-          isLookup(filter),
-        )
-        if (matchesFilter(letter, filter)) letters.push(letter)
-        if (letters.length >= limit) break
-      }
       return letters
     },
   }

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { EncryptionOptions, MessageContract, MessageStore, SagaInstance } from '@litebus/core'
+import type { EncryptionOptions, MessageContract, InboxStore, SagaInstance } from '@litebus/core'
 import { readSagaInstance } from '@litebus/core/adapter'
-import { busEncryption, cipherOf, encryptedSagas, missingKeyOf } from '@litebus/core/internal'
+import { busEncryption, cipherOf, decryptedSagas, missingKeyOf } from '@litebus/core/internal'
 
 /** A bus has the symbol and the method. A decorator of one has at most the method. */
 interface SagaReader<TState> {
@@ -13,7 +13,7 @@ const delegating = new AsyncLocalStorage<object>()
 
 /** `bus.readSaga` as a function, for a bus that is typed as `LiteBus`. */
 export async function readSaga<TState>(
-  bus: { readonly storage: { readonly inbox: Pick<MessageStore<never>, 'sagas'> } },
+  bus: { readonly storage: { readonly inbox: Pick<InboxStore<never>, 'sagas'> } },
   saga: { readonly state: MessageContract<TState> },
   key: string,
   { tenantId }: { readonly tenantId?: string | undefined } = {},
@@ -22,7 +22,7 @@ export async function readSaga<TState>(
   if ('partitions' in bus.storage && reader.readSaga && delegating.getStore() !== bus)
     return delegating.run(bus, () => reader.readSaga?.(saga, key, { tenantId }))
   const { sagas } = bus.storage.inbox
-  const store = sagas && encryptedSagas(sagas, cipherOf(reader[busEncryption]))
+  const store = decryptedSagas(sagas, cipherOf(reader[busEncryption]))
   return readSagaInstance(store, saga.state, { key, tenantId }).catch((error: unknown) => {
     // Only the method of a decorator reaches the keys. It comes last, because that of a facade may call this function.
     if (

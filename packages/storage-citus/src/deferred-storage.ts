@@ -9,7 +9,7 @@ type Path = readonly string[]
  * and a `setting` is kept for later.
  */
 const kinds: readonly (readonly [RegExp, 'query' | 'setting' | 'iterable'])[] = [
-  [/(?:ownsTransaction|isWorkSignalDegraded|savepoint|schemaName)$/, 'query'],
+  [/(?:ownsTransaction|explainError|isWorkSignalDegraded|savepoint|schemaName)$/, 'query'],
   [/(?:recordedBy|partition\.bind)$/, 'setting'],
   [/(?:redriveAudit\.read|deadLetters\.read|keyUses|versionUses|sagasChangedBy)$/, 'iterable'],
 ]

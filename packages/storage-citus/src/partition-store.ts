@@ -31,7 +31,7 @@ export function partitionStore(
   const pool = new PartitionPool(options, schema, () => cluster.locate(name))
   const owned: AsyncDisposable[] = []
   let closing: Promise<void> | undefined
-  const build = (relocations: Relocations): Required<PostgresStorage> & { readonly claim?: ServiceClaim } => {
+  const build = (relocations: Relocations): PostgresStorage & { readonly claim?: ServiceClaim } => {
     const storage = movableStorage(
       { ...storeOptions(options), pool, schema },
       { relocations, openListener: () => pool.openListener(), epoch: () => pool.epoch },
@@ -56,16 +56,14 @@ export function partitionStore(
       claim: {
         locate: () => Promise.resolve(),
         record: () => claim.record(),
-        verify: async () => claim.verify?.(),
+        verify: () => claim.verify(),
       },
     }),
     subscriptions: {
       ...subscriptions,
       // On another node, this read would abort the transaction before the write could say what is wrong.
       read: (transaction?: unknown) =>
-        (subscriptions as Required<typeof subscriptions>).read(
-          inbox.ownsTransaction?.(transaction ?? {}) === true ? transaction : undefined,
-        ),
+        subscriptions.read(inbox.ownsTransaction(transaction ?? {}) ? transaction : undefined),
     },
     schema: {
       async migrate() {

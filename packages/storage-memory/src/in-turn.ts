@@ -9,13 +9,12 @@ function inTurn<T>(transaction: MemoryTransaction | undefined, write: () => Prom
 
 /** Makes the writes of a store wait while a savepoint is open that they do not belong to. */
 export function storeInTurn(store: MessageStore<MemoryTransaction>): MessageStore<MemoryTransaction> {
-  const whole = store as Required<typeof store>
   return {
     ...store,
-    append: (messages, options) => inTurn(options?.transaction, () => whole.append(messages, options)),
+    append: (messages, options) => inTurn(options?.transaction, () => store.append(messages, options)),
     appendWhenReady: (messages, options) =>
-      inTurn(options.transaction, () => whole.appendWhenReady(messages, options)),
-    completeIn: (lease, transaction) => inTurn(transaction, () => whole.completeIn(lease, transaction)),
+      inTurn(options.transaction, () => store.appendWhenReady(messages, options)),
+    completeIn: (lease, transaction) => inTurn(transaction, () => store.completeIn(lease, transaction)),
   }
 }
 

@@ -10,7 +10,7 @@ import { endAsCancelled, storeCancellation } from './step-cascades.ts'
 export function rowOfKey(
   state: AxisState,
   pending: readonly Row[],
-  ...[contractName, tenantId = '', keys]: Parameters<Required<JobStore>['findByKey']>
+  ...[contractName, tenantId = '', keys]: Parameters<JobStore['findByKey']>
 ): Row | undefined {
   const scopes = keys.map((idempotencyKey) => idempotencyScopeOf({ tenantId, idempotencyKey }))
   const rows = [

@@ -1,4 +1,4 @@
-import type { MessageStore } from '@litebus/core'
+import type { MessageStore, InboxStore } from '@litebus/core'
 import {
   SuspectGate,
   unplacedMessages,
@@ -37,7 +37,7 @@ import { createMemoryWork } from './work-store.ts'
 /** Inbox and outbox in memory, with the transactions that both take part in. */
 export interface MemoryStorage extends AsyncDisposable {
   /** Store of the inbox. */
-  readonly inbox: MessageStore<MemoryTransaction>
+  readonly inbox: InboxStore<MemoryTransaction>
   /** Store of the outbox. */
   readonly outbox: MessageStore<MemoryTransaction>
   /** Deduplication for consumers without an inbox. */
@@ -62,7 +62,7 @@ export interface MemoryStorage extends AsyncDisposable {
    * Runs `work` inside a transaction of `transaction()` or of a handler, and undoes only its writes if it throws. Returns
    * undefined, and runs nothing, for a transaction that it does not know.
    */
-  savepoint?<T>(transaction: MemoryTransaction, work: () => Promise<T>): Promise<T> | undefined
+  savepoint<T>(transaction: MemoryTransaction, work: () => Promise<T>): Promise<T> | undefined
   /** A second storage on the same data, with its own suspect gate; simulates another process. */
   another(): MemoryStorage
 }

@@ -24,7 +24,7 @@ import type { AxisState } from './axis-state.ts'
 import { createDeadLetterReader } from './dead-letters.ts'
 import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
-import { countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
+import { checkLease, countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
 import type { MemoryTransaction, Transactions } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 import { applyWakeUps } from './wake-ups.ts'
@@ -45,25 +45,18 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
   const { clock } = options
   const { axis } = state
   const leaser = gateSuspects(createLeaser(parts), { axis, gate, clock })
+  const statusCounts: MessageStore['statusCounts'] = (counting) =>
+    attempt(() => administration.statusCounts(state, clock.now(), counting?.includeBlocked))
   return {
     axis,
     isVolatile: true,
     chores: parts.chores,
-    supportsEncryption: true,
-    leaseFeatures: {
-      group: true,
-      globalConcurrency: true,
-      rateLimit: true,
-      fairTenants: true,
-      handles: true,
-      priority: true,
-      tenantLimits: true,
-      paused: true,
-    },
+    leaseFeatures: {},
     append: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ownsTransaction: (transaction) => parts.transactions.owns(transaction),
     appendWhenReady: (messages, appendOptions) => appendIn(parts, messages, appendOptions),
     ...leaser,
+    checkLeases: (leases) => attempt(() => leases.map((lease) => checkLease(state, lease))),
     countRefundedRuns: (leases, kind) =>
       attempt(() => leases.map((lease) => countRefundedRun(state, lease, kind))),
     forward(lease, messages) {
@@ -103,8 +96,8 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
         signal.raise()
         return purged
       }),
-    statusCounts: (counting) =>
-      attempt(() => administration.statusCounts(state, clock.now(), counting?.includeBlocked)),
+    statusCounts,
+    queueStatistics: statusCounts,
     runRetention: (request) =>
       attempt(() => administration.runRetention(state, readRetention(request), clock.now())),
     runGroupRetention: (request, scope) =>
@@ -120,6 +113,9 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     schemaInfo: () => Promise.resolve({ installed: 1, expected: 1 }),
     waitForWork: (abort, maxWaitMs) => signal.wait(clock, abort, maxWaitMs),
     isWorkSignalDegraded: () => false,
+    // There is no driver, and no database with errors of its own.
+    recordedBy: () => undefined,
+    explainError: () => undefined,
     probe: () => Promise.resolve(),
   }
 }

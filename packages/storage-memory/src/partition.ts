@@ -107,23 +107,22 @@ export function createMemoryPartition({
       },
     },
     guardStore(store) {
-      const whole = store as Required<Store>
       return {
         ...store,
         append: (messages, options) =>
           guard(
             options?.transaction,
             () => messages,
-            () => whole.append(messages, options),
+            () => store.append(messages, options),
           ),
         appendWhenReady: (messages, options) =>
           guard(
             options.transaction,
             () => messages,
-            () => whole.appendWhenReady(messages, options),
+            () => store.appendWhenReady(messages, options),
           ),
         completeIn: (lease, transaction) =>
-          guard(transaction, none, () => whole.completeIn(lease, transaction)),
+          guard(transaction, none, () => store.completeIn(lease, transaction)),
         probe: () => (bound === undefined ? guard(undefined, none, () => store.probe()) : store.probe()),
       }
     },

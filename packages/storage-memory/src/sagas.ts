@@ -128,7 +128,6 @@ export function createMemorySagas(
       )
     }
   const store: SagaStore<MemoryTransaction> = {
-    reportsEveryEnd: true,
     lock: (key, handle) => locked(key, handle, (name) => instances.latest(name)?.record),
     save: (record, jobIds, handle) =>
       locked(record, handle, (name, transaction) => {
@@ -149,7 +148,6 @@ export function createMemorySagas(
       locked(key, handle, (name, transaction) => {
         instances.write(name, undefined, transaction)
       }),
-    findUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)[0]),
     listUnkeyed: (messageId) => Promise.resolve(unkeyedBefore(messageId)),
     readPayloads: (ids) => Promise.resolve(ids.flatMap((id) => state.byId.get(id)?.message ?? [])),
     findPredecessor(message, orderingKey, _transaction, exceptIds = []) {

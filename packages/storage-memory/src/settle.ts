@@ -26,6 +26,13 @@ export function fencedForSteps(state: AxisState, lease: Lease): Row | undefined 
   return row?.isStopping === true ? undefined : row
 }
 
+/** Whether a lease is still held. Like a renewal, it tells the holder if the job is being stopped. */
+export function checkLease(state: AxisState, lease: Lease): boolean {
+  const row = fenced(state, lease)
+  if (row?.isStopping === true) lease.cancellation?.abort()
+  return row?.lease !== undefined
+}
+
 /** Records one outcome. */
 export function settle(state: AxisState, outcome: SettleOutcome, now: number): SettleResult {
   const row = fenced(state, outcome.lease)

@@ -43,6 +43,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
     read: (id) => Promise.resolve(stepsOf(state.byId.get(id))),
     save: (lease, step, transaction) =>
       Promise.resolve().then(() => save(lease, step, transaction && transactions.use(transaction))),
+    isLost: () => Promise.resolve(false),
     async saveInTransaction(lease, work, options) {
       const transaction = transactions.begin()
       try {

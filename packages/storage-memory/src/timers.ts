@@ -28,8 +28,8 @@ import type { MemoryTransaction, OpenTransaction, Transactions } from './transac
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
   /** Whether a timer was cancelled after this firing. */
   readonly isCancelled: (timerId: string) => boolean
-  readonly setWhenReady: NonNullable<TimerStore<MemoryTransaction>['setWhenReady']>
-  readonly trigger: NonNullable<TimerStore<MemoryTransaction>['trigger']>
+  readonly setWhenReady: TimerStore<MemoryTransaction>['setWhenReady']
+  readonly trigger: TimerStore<MemoryTransaction>['trigger']
   /** The members that timers add to the inbox. */
   readonly inbox: TimerInbox
   /** The pending timers as jobs. */
@@ -198,7 +198,7 @@ export function createMemoryTimers(
     given: readonly NewTimer[],
     transaction?: OpenTransaction,
     isAlone = false,
-  ): ReturnType<Required<TimerStore>['trigger']> => {
+  ): ReturnType<TimerStore['trigger']> => {
     if (transaction === undefined) return inOwnTransaction((own) => trigger(given, own, true))
     const all = given.map((call) => ({ ...call, rerunMark: undefined, next: timerOf(call), isAlone }))
     // Only a repeat of an uncommitted call waits here.
@@ -220,8 +220,10 @@ export function createMemoryTimers(
       return inOrder(transaction, () => andThen(call, (ready) => make(ready, transaction)))
     }
   return {
-    appliesRules: true,
-    firesJobsAlone: true,
+    merge() {
+      triggers.merge()
+      return Promise.resolve(false)
+    },
     jobs: {
       read: (ids) =>
         Promise.resolve([

@@ -26,7 +26,7 @@
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/lease.ts` for leasing,
  * `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
-import { ArgumentError, type Logger, type MessageStore, type Telemetry } from '@litebus/core'
+import { ArgumentError, type Logger, type MessageStore, type Telemetry, type InboxStore } from '@litebus/core'
 import {
   adoptLogger,
   shareAbsence,
@@ -66,7 +66,7 @@ import { createTransactions, type Transactions } from './transaction/transaction
 /** Inbox and outbox on MySQL or MariaDB. Only this package implements it, so a later version may add members. */
 export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisposable {
   /** Store of the inbox. */
-  readonly inbox: MessageStore<TTransaction>
+  readonly inbox: InboxStore<TTransaction>
   /** Store of the outbox. */
   readonly outbox: MessageStore<TTransaction>
   /** Deduplication for consumers without an inbox. */
@@ -173,7 +173,7 @@ function storageOf<TTransaction>(
   const { socketPath, host = 'localhost', port = 3306 } = options.config.options
   const installation = server.installation(prefix)
   const timers = createTimers(installation.inbox, transactions)
-  const inbox: MessageStore<TTransaction> = {
+  const inbox: InboxStore<TTransaction> = {
     ...createStore('inbox', { server, installation, transactions }),
     ...timers.inbox,
     jobs: createJobStore(installation.inbox, timers.jobs),

@@ -29,6 +29,7 @@ export function createStore<TTransaction>(
   const { [axis]: context, schema, signals, sessions, suspects } = installation
   const claims = installation.claims[axis]
   const leasing = createLeasing(context, { sessions, signals, claims })
+  const queries = createQueries(context)
   const settling = createSettling(context, leasing)
   const leaser = gateSuspects<TTransaction>(
     {
@@ -41,26 +42,15 @@ export function createStore<TTransaction>(
   )
   return {
     axis,
-    supportsEncryption: true,
-    leaseFeatures: {
-      group: true,
-      handles: true,
-      paused: true,
-      priority: true,
-      globalConcurrency: true,
-      rateLimit: true,
-      fairTenants: true,
-      tenantLimits: true,
-      isWatched: true,
-      offer: server.options.leaseOnWrite,
-    },
+    leaseFeatures: { isWatched: true, offer: server.options.leaseOnWrite },
     ...createAppender(context, transactions, {
       givenUp: server.givenUp[axis],
       arrivals: createArrivals(context, signals, claims),
     }),
     ...settling,
     ...leaser,
-    ...createQueries(context),
+    ...queries,
+    queueStatistics: (options) => queries.statusCounts(options),
     ...createChanges(context),
     ...createRetention(context),
     deadLetters: createDeadLetterReader(context),

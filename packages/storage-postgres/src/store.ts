@@ -1,4 +1,4 @@
-import type { MessageStore, RetentionRequest } from '@litebus/core'
+import type { MessageStore, RetentionRequest, InboxStore } from '@litebus/core'
 import {
   axisInstruments,
   normalizeUuid,
@@ -8,6 +8,7 @@ import {
   readRetention,
   untilAborted,
   type Lease,
+  type TimerInbox,
 } from '@litebus/core/adapter'
 import { defaultGroup, keysRepairedInstrument } from '@litebus/core/internal'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
@@ -39,10 +40,11 @@ import { checkLeases, countRefundedRuns, release, renew } from './settle/held-le
 import { settle } from './settle/settle.ts'
 import type { PostgresTransaction } from './sql/postgres-client.ts'
 import type { Run } from './sql/statement.ts'
-import { createStaleTransactions } from './transaction/abandoned-transactions.ts'
+import { createStaleTransactions, type StaleTransactions } from './transaction/abandoned-transactions.ts'
+import { explainError } from './errors/explain-error.ts'
 
 /** Dependencies of a store. */
-interface StoreParts
+export interface StoreParts
   extends Omit<AppendTarget, 'pending' | 'groups'>, Omit<LeaserParts, 'context' | 'groups'> {
   readonly options: ResolvedOptions
   readonly housekeeping: Housekeeping
@@ -55,8 +57,39 @@ interface StoreParts
   readonly watch: PartitionWatch
 }
 
-/** Builds the store of the inbox or the outbox. Both use the same code on different tables. */
-export function createStore(parts: StoreParts): MessageStore<PostgresTransaction> {
+/** Builds the store of the inbox, with its jobs and workflows. */
+export function createJobInbox(
+  parts: StoreParts,
+): Omit<InboxStore<PostgresTransaction>, 'sagas' | keyof TimerInbox> {
+  const jobParts = {
+    database: parts.housekeeping.database,
+    axis: parts.axis,
+    staleTransactions: staleTransactionsOf(parts),
+    installation: parts.installation,
+    binding: parts.binding,
+    lateCalls: parts.lateCalls,
+    ready: parts.migrated,
+    wake: () => {
+      parts.signals.raiseAll()
+    },
+  }
+  return {
+    ...createStore(parts, jobParts.staleTransactions),
+    jobs: createJobStore(jobParts),
+    steps: createStepStore(jobParts),
+    rerunCopies: createRerunCopies(jobParts),
+  }
+}
+
+function staleTransactionsOf({ lifeline, axis, options }: StoreParts): StaleTransactions {
+  return createStaleTransactions(lifeline.within(Infinity), axis, options)
+}
+
+/** Builds what the inbox and the outbox have in common. Both use the same code on different tables. */
+export function createStore(
+  parts: StoreParts,
+  staleTransactions: StaleTransactions = staleTransactionsOf(parts),
+): MessageStore<PostgresTransaction> {
   const { options, housekeeping, maintenance, axis, signals } = parts
   const monotonic = (): number => options.clock.monotonic() + parts.advancedMs()
   const context = {
@@ -65,7 +98,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     monotonic,
     lostResponses: new LostResponses(),
     parked: new ParkedMessages(),
-    staleTransactions: createStaleTransactions(parts.lifeline.within(Infinity), axis, options),
+    staleTransactions,
     distrust: parts.distrust,
     standsBy: (group: string = defaultGroup) => signals.find(group)?.state.leader !== undefined,
     onRepaired(keys: number) {
@@ -97,7 +130,7 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     signals.find(group)?.dispatch({ type: 'failed' })
     claims.get(group)?.pause()
   }
-  const completeBatch: NonNullable<HeldLeaseMethods['completeBatchInTransaction']> = async (
+  const completeBatch: HeldLeaseMethods['completeBatchInTransaction'] = async (
     leases,
     work,
     completeOptions,
@@ -174,32 +207,11 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
       throw error
     }
   }
-  const jobParts = {
-    ...context,
-    installation: parts.installation,
-    binding: parts.binding,
-    lateCalls: parts.lateCalls,
-    ready: parts.migrated,
-    wake: () => {
-      signals.raiseAll()
-    },
-  }
   const chores = createChores(context.database, parts.installation.chore, axis.axis, parts.migrated)
   return {
     axis: axis.axis,
-    supportsEncryption: true,
-    leaseFeatures: {
-      group: true,
-      globalConcurrency: true,
-      rateLimit: true,
-      fairTenants: true,
-      handles: true,
-      priority: true,
-      tenantLimits: true,
-      paused: true,
-      offer: leaseOnWrite,
-      isWatched: true,
-    },
+    leaseFeatures: { offer: leaseOnWrite, isWatched: true },
+    explainError,
     recordedBy: (telemetry) => {
       housekeeping.recordedBy(telemetry)
     },
@@ -210,11 +222,6 @@ export function createStore(parts: StoreParts): MessageStore<PostgresTransaction
     ...leaser,
     checkLeases: (leases) => checkLeases(context, leases),
     countRefundedRuns: (leases, kind) => countRefundedRuns(context, leases, kind),
-    ...(axis.axis === 'inbox' && {
-      jobs: createJobStore(jobParts),
-      steps: createStepStore(jobParts),
-      rerunCopies: createRerunCopies(jobParts),
-    }),
     async forward(lease, messages) {
       const moved = { ...lease, movedTo: messages[0]?.id }
       const result = await leaser.completeInTransaction(moved, async (transaction) => {

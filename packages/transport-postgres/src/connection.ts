@@ -11,9 +11,9 @@ type Location = readonly [host: string, port: number, database: string | undefin
 /** The broker, which is an installation of the message store: a queue is a group, and a delivery is a lease. */
 export interface Connection {
   readonly options: ResolvedOptions
-  readonly storage: Required<PostgresStorage>
+  readonly storage: PostgresStorage
   /** The outbox, because the inbox has triggers for sagas, and reserves connections for its groups. */
-  readonly store: MessageStore & Required<Pick<MessageStore, 'forward'>>
+  readonly store: MessageStore
   readonly work: WorkStore
   /** Each is called when an idle connection of the transport's own pool breaks. */
   readonly onLoss: Set<() => void>
@@ -51,7 +51,7 @@ export function openConnection(options: ResolvedOptions): Connection {
     options,
     storage,
     // These members are optional in the ports, but every supported release of the storage has them.
-    store: storage.outbox as Connection['store'],
+    store: storage.outbox,
     work: (storage.operations as Required<typeof storage.operations>).work,
     onLoss,
     location: () => locationOf(pool),

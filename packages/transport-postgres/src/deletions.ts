@@ -37,7 +37,7 @@ export async function audited(
     )
   const fact = `deletion ${new Date(clock.now()).toISOString()} ${action} ${uuidV7()}`
   const note = async (value: number): Promise<void> =>
-    storage.subscriptions.streams?.set({ stream: queue, fact, value, by: { actor, reason } })
+    storage.subscriptions.streams.set({ stream: queue, fact, value, by: { actor, reason } })
   const warn = (error: unknown): void => {
     logger.warn('a deletion could not be audited', { queue, ...errorFields(error) })
   }
@@ -49,7 +49,7 @@ export async function audited(
 
 /** Reads the audit, newest first. */
 export async function readDeletions({ storage }: Connection): Promise<QueueDeletion[]> {
-  return ((await storage.subscriptions.streams?.list()) ?? [])
+  return (await storage.subscriptions.streams.list())
     .flatMap(({ stream: queue, fact, value, by }): QueueDeletion[] => {
       const [kind, at = '', action] = fact.split(' ')
       if (kind !== 'deletion' || by === undefined) return []

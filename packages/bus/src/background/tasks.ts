@@ -69,8 +69,7 @@ export function startTasks<TTransaction>(
   const holder = crypto.randomUUID()
   const repeat = async (task: Task, stopping: AbortSignal): Promise<void> => {
     const { name, everyMs, firstMs = everyMs, warns } = task
-    const once: Once = (key, work) =>
-      inbox.chores?.run({ name: key, holder, holdMs: everyMs }, work) ?? here(key, work)
+    const once: Once = (key, work) => inbox.chores.run({ name: key, holder, holdMs: everyMs }, work)
     await task.after
     for (let waitMs = firstMs, isFirst = true; ; isFirst = false) {
       if (waitMs > 0 || !isFirst)

@@ -45,13 +45,13 @@ async function countInStore<TTransaction>(storage: BusStorage<TTransaction>): Pr
   return { unpublished: await pending(storage.outbox), unhandled }
 }
 
-/** Counts up to `limit` due timers. For a storage that cannot list its timers, the result is 0 or 1. */
+/** Counts up to `limit` due timers.  */
 export async function countDueTimers<TTransaction>(
   { timers, operations }: BusStorage<TTransaction>,
   limit: number = maxCountedTimers,
 ): Promise<number> {
-  const { now = 0, nextTimerAt = Infinity } = (await timers?.state()) ?? {}
+  const { now, nextTimerAt = Infinity } = await timers.state()
   if (nextTimerAt > now) return 0
-  const earliest = (await operations?.timers(undefined, { limit })) ?? []
+  const earliest = await operations.timers(undefined, { limit })
   return Math.max(1, earliest.filter(({ item }) => item.dueAt.getTime() <= now).length)
 }

@@ -43,9 +43,9 @@ export function describeInstance<TTransaction>(
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,
     addressesReplays: true,
-    startsTimers: plan.storage.supports.timerStarts,
-    mergesTriggers: plan.storage.supports.timerTriggers,
-    keepsWorkflowLifetime: plan.storage.inbox.steps?.workflows?.lifetime !== undefined,
+    startsTimers: true,
+    mergesTriggers: true,
+    keepsWorkflowLifetime: true,
     schedules: [],
     holdsTimers: false,
     sources: sendOnly ? [] : plan.sources.map((source) => transport?.readerOf?.(source) ?? source),
@@ -96,7 +96,7 @@ export function withStartLine<TTransaction>(
       const level = options.logger === consoleLogger && state.isRun === true ? 'warn' : 'info'
       isolateLogger(options.logger)[level]('bus started', {
         service: options.service,
-        schema: storage.schemaName(),
+        schema: storage.given.operations.schemaName?.(),
         queues: queues.join(', '),
       })
     },

@@ -125,7 +125,7 @@ export function createLifecycle<TTransaction>(
     ...stage('schema'),
     ...(transportPart ? [transportPart] : []),
     ...joined(
-      stores.map(({ service }) => ({ name: 'service', stop: (budget) => service?.part.stop?.(budget) })),
+      stores.map(({ service }) => ({ name: 'service', stop: (budget) => service.part.stop?.(budget) })),
     ),
   ]
   const silentHost = (own: HostedPart[]): Host =>
@@ -194,7 +194,7 @@ export function createLifecycle<TTransaction>(
     const needed = stores.filter((_, index) => isLeftOut[index] !== true)
     // After an outage at start, the workers start only when the schema is ready.
     await untilDone(
-      Promise.all(needed.map(({ schema, service }) => Promise.all([schema?.done, service?.checked()]))),
+      Promise.all(needed.map(({ schema, service }) => Promise.all([schema?.done, service.checked()]))),
     )
     const isOver = (): boolean => stopping.signal.aborted || clock.monotonic() >= deadline
     const drain = (): Promise<number> =>
@@ -250,7 +250,7 @@ export function createLifecycle<TTransaction>(
     drainUntil,
     topologyFailure: () => (stopping.signal.aborted ? undefined : topology?.failure()),
     findPeers: async (partition) =>
-      (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service?.findPeers()) ?? [],
+      (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service.findPeers()) ?? [],
     isStarted: () => state.isStarted === true || state.isRun === true,
     lend: () => loan.start(),
   }

@@ -84,14 +84,14 @@ export function createMonitor<TTransaction>(
   { options, storage, groups, partition }: BusPlan<TTransaction>,
   health: () => Promise<HealthReport>,
   hasOpened: () => boolean,
-  homeControl: ControlLog | undefined,
+  homeControl: ControlLog,
 ): Monitor {
   const { clock } = options
   const { operations: store, control, timers } = storage.given
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const hasGauges = (options.telemetry ?? noTelemetry) !== noTelemetry
   const isPartition = partition !== undefined
-  const source = store && { store, control, timers, clock, storage: storage.given, isPartition }
+  const source = { store, control, timers, clock, storage: storage.given, isPartition }
   let down: HealthReport['parts'] = []
   let latest: Survey = { causes: [] }
   let inspected: Tally = {}
@@ -107,7 +107,7 @@ export function createMonitor<TTransaction>(
       .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
   }
   const warnOfHeldKeys = async (): Promise<void> => {
-    for (const { message, predecessor: job } of (await store?.work?.behindWorkflows?.()) ?? []) {
+    for (const { message, predecessor: job } of (await store.work?.behindWorkflows?.()) ?? []) {
       if (job === undefined || holdingContracts.has(job.contractName)) continue
       holdingContracts.add(job.contractName)
       isolateLogger(options.logger).warn(
@@ -122,7 +122,6 @@ export function createMonitor<TTransaction>(
     }
   }
   const readSurvey = async (): Promise<Survey> => {
-    if (source === undefined) return { causes: [] }
     const { work } = source.store
     const situation = await readSituation(source)
     const stalls = work ? await findStalls(work, situation) : []
@@ -154,7 +153,7 @@ export function createMonitor<TTransaction>(
       : [{ check: 'workers', severity: 'warning' }]
   }
   const inspect: Task['run'] = async (once) => {
-    if (!hasGauges || source === undefined) return undefined
+    if (!hasGauges) return undefined
     const result = await once('problems', async () =>
       tallyOf([...(await findProblems(source, { skipsLive: true })), ...(await compareWithHome())]),
     )
@@ -204,11 +203,11 @@ export function createMonitor<TTransaction>(
         skipsDrain: true,
         run: inspect,
       },
-      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store?.work?.record('inbox') },
+      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store.work?.record('inbox') },
       {
         name: 'the history of the outbox',
         everyMs: surveyMs,
-        run: async () => store?.work?.record('outbox'),
+        run: async () => store.work?.record('outbox'),
       },
     ],
     downParts: () => down,

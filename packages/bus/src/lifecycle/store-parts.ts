@@ -2,7 +2,7 @@ import { withTimeoutOr } from '@litebus/core/internal'
 import type { HealthReport, HostedPart, StopBudget } from '@litebus/host'
 import type { Assembly, Runtime } from '../runtime/runtime.ts'
 import type { BusStorage } from '../plan/bus-options.ts'
-import type { CompleteStorage } from '../plan/storage.ts'
+import type { ServiceStorage } from '../plan/storage.ts'
 import { countBacklog, type Backlog } from './backlog.ts'
 import { describeInstance } from './describe-instance.ts'
 import { enginePart } from './engine-part.ts'
@@ -23,7 +23,7 @@ export type Stages = Readonly<
 /** What a real bus runs on one store. */
 export interface StoreParts<TTransaction> {
   readonly runtime: Runtime<TTransaction>
-  readonly service: ServicePart | undefined
+  readonly service: ServicePart
   readonly schema: StartStep | undefined
   /** What its engines wait for. */
   readonly ready: Precondition | undefined
@@ -58,7 +58,7 @@ export function createStoreParts<TTransaction>(
   let hasOpened = false
   const monitor = createMonitor(plan, health, () => hasOpened, runtimes[0].plan.storage.given.control)
   const current = describeInstance(runtime, monitor, instanceId)
-  const service = instances && createServicePart(instances, plan, { subscriptions, current, logger })
+  const service = createServicePart(instances, plan, { subscriptions, current, logger })
   const schema = schemaStep(runtime, service)
   const ready = plan.sharesSubscriptions || plan.partition !== undefined ? schema : undefined
   /** The senders of any runtime can write to this store. */
@@ -66,28 +66,29 @@ export function createStoreParts<TTransaction>(
   let left: Backlog | undefined
   const tasks: readonly Task[] = [
     ...(schema && plan.sharesSubscriptions ? [{ ...subscriptions.task, after: schema.done }] : []),
-    ...(service ? [service.task, ...monitor.tasks] : []),
+    service.task,
+    ...monitor.tasks,
     ...features.flatMap((feature) => feature.tasks ?? []),
   ]
   const stopping = new AbortController()
   const background: HostedPart = {
-    ...service?.part,
+    ...service.part,
     name: 'service',
     start() {
       hasOpened = true
       startTasks(tasks, plan, stopping.signal)
-      return service?.part.start?.()
+      return service.part.start?.()
     },
     stop(budget) {
       stopping.abort()
-      return service?.part.stop?.(budget)
+      return service.part.stop?.(budget)
     },
   }
 
   const closeStorage = async (budget: StopBudget): Promise<void> => {
     const { budgetMs } = budget
     // The schema step has registered the instance, even if another partition then refused the start.
-    if (plan.partition !== undefined) await service?.part.stop?.({ ...budget, graceMs: budgetMs / 6 })
+    if (plan.partition !== undefined) await service.part.stop?.({ ...budget, graceMs: budgetMs / 6 })
     for (const { flush } of features) await flush?.(budgetMs)
     if (isBorrower) return
     if (Number.isFinite(lastWriteAt()))
@@ -96,7 +97,7 @@ export function createStoreParts<TTransaction>(
         { clock, limitMs: Math.min(1000, budgetMs / 3) },
         undefined,
       )
-    if ((left?.unpublished ?? 0) > 0 && service?.hasPeers() !== true)
+    if ((left?.unpublished ?? 0) > 0 && service.hasPeers() !== true)
       logger.warn(
         'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
         { ...left },
@@ -145,7 +146,7 @@ export function createStoreParts<TTransaction>(
     storage: [{ name: 'storage', stop: closeStorage, probe }],
     schema: schema ? [schema.part] : [],
     background: [
-      service ? monitor.attachTo(whenOpen(background)) : whenOpen(background),
+      monitor.attachTo(whenOpen(background)),
       ...features.flatMap((feature) => feature.health ?? []).map(whenOpen),
     ],
     sending: [
@@ -186,19 +187,18 @@ function countWorkers<TTransaction>({
 
 function schemaStep<TTransaction>(
   { plan, subscriptions, logger, features }: Runtime<TTransaction>,
-  service: ServicePart | undefined,
+  service: ServicePart,
 ): StartStep | undefined {
   const { storage, sharesSubscriptions, partition } = plan
   const { clock, migrate } = plan.options
-  if (!sharesSubscriptions && partition === undefined && !(migrate && storage.supports.migration))
-    return undefined
+  if (!sharesSubscriptions && partition === undefined && !(migrate && storage.given.schema)) return undefined
   return createStartStep({
     name: 'schema',
     resource: storage.resource,
     async work(signal) {
       await storage.open(migrate)
       for (const { onOpen } of features) await onOpen?.()
-      if (sharesSubscriptions) await subscriptions.record(signal, service?.findPeers)
+      if (sharesSubscriptions) await subscriptions.record(signal, service.findPeers)
     },
     logger,
     clock,
@@ -208,7 +208,7 @@ function schemaStep<TTransaction>(
 /** Without notifications work is still found, by polling. */
 async function probeStorage<TTransaction>({
   inbox,
-}: CompleteStorage<TTransaction>): Promise<'degraded' | undefined> {
+}: ServiceStorage<TTransaction>): Promise<'degraded' | undefined> {
   await inbox.probe()
   return inbox.isWorkSignalDegraded() ? 'degraded' : undefined
 }

@@ -40,7 +40,7 @@ export function bindLayout<TTransaction>(
   for (const [name, { inbox }] of stores) {
     if (inbox.partition === undefined)
       throw refusal(
-        `expected a storage that can be partition ${name}, found one without inbox.partition; use a storage that has this feature`,
+        `expected a storage that can be partition ${name}, found one without inbox.partition; use postgresStorage`,
       )
     inbox.partition.bind(name, (tenantId) => {
       const holds = directory.find(tenantId) === name
@@ -213,8 +213,8 @@ function placeFault(found: PartitionPlace, { name, home, partitions }: Partition
 }
 
 /** A new partition starts under the pauses and limits that operators have set for the service. */
-async function copyControl(from: ControlLog | undefined, to: ControlLog | undefined): Promise<void> {
-  for (const pause of (await from?.pauses()) ?? []) await to?.record(pause)
-  for (const change of (await from?.limits?.current()) ?? [])
-    await to?.limits?.record(change, change.override ?? {})
+async function copyControl(from: ControlLog, to: ControlLog): Promise<void> {
+  for (const pause of await from.pauses()) await to.record(pause)
+  for (const change of (await from.limits?.current()) ?? [])
+    await to.limits?.record(change, change.override ?? {})
 }

@@ -6,11 +6,13 @@ import {
   type Partitions,
   type ServiceProfile,
 } from '@litebus/core/adapter'
+import { portFaults } from '@litebus/core/internal'
 import { allEnded } from './all-ended.ts'
 import type { BusStorage } from '../plan/bus-options.ts'
 import { nameFaults } from '../plan/groups.ts'
 import { createDirectory } from './directory.ts'
 import { bindLayout } from './layout.ts'
+import { singleStorageRule } from '../plan/storage-rule.ts'
 
 /** Options of {@link partitionedStorage}. */
 export interface PartitionedStorageOptions<TTransaction> {
@@ -45,8 +47,8 @@ const outageRules = {
 }
 
 /**
- * Several storages as one. Reading its `inbox` or `outbox` throws; use those of a store in `partitions`
- * instead.
+ * Several storages as one. Reading one of its ports, such as `inbox`, throws; use those of a store in
+ * `partitions` instead.
  */
 export interface PartitionedStorage<TTransaction> extends BusStorage<TTransaction> {
   /** The stores, and the mapping of tenants to them. */
@@ -121,6 +123,7 @@ function layoutFaults({ stores, home, partitionOf }: Partitions<unknown>): strin
       faults.push(
         `expected a storage of its own for partition ${name}, found that of ${String(names.get(store))}`,
       )
+    else faults.push(...portFaults(`partition ${name}`, store, singleStorageRule(store)))
     names.set(store, name)
   }
   if (!stores.has(home))
@@ -132,6 +135,16 @@ function layoutFaults({ stores, home, partitionOf }: Partitions<unknown>): strin
   return faults
 }
 
+const portsOfPartition = [
+  'inbox',
+  'outbox',
+  'timers',
+  'subscriptions',
+  'instances',
+  'control',
+  'operations',
+] as const
+
 /** Builds the storage for partitions that have been validated. */
 export function storageOf<TTransaction>(
   partitions: Partitions<BusStorage<TTransaction>>,
@@ -141,14 +154,14 @@ export function storageOf<TTransaction>(
     const layout = bindLayout(stores, createDirectory(partitions), systemClock)
     await allEnded([...stores].map(([name, { schema }]) => layout.open(name, async () => schema?.migrate())))
   }
-  const storage: Omit<PartitionedStorage<TTransaction>, 'inbox' | 'outbox'> = {
+  const storage: Omit<PartitionedStorage<TTransaction>, (typeof portsOfPartition)[number]> = {
     partitions,
     lendsTransactions: [...stores.values()].every((store) => store.lendsTransactions !== false),
     schema: { migrate },
     forService: (profile) =>
       storageOf({
         ...partitions,
-        stores: new Map([...stores].map(([name, store]) => [name, store.forService?.(profile) ?? store])),
+        stores: new Map([...stores].map(([name, store]) => [name, store.forService(profile)])),
       }),
     async [Symbol.asyncDispose]() {
       await allEnded([...stores.values()].map(async (store) => store[Symbol.asyncDispose]?.()))
@@ -156,11 +169,11 @@ export function storageOf<TTransaction>(
   }
   // These members throw, so that code that is unaware of partitions cannot work on only a part of the
   // service. They are not enumerable, so that copying the storage does not throw.
-  for (const member of ['inbox', 'outbox', 'operations'])
+  for (const member of portsOfPartition)
     Object.defineProperty(storage, member, {
       get() {
         throw new InvalidOperationError(
-          `expected a single storage to read its ${member}, found a partitioned one; update the @litebus package that reads it, or use one of storage.partitions.stores`,
+          `expected a single storage to read its ${member}, found a partitioned one; use one of storage.partitions.stores`,
         )
       },
     })

@@ -3,7 +3,7 @@
  * write would be too slow, so each wrapping increments a counter there, and a search is repeated only after a change.
  */
 import { createHash } from 'node:crypto'
-import type { MessageStore } from '@litebus/core'
+import type { MessageStore, InboxStore } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { BusPlan } from '../plan/plan.ts'
 import { unplacedContract, waitingInHome } from './wrapped-delivery.ts'
@@ -60,7 +60,7 @@ export function createUnplacedTenants<TTransaction>({
   let busyUntil = -Infinity
 
   const read = async (): Promise<Reading> => {
-    const own = ((await notes?.list()) ?? []).filter((note) => note.stream === stream)
+    const own = (await notes.list()).filter((note) => note.stream === stream)
     return {
       counters: new Map(own.map(({ fact, value }) => [fact, value])),
       isBusy: own.some(({ ageMs }) => ageMs < busyMs),
@@ -92,7 +92,7 @@ export function createUnplacedTenants<TTransaction>({
     async announce(tenants, isUrgent) {
       const startedAt = clock.monotonic()
       await Promise.all(
-        [...new Set(tenants.map(counterOf))].map(async (fact) => notes?.add({ stream, fact, value: 1 })),
+        [...new Set(tenants.map(counterOf))].map(async (fact) => notes.add({ stream, fact, value: 1 })),
       )
       if (!isUrgent || clock.monotonic() >= busyUntil) await sleep(clock, maxAgeMs)
       busyUntil = startedAt + busyMs / 2
@@ -113,7 +113,7 @@ export function createUnplacedTenants<TTransaction>({
 }
 
 /** A store without these queries lists its rows. */
-function completeRecord(inbox: Pick<MessageStore, 'query' | 'partition'>) {
+function completeRecord(inbox: Pick<InboxStore, 'query' | 'partition'>) {
   return {
     countUnplaced: () => inbox.partition?.countUnplaced?.() ?? countByQuery(inbox),
     findUnplaced: async (tenants: readonly string[]): Promise<Iterable<string>> =>

@@ -5,7 +5,7 @@ import {
   reject,
   type HandlerContext,
   type HandlerResult,
-  type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger } from '@litebus/core/adapter'
 import { createLogThrottle, readableVersions } from '@litebus/core/internal'
@@ -50,9 +50,9 @@ interface Forwarding extends Pick<Reception, 'forward' | 'countKept'> {
 
 /** A view of a store that deletes what has succeeded. It binds each method, since a store can be an instance of a class. */
 function withoutHistory<TTransaction>(
-  store: MessageStore<TTransaction>,
+  store: InboxStore<TTransaction>,
   onError: (error: unknown) => void,
-): MessageStore<TTransaction> {
+): InboxStore<TTransaction> {
   const settle: typeof store.settle = async (outcomes, options) => {
     const results = await store.settle(outcomes, options)
     const ids = outcomes.flatMap(({ kind, lease }) => (kind === 'succeeded' ? lease.id : []))
@@ -95,7 +95,7 @@ export function createUnplacedWorker<TTransaction>(
   const { control } = storage.given
   const engine = createInboxProcessor({
     ...pick(options, 'clock', 'logger', 'telemetry', 'encryption', 'onError'),
-    ...(control && { control }),
+    control,
     name: `inbox-${unplacedGroup}`,
     store: withoutHistory(storage.inbox, (error) => {
       isolateLogger(options.logger).warn(

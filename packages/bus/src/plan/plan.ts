@@ -2,7 +2,7 @@ import { OptionsError, type AnyMessageHandler, type MessageContract } from '@lit
 import { createContractRegistry, type ServiceProfile, type ServiceTopology } from '@litebus/core/adapter'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
-import { capabilitiesOf, completeStorage, unsupported, type CompleteStorage } from './storage.ts'
+import { serviceStorage, type ServiceStorage } from './storage.ts'
 import { createTransactions, type BusTransactions } from './transactions.ts'
 
 type Contracts = readonly MessageContract<unknown>[]
@@ -11,7 +11,7 @@ type Contracts = readonly MessageContract<unknown>[]
 export interface BusPlan<TTransaction> {
   readonly options: ResolvedBusOptions<TTransaction>
   /** The service's own storage. */
-  readonly storage: CompleteStorage<TTransaction>
+  readonly storage: ServiceStorage<TTransaction>
   /** The name of the partition, if the storage is one of several. */
   readonly partition?: string | undefined
   /**
@@ -96,14 +96,12 @@ export function createPlan<TTransaction>(
     required.some((one) => one.sharesSubscriptions === true)
   const faults = [...shapeFaults(options, sources), ...serviceFaults(options, handled)]
   faults.push(...required.flatMap((one) => one.faults))
-  if (sharesSubscriptions && !capabilitiesOf(options.storage).subscriptions)
-    faults.push(unsupported('subscriptions'))
   if (faults.length > 0) throw new OptionsError('bus', faults)
 
   const routed = remote.filter((contract) => !commands.includes(contract))
   const plan = { options, groups, sources, handled, subscribed, local, commands, routed, sharesSubscriptions }
   const withStorage = (profile?: ServiceProfile) => {
-    const storage = completeStorage(options.storage, profile)
+    const storage = serviceStorage(options.storage, profile)
     const transactions = share?.transactions ?? createTransactions(options, () => ({ storage }))
     return { ...plan, storage, transactions, partition: share?.partition }
   }

@@ -1,13 +1,7 @@
 /* Tells the tools of an operator what `send` would write, so that they can write the same rows under their own login. */
 import { InvalidOperationError, type MessageContract } from '@litebus/core'
-import type { NewMessage, ServiceInstance } from '@litebus/core/adapter'
-import {
-  cipherOf,
-  defaultGroup,
-  defaultMaxMessageBytes,
-  type CompleteAppender,
-  type SendDrafts,
-} from '@litebus/core/internal'
+import type { NewMessage, ServiceInstance, WriterOptions } from '@litebus/core/adapter'
+import { cipherOf, defaultGroup, defaultMaxMessageBytes, type SendDrafts } from '@litebus/core/internal'
 import { inboxWithSagaKeys } from '../features/sagas/saga-keys.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { createSubscriptions, type Subscriptions } from '../subscriptions/subscriptions.ts'
@@ -67,7 +61,7 @@ export function createSendDrafts<TTransaction>(plan: BusPlan<TTransaction>): Sen
       if (contract === undefined)
         throw new InvalidOperationError(`expected a contract of this bus, found ${name}`)
       const rows: NewMessage[] = []
-      const append: CompleteAppender<TTransaction>['append'] = (given) => {
+      const append: WriterOptions<TTransaction>['store']['append'] = (given) => {
         rows.push(...given)
         const createdAt = new Date(options.clock.now())
         return Promise.resolve(given.map((row) => ({ status: 'inserted', receipt: { ...row, createdAt } })))
@@ -78,7 +72,12 @@ export function createSendDrafts<TTransaction>(plan: BusPlan<TTransaction>): Sen
         transactions: { ...transactions, join: (outgoing) => outgoing, guard: (_, next) => next() },
         storage: {
           ...storage,
-          appender: { ...storage.appender, append, appendWhenReady: async (given) => append(await given) },
+          appender: {
+            axis: 'inbox',
+            ownsTransaction: () => false,
+            append,
+            appendWhenReady: async (given) => append(await given),
+          },
           subscriptions: { ...storage.subscriptions, read: () => Promise.resolve(recorded) },
         },
       }

@@ -69,7 +69,7 @@ export interface Send<TTransaction> {
  * Creates the send path of one bus. The numbered functions are in the order in which a message passes them.
  */
 export function createSend<TTransaction>(
-  { options: { sendMiddleware }, storage, transactions }: BusPlan<TTransaction>,
+  { options: { sendMiddleware }, transactions }: BusPlan<TTransaction>,
   { destination, partitions, noteJob, intercept }: SendParts<TTransaction>,
 ): Send<TTransaction> {
   /** 1. Checks the options, adds the transaction of a surrounding `bus.transaction`, and runs the application's middleware. */
@@ -113,7 +113,7 @@ export function createSend<TTransaction>(
     const inStep = inStepTransaction(given, transactions)
     const placed = partitions?.place(inStep) ?? inStep
     const outgoing = placed instanceof Promise ? await placed : placed
-    return write(storage.supports.reruns ? selectForRerun(outgoing) : outgoing)
+    return write(selectForRerun(outgoing))
   }
 
   /**

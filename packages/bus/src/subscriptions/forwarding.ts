@@ -67,8 +67,8 @@ export async function forwardStranded<TTransaction>(
   subscriptions: Subscriptions,
   instances: readonly ServiceInstance[],
 ): Promise<boolean> {
-  const { inbox, supports } = plan.storage
-  if (!supports.forwarding || plan.options.sendOnly) return false
+  const { inbox } = plan.storage
+  if (plan.options.sendOnly) return false
   const polled = new Set([defaultGroup, ...instances.flatMap(({ groups = [] }) => groups)])
   const stranded = new Map<string, string[]>()
   for (const [contract, view] of subscriptions.views)

@@ -52,7 +52,7 @@ export interface Subscriptions {
    */
   readonly refresh: (transaction?: unknown) => Promise<void> | undefined
   /** Records the subscriptions of this instance. Resolves when the other instances know them. */
-  record(signal: AbortSignal, findPeers: FindPeers | undefined): Promise<void>
+  record(signal: AbortSignal, findPeers: FindPeers): Promise<void>
   /**
    * Records the subscriptions of this instance that are missing in the storage. Also removes each subscription that
    * this release has replaced or ended, provided that no live instance still has a handler for it.
@@ -79,7 +79,7 @@ export function subscriptionsOf<TTransaction>({ groups }: BusPlan<TTransaction>)
 /** Creates the subscriptions of one bus. */
 export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): Subscriptions {
   const { storage, groups, options, handled } = plan
-  const { subscriptions: store, supports } = storage
+  const { subscriptions: store } = storage
   const { clock } = options
   const handlers = subscriptionsOf(plan)
   const ignore = options.ingress?.ignore ?? options.ignore ?? []
@@ -120,7 +120,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
   }
   const readOnce = (): Promise<void> => (reading ??= read().finally(() => (reading = undefined)))
 
-  const reconcile = async (findPeers: FindPeers | undefined): Promise<void> => {
+  const reconcile = async (findPeers: FindPeers): Promise<void> => {
     await read()
     const missing = [...views.values()].flatMap(({ own, recorded }) =>
       own.filter(
@@ -132,7 +132,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     // The order matters: the subscriptions are read first, and the live instances afterwards. An instance registers
     // itself before it adds a subscription. So if a live instance has added one of the subscriptions read above, it
     // is in `peers`, and its subscription is not removed.
-    const peers = (await findPeers?.()) ?? []
+    const peers = await findPeers()
     const unused = obsolete.filter((row) => !peers.some((peer) => hasHandler(peer, row)))
     if (missing.length > 0) await store.add(missing)
     isAdded = true
@@ -185,12 +185,11 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
     },
     refresh(transaction) {
       const oldest = clock.monotonic() - maxAgeMs
-      if (!supports.subscriptions || readAt > oldest) return undefined
+      if (readAt > oldest) return undefined
       // If a read is already in progress but began too long ago, another read follows it.
       const shared = readOnce().then(() => (readAt > oldest ? undefined : readOnce()))
       if (transaction === undefined) return shared
       shared.catch(() => undefined)
-      if (!supports.subscriptionsInTransaction) return Number.isFinite(readAt) ? undefined : shared
       const readOwn = (): Promise<void> => {
         // The snapshot of the transaction may be old, so this read does not update `readAt`, and later calls
         // read again.
@@ -220,7 +219,7 @@ export function createSubscriptions<TTransaction>(plan: BusPlan<TTransaction>): 
       // wait applies even if this instance has added nothing, because another instance of this release may
       // have added the subscriptions a moment ago.
       const youngestMs = Math.min(...all('recorded').map(({ ageMs }) => ageMs))
-      if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers?.())?.length !== 0) {
+      if (handlers.length > 0 && youngestMs < maxAgeMs && (await findPeers()).length !== 0) {
         await sleep(clock, maxAgeMs - youngestMs, signal)
         await read()
       }

@@ -13,24 +13,24 @@ function withForeignTransactions(storage: MemoryStorage): MemoryStorage {
   sample.rollback()
   const own = (handle: MemoryTransaction | undefined): MemoryTransaction | undefined =>
     Object(handle) === handle && !(handle instanceof sample.constructor) ? undefined : handle
-  const accepting = (store: typeof inbox): typeof inbox => {
+  const accepting = <TStore extends typeof outbox>(store: TStore): TStore => {
     const append: (typeof inbox)['append'] = (rows, { transaction: given, ...options } = {}) => {
       const transaction = own(given)
       return store.append(rows, transaction === undefined ? options : { ...options, transaction })
     }
-    return {
-      ...store,
+    const members: Pick<typeof outbox, 'append' | 'appendWhenReady' | 'completeIn'> = {
       append,
       async completeIn(lease, handle) {
-        if (own(handle) === handle) return store.completeIn?.(lease, handle)
+        if (own(handle) === handle) return store.completeIn(lease, handle)
         const transaction = storage.begin()
-        const completion = await store.completeIn?.(lease, transaction)
+        const completion = await store.completeIn(lease, transaction)
         transaction.commit()
         return completion
       },
       appendWhenReady: async (rows, options) =>
-        (own(options.transaction) && store.appendWhenReady?.(rows, options)) ?? append(await rows, options),
+        own(options.transaction) ? store.appendWhenReady(rows, options) : append(await rows, options),
     }
+    return { ...store, ...members }
   }
   return {
     ...storage,
@@ -41,8 +41,8 @@ function withForeignTransactions(storage: MemoryStorage): MemoryStorage {
       ...timers,
       set: (timer, handle) => timers.set(timer, own(handle)),
       setWhenReady: async (timer, handle) =>
-        (own(handle) && timers.setWhenReady?.(timer, handle)) ?? timers.set(await timer, own(handle)),
-      ...(timers.trigger && { trigger: async (all, handle) => timers.trigger?.(all, own(handle)) ?? [] }),
+        own(handle) ? timers.setWhenReady(timer, handle) : timers.set(await timer),
+      trigger: (all, handle) => timers.trigger(all, own(handle)),
       cancel: (timer, handle) => timers.cancel(timer, own(handle)),
     },
   }

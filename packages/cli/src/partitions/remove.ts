@@ -38,7 +38,7 @@ async function requireEmpty({ partitions }: PartitionCommandContext, name: strin
     )
   if ((await timers?.state())?.nextTimerAt !== undefined)
     throw new UsageError(`expected no timers in partition ${name}, found some: let them fire, or cancel them`)
-  if ((await inbox.sagas?.list({ status: 'running' }, { limit: 1 }))?.[0] !== undefined)
+  if ((await inbox.sagas.list({ status: 'running' }, { limit: 1 }))[0] !== undefined)
     throw new UsageError(
       `expected no running sagas in partition ${name}, found some: let them finish, or end them`,
     )

@@ -79,7 +79,6 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
   async 'sagas are found by their steps and by their encryption key'({ inbox, operations }) {
     const { sagas } = inbox
     const { work, listsByEncryptionKey = false } = operations
-    if (sagas === undefined) return
     if (work?.sagasChangedBy === undefined && !listsByEncryptionKey) return
     const messageId = uuidV7()
     await inbox.completeInTransaction(await aLease(inbox), async (transaction) => {

@@ -243,7 +243,7 @@ export const workCases: readonly OperationsCase[] = [
     }
     deepStrictEqual(counts, {
       'c 1 deadLetters default': 1,
-      ...(inbox.jobs && { 'c 3 results': 1 }),
+      'c 3 results': 1,
       'c 4 unfinished default': 2,
       'c 5 timers': 1,
       'c 6 outbox': 1,

@@ -1,9 +1,9 @@
-import type { MessageStore } from '@litebus/core'
+import type { MessageStore, InboxStore } from '@litebus/core'
 
 /** The two stores of one storage. */
 export interface StorePair<TTransaction = unknown> {
   /** Store of the inbox. */
-  readonly inbox: MessageStore<TTransaction>
+  readonly inbox: InboxStore<TTransaction>
   /** Store of the outbox. */
   readonly outbox: MessageStore<TTransaction>
 }
@@ -54,28 +54,12 @@ export interface StoreCapabilities {
   readonly separateClock: boolean
   /** The store ends the leases of a disconnected owner before they expire; see `LeaseBatch.guard`. @defaultValue false */
   readonly earlyTakeover?: boolean
-  /** The store has `deadLetters`, and the lease feature `group`. @defaultValue false */
-  readonly deadLetterSearch?: boolean
   /** `oldestDueAgeMs` leaves out the messages of blocked keys. @defaultValue false */
   readonly unblockedAge?: boolean
   /** Lease calls apply `maxBytes`. @defaultValue false */
   readonly byteLimit?: boolean
-  /** The store has the lease feature `group`, and the filter `groups`. @defaultValue false */
-  readonly groups?: boolean
-  /** It also has the lease features `globalConcurrency` and `rateLimit`. @defaultValue false */
-  readonly groupLimits?: boolean
-  /** It has the lease feature `fairTenants`. @defaultValue false */
-  readonly fairTenants?: boolean
-  /** It has the lease feature `priority`. @defaultValue false */
-  readonly priority?: boolean
-  /** It has the lease feature `tenantLimits`. @defaultValue false */
-  readonly tenantLimits?: boolean
-  /** It has the lease feature `handles`. @defaultValue false */
-  readonly handles?: boolean
   /** It leases messages with and without ordering keys in the order in which they became ready. @defaultValue false */
   readonly oldestFirst?: boolean
-  /** It has `completeBatchInTransaction`. @defaultValue false */
-  readonly batchCompletion?: boolean
 }
 
 /** How long the long-running cases run. */

@@ -30,14 +30,14 @@ export interface JobRecord {
 }
 
 /**
- * Results, progress and cancellation. An inbox that has this also stores {@link Lease.result} with each kind of completion,
+ * Results, progress and cancellation. The inbox also stores {@link Lease.result} with each kind of completion,
  * and writes the messages of `failureOf` together with each dead letter.
  */
 export interface JobStore {
   /** Reads the rows that exist, in one statement. A pending timer counts as `awaiting`. */
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
-  /** The id of the earliest row of a contract and tenant that has one of these idempotency keys. With it, a store applies `NewSignal.jobKeys`. */
-  findByKey?(
+  /** The id of the earliest row of a contract and tenant that has one of these idempotency keys.   */
+  findByKey(
     contractName: string,
     tenantId: string | undefined,
     keys: readonly string[],

@@ -13,7 +13,7 @@ export interface Lease {
    * Increases with each lease of a message and is never reused for it, whatever happens to the row. Decimal, 64 bits.
    */
   readonly generation: string
-  /** The result of a job, set by the holder. An inbox with `jobs` stores it if this lease completes the message. */
+  /** The result of a job, set by the holder. The inbox stores it if this lease completes the message. */
   result?: string | undefined
   /** The contract version of the handler that returned `result`. It is stored with it. */
   resultVersion?: number | undefined
@@ -110,22 +110,21 @@ export interface LeaseRequest {
    * @defaultValue 'block'
    */
   readonly onKeyDeadLetter?: 'block' | 'park' | 'skip'
-  /** Only messages of this handler group. A lease feature. @defaultValue 'default' */
+  /** Only messages of this handler group. @defaultValue 'default' */
   readonly group?: string
   /**
-   * Maximum number of the group's messages that are leased at a time, over all owners that pass this limit. A lease feature.
+   * Maximum number of the group's messages that are leased at a time, over all owners that pass this limit.
    * @defaultValue no limit
    */
   readonly globalConcurrency?: number
-  /** Rate at which the group's messages are leased, over all owners that pass this limit. A lease feature. @defaultValue no limit */
+  /** Rate at which the group's messages are leased, over all owners that pass this limit. @defaultValue no limit */
   readonly rateLimit?: RateLimit
   /**
    * Limits for each tenant, over all owners that pass them. The tenants take turns, and a key gets one row at a time.
-   * Requires `leaseFeatures.tenantLimits`.
    * @defaultValue no limits
    */
   readonly tenantLimits?: TenantLimits
-  /** Whether the tenants of the group take turns. A lease feature. @defaultValue false */
+  /** Whether the tenants of the group take turns. @defaultValue false */
   readonly fairTenants?: boolean
   /** Only messages of these tenants; the empty string stands for no tenant. @defaultValue all */
   readonly tenants?: readonly string[]
@@ -133,7 +132,6 @@ export interface LeaseRequest {
   readonly contracts?: readonly string[]
   /**
    * Only messages that match one of these. Later messages of an ordering key wait behind one that does not match.
-   * Requires `leaseFeatures.handles`.
    * @defaultValue all
    */
   readonly handles?: readonly ContractSelector[]
@@ -143,9 +141,9 @@ export interface LeaseRequest {
    * @defaultValue false
    */
   readonly keepsWorkflowLifetime?: boolean
-  /** Only messages that match none of these. Requires `leaseFeatures.handles`. @defaultValue none */
+  /** Only messages that match none of these.  @defaultValue none */
   readonly except?: readonly ContractSelector[]
-  /** Leaves out these contracts. A processor confirms their pause only with `leaseFeatures.paused`. @defaultValue none */
+  /** Leaves out these contracts. @defaultValue none */
   readonly paused?: readonly string[]
   /** Aborts the call. */
   readonly signal?: AbortSignal
@@ -169,9 +167,6 @@ export interface ContractSelector {
   /** Only these versions. @defaultValue all */
   readonly versions?: readonly number[]
 }
-
-/** An optional member of {@link LeaseRequest} that a store must declare in `leaseFeatures`. */
-export type LeaseFeature = 'group' | 'globalConcurrency' | 'rateLimit' | 'fairTenants'
 
 /** A token bucket: at most `max + burst` messages are leased in any period of `perMs`. */
 export interface RateLimit {

@@ -10,7 +10,6 @@ import type { TimerInbox } from './timer-store.ts'
 import type {
   Lease,
   LeaseBatch,
-  LeaseFeature,
   LeaseRequest,
   OpenCompletion,
   RefundedRun,
@@ -76,7 +75,8 @@ export interface AppendOptions<TTransaction> {
 /** Writes messages. */
 export interface MessageAppender<TTransaction> {
   /**
-   * Writes all messages or none, in one statement, and returns one result per message.
+   * Writes all messages or none, in one statement, and returns one result per message. It compares the body of a repeated id
+   * with `bodyDigest` and `isSameBody`, since two encryptions of one payload differ.
    *
    * @throws IdempotencyConflictError when a message conflicts; nothing is written, the transaction is usable.
    * @throws DuplicateInFlightError when a key is being written by another transaction; likewise.
@@ -92,17 +92,13 @@ export interface MessageAppender<TTransaction> {
   /**
    * Like `append`, for messages that are still being prepared. Binds to the caller's transaction immediately, since it
    * may have ended by the time they are ready if the caller did not await the write.
-   * @defaultValue `append`, as soon as they are ready
    */
-  appendWhenReady?(
+  appendWhenReady(
     messages: Promise<readonly NewMessage[]>,
     options: AppendOptions<TTransaction>,
   ): Promise<readonly AppendResult[]>
-  /**
-   * Whether a handler's transaction belongs to this storage and has not committed, so that a write with `from` can join it.
-   * @defaultValue false: such a write commits on its own, with a warning
-   */
-  ownsTransaction?(transaction: object): boolean
+  /** Whether a handler's transaction belongs to this storage and has not committed, so that a write with `from` can join it. */
+  ownsTransaction(transaction: object): boolean
 }
 
 /** Options of a settle. */
@@ -140,9 +136,8 @@ export interface MessageLeaser<TTransaction> {
    *
    * If the store passes `beforeNext`, work that handles the messages one after another awaits it between them.
    * `beforeNext` rejects if the transaction cannot take another message.
-   * @defaultValue absent: batch handlers are refused
    */
-  completeBatchInTransaction?(
+  completeBatchInTransaction(
     leases: readonly Lease[],
     work: (transaction: TTransaction, beforeNext?: () => Promise<void>) => Promise<void>,
     options?: SettleOptions,
@@ -150,11 +145,10 @@ export interface MessageLeaser<TTransaction> {
   /**
    * Records the success of a lease in the caller's own open transaction, which commits or rolls back both. Returns
    * undefined and writes nothing if the lease is lost.
-   * @defaultValue absent: only transactions of the store complete messages
    *
    * @throws InvalidOperationError when the passed transaction is not open.
    */
-  completeIn?(lease: Lease, transaction: TTransaction): Promise<OpenCompletion | undefined>
+  completeIn(lease: Lease, transaction: TTransaction): Promise<OpenCompletion | undefined>
 }
 
 /** Administrative operations. */
@@ -171,8 +165,8 @@ export interface MessageAdministration {
    * @throws ArgumentError for an invalid filter, limit or cursor.
    */
   query(query: MessageQuery, options?: { readonly skipBodies?: boolean }): Promise<MessagePage>
-  /** Counts and searches dead letters in the store. @defaultValue tools read them with `query`, up to a limit */
-  readonly deadLetters?: DeadLetterReader
+  /** Counts and searches dead letters in the store. */
+  readonly deadLetters: DeadLetterReader
   /**
    * Makes parked messages pending again: attempts reset, history and first failure kept. At most `limit` (default 1000).
    *
@@ -189,15 +183,14 @@ export interface MessageAdministration {
   /** Counts by state. With `includeBlocked`, the age also covers keys with a dead letter, as the `skip` policy needs. */
   statusCounts(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts>
   /**
-   * Like `statusCounts`, for gauges, in bounded time: exact up to 10 000 messages, estimated beyond, and possibly a few
-   * seconds stale. Undefined if no result is available yet.
-   * @defaultValue `statusCounts`
+   * Like `statusCounts`, for gauges. A store may estimate counts above 10 000, and answer with counts that are a few
+   * seconds old. Undefined if no result is available yet.
    */
-  queueStatistics?(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts | undefined>
+  queueStatistics(options?: { readonly includeBlocked?: boolean }): Promise<StatusCounts | undefined>
   /** Deletes succeeded messages by the time they succeeded. */
   runRetention(request?: RetentionRequest): Promise<RetentionResult>
   /** Like `runRetention`, for some groups. Messages of the named groups keep their `group` until they are deleted. */
-  runGroupRetention?(request: RetentionRequest, scope: RetentionScope): Promise<RetentionProgress>
+  runGroupRetention(request: RetentionRequest, scope: RetentionScope): Promise<RetentionProgress>
   /** Version of the installed schema. */
   schemaInfo(): Promise<SchemaInfo>
 }
@@ -215,79 +208,53 @@ export interface WorkSignal {
 
 /** An inbox or outbox store: combines writing, leasing, administration and the work signal. */
 export interface MessageStore<TTransaction = unknown>
-  extends
-    MessageAppender<TTransaction>,
-    MessageLeaser<TTransaction>,
-    MessageAdministration,
-    WorkSignal,
-    TimerInbox {
+  extends MessageAppender<TTransaction>, MessageLeaser<TTransaction>, MessageAdministration, WorkSignal {
   /** Which axis this store holds. */
   readonly axis: Axis
-  /** Coordinates periodic work that one instance does for all instances. @defaultValue each instance does its own */
-  readonly chores?: SharedChores
-  /**
-   * Records which partition this storage is. Only an inbox has this member.
-   * @defaultValue the storage cannot be a partition
-   */
-  readonly partition?: PartitionRecord
-  /**
-   * Stores the results and progress of jobs. Only an inbox has this member.
-   * @defaultValue a bus refuses `defineJob` and `failureOf`
-   */
-  readonly jobs?: JobStore
-  /**
-   * Stores the steps of workflows. Only an inbox has this member.
-   * @defaultValue a bus warns at its start, and the messages of workflows fail
-   */
-  readonly steps?: StepStore<TTransaction>
-  /**
-   * Stores what the copies of a rerun may send. Only an inbox has this member.
-   * @defaultValue a rerun refuses `sends`
-   */
-  readonly rerunCopies?: RerunCopies
-  /** Stores saga instances. Only an inbox has this member. @defaultValue a bus refuses `sagas` */
-  readonly sagas?: SagaStore<TTransaction>
-  /** The optional members of a lease request or batch that it supports. @defaultValue none */
-  readonly leaseFeatures?: Readonly<
-    Partial<
-      Record<
-        LeaseFeature | 'handles' | 'priority' | 'tenantLimits' | 'paused' | 'offer' | 'isWatched',
-        boolean
-      >
-    >
-  >
+  /** Coordinates periodic work that one instance does for all instances. */
+  readonly chores: SharedChores
+  /** The optimizations of leasing that it has. */
+  readonly leaseFeatures: {
+    /** Whether it accepts `LeaseRequest.offer`. @defaultValue false */
+    readonly offer?: boolean
+    /** Whether its batches can be `isWatched`. @defaultValue false */
+    readonly isWatched?: boolean
+  }
   /** Whether its data is lost when the process ends, so that it needs no retention. @defaultValue false */
   readonly isVolatile?: boolean
-  /** Whether it recognizes a repeated id with `bodyDigest` and `isSameBody`. @defaultValue false */
-  readonly supportsEncryption?: boolean
   /**
    * Receives the telemetry of a processor of this store, so that driver instrumentations do not record the store's work
    * for processors.
-   * @defaultValue driver instrumentations record it
    */
-  recordedBy?(telemetry: Telemetry): void
-  /**
-   * Completes a leased message and appends those that replace it, in one transaction. Writes nothing if the lease is lost.
-   * @defaultValue `append`, then `settle`
-   */
-  forward?(lease: Lease, messages: readonly NewMessage[]): Promise<SettleResult>
+  recordedBy(telemetry: Telemetry): void
+  /** Completes a leased message and appends those that replace it, in one transaction. Writes nothing if the lease is lost. */
+  forward(lease: Lease, messages: readonly NewMessage[]): Promise<SettleResult>
   /**
    * Counts a run that uses no attempt for each leased message, before its release. Returns for each message how many
    * runs of that kind it has had since it was stored or requeued, or 0 if its lease is lost.
-   * @defaultValue the delay between such runs does not grow
    */
-  countRefundedRuns?(leases: readonly Lease[], kind: RefundedRun): Promise<readonly number[]>
-  /**
-   * Whether each lease is still held. It writes nothing, so it cannot conflict with the transaction of a handler.
-   * @defaultValue `renew` is called instead
-   */
-  checkLeases?(leases: readonly Lease[]): Promise<readonly boolean[]>
+  countRefundedRuns(leases: readonly Lease[], kind: RefundedRun): Promise<readonly number[]>
+  /** Whether each lease is still held. It writes nothing, so it cannot conflict with the transaction of a handler. */
+  checkLeases(leases: readonly Lease[]): Promise<readonly boolean[]>
   /**
    * Says what an error of the store's database means. The error may have been thrown by the store, or in a handler by the
    * driver or an ORM. Returns undefined for any other error.
-   * @defaultValue the errors of PostgreSQL are recognized
    */
-  explainError?(error: unknown): DatabaseError | undefined
+  explainError(error: unknown): DatabaseError | undefined
   /** Resolves when the store can be used, throws {@link StoreUnavailableError} otherwise. */
   probe(): Promise<void>
+}
+
+/** The store of an inbox, which also keeps the state of jobs, workflows and sagas. */
+export interface InboxStore<TTransaction = unknown> extends MessageStore<TTransaction>, TimerInbox {
+  /** Stores the results and progress of jobs. */
+  readonly jobs: JobStore
+  /** Stores the steps of workflows. */
+  readonly steps: StepStore<TTransaction>
+  /** Stores saga instances. */
+  readonly sagas: SagaStore<TTransaction>
+  /** Stores what the copies of a rerun may send. */
+  readonly rerunCopies: RerunCopies
+  /** Records which partition this storage is. @defaultValue the storage cannot be a partition */
+  readonly partition?: PartitionRecord
 }

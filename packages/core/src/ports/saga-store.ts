@@ -94,47 +94,42 @@ export interface SagaFilter {
 
 /** The instances of a service's sagas. */
 export interface SagaStore<TTransaction = unknown> {
-  /** Whether a purged job reports as cancelled, and a success without a result reports the empty one. @defaultValue false */
-  readonly reportsEveryEnd?: boolean
   /** Locks a key until the transaction ends, even if it has no instance, and returns its instance. */
   lock(key: SagaKey, transaction: TTransaction): Promise<SagaRecord | undefined>
   /**
    * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
    * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
    * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
-   * A dead letter that is reported does not block its own ordering key.
+   * A purged job reports as cancelled, and a success without a result reports the empty one. A dead letter that is reported does not block its own ordering key.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
   /** Deletes a locked instance that is `waiting` or has ended. The key stays locked, and `save` can give it a new one. */
   remove(key: SagaKey, transaction: TTransaction): Promise<void>
   /**
-   * The id of an older, unfinished inbox row of the same group and tenant that has been due, and lacks `hasSagaKey`. Timeouts
+   * The ids of the older, unfinished inbox rows of the same group and tenant that have been due, and lack `hasSagaKey`. Timeouts
    * and reports, whose contracts begin with `litebus.saga:`, do not count. A store may bound its search.
    */
-  findUnkeyed(messageId: string, transaction: TTransaction): Promise<string | undefined>
-  /** The ids of all such rows. @defaultValue a timeout waits for that of `findUnkeyed`, whatever its instance is */
-  listUnkeyed?(messageId: string, transaction: TTransaction): Promise<readonly string[]>
-  /** With `listUnkeyed`: the id, contract and body of those of these inbox rows that have a body. */
-  readPayloads?(messageIds: readonly string[], transaction: TTransaction): Promise<readonly NewMessage[]>
+  listUnkeyed(messageId: string, transaction: TTransaction): Promise<readonly string[]>
+  /** The id, contract and body of those of these inbox rows that have a body. */
+  readPayloads(messageIds: readonly string[], transaction: TTransaction): Promise<readonly NewMessage[]>
   /**
    * The id of an older, unfinished inbox row under `orderingKey` that has the group, tenant and `sourceKey` of a stored
-   * message. A row that is still under that source key need not record it, and counts only as for `findUnkeyed`.
+   * message. A row that is still under that source key need not record it, and counts only as for `listUnkeyed`.
    * The rows in `exceptIds` do not count.
-   * @defaultValue none
    */
-  findPredecessor?(
+  findPredecessor(
     message: Pick<StoredMessage, 'id' | 'group' | 'tenantId' | 'sourceKey'>,
     orderingKey: string,
     transaction: TTransaction,
     exceptIds?: readonly string[],
   ): Promise<string | undefined>
-  /** Whether the service's outbox has a message, in any state. @defaultValue true, so no reply waits for its request */
-  hasSent?(messageId: string, transaction: TTransaction): Promise<boolean>
+  /** Whether the service's outbox has a message, in any state. */
+  hasSent(messageId: string, transaction: TTransaction): Promise<boolean>
   /**
    * Those of these inbox rows that have moved to a copy which does not exist, while their instance is `waiting`. For a row
-   * without `hasSagaKey`, any instance of its group and tenant counts. @defaultValue none
+   * without `hasSagaKey`, any instance of its group and tenant counts.
    */
-  findKept?(messageIds: readonly string[]): Promise<readonly string[]>
+  findKept(messageIds: readonly string[]): Promise<readonly string[]>
   /**
    * If the transaction has taken a role that cannot write instances, returns to that of the connection, and resolves to a
    * function that takes the role again. @defaultValue the role stays
@@ -147,14 +142,13 @@ export interface SagaStore<TTransaction = unknown> {
   /**
    * Like `list`, for the instances that need an operator. Either a dead letter that is not set aside has their group and
    * key, or they have `pendingJobs`, but neither an unfinished job nor an unfinished message. A store may confine its search to `ids`.
-   * @defaultValue none
    */
-  listStuck?(
+  listStuck(
     filter: SagaFilter & { readonly ids?: readonly string[] },
     range: ListRange,
   ): ReturnType<SagaStore['list']>
-  /** The message ids of up to `limit` jobs of an instance that have not ended. @defaultValue none */
-  jobIdsOf?(instanceId: string, limit: number): Promise<readonly string[]>
+  /** The message ids of up to `limit` jobs of an instance that have not ended. */
+  jobIdsOf(instanceId: string, limit: number): Promise<readonly string[]>
   /** Deletes up to `limit` instances that ended at least `retentionMs` ago, and returns their number. */
   prune(saga: string, request: { readonly retentionMs: number; readonly limit: number }): Promise<number>
 }

@@ -22,15 +22,12 @@ export interface SubscriptionSnapshot {
 
 /** The subscriptions of all releases of a service. They stay until they are removed, also while no instance runs. */
 export interface SubscriptionStore {
-  /** What the service has seen of its streams. @defaultValue the events of a lost stream are not held */
-  readonly streams?: StreamNotes
+  /** What the service has seen of its streams. */
+  readonly streams: StreamNotes
   /** All subscriptions, with the milliseconds since each was added. */
   list(): Promise<readonly (GroupSubscription & { readonly ageMs: number })[]>
-  /**
-   * Reads everything in one snapshot. If an open transaction of the storage is passed, it needs no other connection.
-   * @defaultValue `list`; messages then get new ids when their handler moves
-   */
-  read?(transaction?: unknown): Promise<SubscriptionSnapshot>
+  /** Reads everything in one snapshot. If an open transaction of the storage is passed, it needs no other connection. */
+  read(transaction?: unknown): Promise<SubscriptionSnapshot>
   /** Adds those that are missing, and updates `movedFrom` and `lineage` of the others. */
   add(subscriptions: readonly GroupSubscription[]): Promise<void>
   /** Removes those that exist. */
@@ -69,7 +66,6 @@ export interface ServiceClaim {
    * Like `record`, for a caller that only reads: it accepts tables without an owner, and writes nothing.
    *
    * @throws OptionsError if another service owns the tables.
-   * @defaultValue the owner is not checked
    */
-  verify?(): Promise<void>
+  verify(): Promise<void>
 }

@@ -18,11 +18,11 @@ export interface StepStore<TTransaction = unknown> {
     options: { readonly group: string; readonly signal: AbortSignal },
   ): Promise<SettleResult>
   /** Whether the transaction of a failed step is gone, as with its connection. A refused statement does not count. Never rejects. */
-  isLost?(transaction: TTransaction): Promise<boolean>
+  isLost(transaction: TTransaction): Promise<boolean>
   /** Records the current step for operators, unless the lease is lost or the message is locked. The end of that step clears it. */
-  setCurrent?(lease: Lease, step: CurrentStep | undefined): Promise<void>
-  /** What workflows need besides. A store without it may ignore the members of a step from `writer` on. */
-  readonly workflows?: WorkflowStore<TTransaction>
+  setCurrent(lease: Lease, step: CurrentStep | undefined): Promise<void>
+  /** Signals, child jobs and the rules of workflows. */
+  readonly workflows: WorkflowStore<TTransaction>
   /** Makes the messages of released leases due now. Returns the ids of those that are not released yet, or locked. */
   wake(leases: readonly Lease[]): Promise<readonly string[]>
 }

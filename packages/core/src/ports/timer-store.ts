@@ -164,7 +164,7 @@ export interface FireOptions {
   readonly tickOf?: (timer: TimerSeries & { readonly key: string; readonly message: NewMessage }) => TimerTick
   /** Gives the messages a `timerId`, so that they can be cancelled until `startTimers`. @defaultValue false */
   readonly isCancellable?: boolean
-  /** Fires only the unique timers that have a `timerOrderingKey`. Needs {@link TimerStore.firesJobsAlone}. @defaultValue false */
+  /** Fires only the unique timers that have a `timerOrderingKey`. @defaultValue false */
   readonly onlyJobs?: boolean
   /** The caller merges the triggers itself. @defaultValue false */
   readonly isMerged?: boolean
@@ -179,17 +179,13 @@ export interface TimerInbox {
    * were cancelled. The other timers can no longer be cancelled afterwards. While an open transaction is cancelling one
    * of the timers, returns undefined and changes nothing.
    */
-  startTimers?(timerIds: readonly string[]): Promise<readonly string[] | undefined>
+  startTimers(timerIds: readonly string[]): Promise<readonly string[] | undefined>
   /** Forgets these values of {@link TimerCall.callId}. */
-  forgetTimerCalls?(callIds: readonly string[]): Promise<void>
+  forgetTimerCalls(callIds: readonly string[]): Promise<void>
 }
 
 /** Messages that enter the inbox later. Until then they hold no ordering key. */
 export interface TimerStore<TTransaction = unknown> {
-  /** Whether it applies {@link TimerRules} and {@link FireOptions.tickOf}. @defaultValue false */
-  readonly appliesRules?: boolean
-  /** Whether it applies {@link FireOptions.onlyJobs}. @defaultValue false */
-  readonly firesJobsAlone?: boolean
   /**
    * Sets a timer. Returns `rescheduled` if that replaces a timer with the same contract, tenant and key whose handler
    * has not started.
@@ -198,9 +194,8 @@ export interface TimerStore<TTransaction = unknown> {
   /**
    * Like `set`, for a timer that is still being prepared. Binds to the transaction immediately, and precedes its later
    * calls for timers.
-   * @defaultValue `set`, as soon as it is ready
    */
-  setWhenReady?(timer: Promise<NewTimer>, transaction: TTransaction): Promise<'scheduled' | 'rescheduled'>
+  setWhenReady(timer: Promise<NewTimer>, transaction: TTransaction): Promise<'scheduled' | 'rescheduled'>
   /**
    * Stores requests for unique or debounced timers, called triggers: all of them or none. Unlike `setWhenReady`, it
    * neither waits for other transactions nor makes them wait.
@@ -209,9 +204,9 @@ export interface TimerStore<TTransaction = unknown> {
    * predictions. `onJoin` names only a job that starts after that commit. A `cancel`, or a `set` that is not unique,
    * overrides the triggers that it sees.
    *
-   * A store with this method also applies `skipsOverlap`, and lets no dead letter block a `timerOrderingKey`.
+   * No dead letter blocks a `timerOrderingKey`.
    */
-  trigger?(
+  trigger(
     timers: readonly NewTimer[] | Promise<readonly NewTimer[]>,
     transaction?: TTransaction,
   ): Promise<readonly ('scheduled' | 'rescheduled')[]>
@@ -219,7 +214,7 @@ export interface TimerStore<TTransaction = unknown> {
    * Applies one batch of committed triggers to the timers that are not locked, and returns whether more may be left.
    * `fire` also merges triggers, and `startTimers` merges those of the timers that it is given.
    */
-  merge?(): Promise<boolean>
+  merge(): Promise<boolean>
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /** Reads the state, in one statement. */
@@ -227,9 +222,9 @@ export interface TimerStore<TTransaction = unknown> {
   /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */
   fire(rowsOf: (message: NewMessage) => readonly NewMessage[], options?: FireOptions): Promise<number>
   /** The number of pending timers by contract name. Reads all of them. */
-  countPending?(): Promise<ReadonlyMap<string, number>>
+  countPending(): Promise<ReadonlyMap<string, number>>
   /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */
-  prune?(): Promise<boolean>
+  prune(): Promise<boolean>
   /**
    * Atomically stores a schedule and appends messages to the inbox, if its next tick is still `expectedAt` (undefined: if
    * it does not exist). Deletes the other expressions of its name that are more than an hour overdue.

@@ -80,10 +80,8 @@ export interface WorkflowLifetime {
   /**
    * Reads each of these rows as `open` would without `opening`, but needs no lease, takes no lock and writes nothing. It
    * also reads dead letters, and rows without steps. An id that has no row is left out.
-   *
-   * @defaultValue `checkWorkflows` refuses the storage
    */
-  peek?(ids: readonly string[]): Promise<ReadonlyMap<string, OpenedJob>>
+  peek(ids: readonly string[]): Promise<ReadonlyMap<string, OpenedJob>>
   /** The accepted payload of a row. */
   readAccepted(id: string): Promise<AcceptedPayload | undefined>
   /** The `cancelledAt` of those of the rows that have one. */
@@ -92,10 +90,6 @@ export interface WorkflowLifetime {
   endAsCancelled(lease: Lease): Promise<SettleResult>
   /** Lets the later messages of a row's ordering key run, for good. The message keeps its `orderingKey`. */
   releaseKey(lease: Lease): Promise<SettleResult>
-  /**
-   * Stores the path of a repaired job. A correction removes it, and a rerun from a step may. The job stays `isRepaired`.
-   *
-   * @defaultValue a repaired job is never again compared with its stored steps
-   */
-  saveRepairedPath?(lease: Lease, path: RepairedPath): Promise<SettleResult>
+  /** Stores the path of a repaired job. A correction removes it, and a rerun from a step may. The job stays `isRepaired`. */
+  saveRepairedPath(lease: Lease, path: RepairedPath): Promise<SettleResult>
 }

@@ -66,8 +66,8 @@ export interface WorkflowStore<TTransaction = unknown> {
   /** The total size of the results of these rows, and by the store's clock the time of the last end among them, or 0. */
   measureChildren(children: readonly string[]): Promise<{ readonly bytes: number; readonly endedAt: number }>
   /**
-   * Cancels the unfinished children of one step, or else of all. That includes those that an operator has set aside. With `waits`, a
-   * store with `lifetime` leaves the running ones stopping.
+   * Cancels the unfinished children of one step, or else of all. That includes those that an operator has set aside. With `waits`, it
+   * leaves the running ones stopping.
    */
   cancelChildren(id: string, step?: string, options?: { readonly waits?: boolean }): Promise<void>
   /** Removes `hasFailures` from these steps. */
@@ -78,7 +78,7 @@ export interface WorkflowStore<TTransaction = unknown> {
    * Makes a row answer `alreadyEnded` to further signals with these names, until a rerun repeats `step`. It waits for no lock, and
    * returns false if a sender has not committed yet or the lease is lost. After true, `readSignals` finds all that were `sent`.
    */
-  closeSignals?(lease: Lease, step: string, names: readonly string[]): Promise<boolean>
+  closeSignals(lease: Lease, step: string, names: readonly string[]): Promise<boolean>
   /** What cancellations, revisions and released keys need. */
-  readonly lifetime?: WorkflowLifetime
+  readonly lifetime: WorkflowLifetime
 }

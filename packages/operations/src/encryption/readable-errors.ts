@@ -46,9 +46,9 @@ export function replacingErrors(
     ])
     return overriding(target, { ...(Object.fromEntries(wrapped) as object), ...more })
   }
-  const storeOf = (store: OperationsStorage['inbox']): OperationsStorage['inbox'] =>
+  const storeOf = (store: OperationsStorage['outbox']): OperationsStorage['outbox'] =>
     revealing(store, ['get', 'query'], {
-      deadLetters: store.deadLetters && readerOf(store.deadLetters),
+      deadLetters: readerOf(store.deadLetters),
     })
   const { inbox, outbox, operations, timers } = storage
   const work = operations?.work && revealing(operations.work, ['browse', 'heldKeys', 'front', 'pastFailures'])

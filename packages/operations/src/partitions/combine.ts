@@ -3,7 +3,7 @@ import { optionFaults, type RedriveAudit, type RedriveRecord } from '@litebus/co
 import type { OperationsStorage, PartitionView } from '../storage.ts'
 import { fanOut, type FanOut, type Reach } from './fan-out.ts'
 import { lowest } from './merge.ts'
-import { combineStores } from './messages.ts'
+import { combineStores, combineInboxes } from './messages.ts'
 import { combineQueries } from './queries.ts'
 import { combineReplays } from './replays.ts'
 import { combineControl, combineSubscriptions, listAt } from './service-state.ts'
@@ -37,10 +37,7 @@ export function combine(reach: Reach): OperationsStorage {
   const queries = storages.to(({ operations }) => operations)
   const audit = stores.get(home)?.redriveAudit
   return {
-    inbox: combineStores(
-      storages.to(({ inbox }) => inbox),
-      'inbox',
-    ),
+    inbox: combineInboxes(storages.to(({ inbox }) => inbox)),
     outbox: combineStores(
       storages.to(({ outbox }) => outbox),
       'outbox',

@@ -9,6 +9,8 @@ type Ask<TPort, T> = (port: TPort, partition: string) => Promise<T>
 /** Calls one port of several partitions. Results are in a fixed order, with that of home first. */
 export interface FanOut<TPort> {
   readonly names: readonly string[]
+  /** The ports themselves, for methods that do no I/O. */
+  readonly ports: readonly TPort[]
   /** Leaves out and reports the unavailable partitions, as long as one answers. In a strict fan-out, the same as `all`. */
   read<T>(ask: Ask<TPort, T>): Promise<T[]>
   /** Like `read`, without the undefined answers. Rejects if nothing is found while a partition is unavailable. */
@@ -83,6 +85,7 @@ export function fanOut<TPort>(
   }
   return {
     names: [...stores.keys()],
+    ports: [...stores.values()].flatMap((storage) => pick(storage) ?? []),
     all,
     read: (ask) => some(ask, () => true),
     find: async (ask) =>

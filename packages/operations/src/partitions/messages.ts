@@ -1,13 +1,11 @@
-import { InvalidOperationError, type MessageFilter, type MessageRecord } from '@litebus/core'
+import type { MessageFilter, MessageRecord } from '@litebus/core'
 import {
   readPurge,
   readRequeue,
   type Axis,
   type DeadLetterCount,
   type DeadLetterReader,
-  type JobStore,
   type SagaStore,
-  type StepStore,
 } from '@litebus/core/adapter'
 import { invalidCursor } from '../pages.ts'
 import type { OperationsStorage } from '../storage.ts'
@@ -16,7 +14,18 @@ import { readMerged, timeOfId } from './lists.ts'
 import { added, addStatusCounts, earlier, labelled, later, lowest, mergeBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
 
-type Store = OperationsStorage['inbox']
+type Inbox = OperationsStorage['inbox']
+type Store = OperationsStorage['outbox']
+
+/** The inboxes of partitions as one. */
+export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
+  return {
+    ...combineStores(inboxes, 'inbox'),
+    jobs: { read: async (ids) => (await inboxes.read(({ jobs }) => jobs.read(ids))).flat() },
+    steps: { read: async (id) => (await inboxes.read(({ steps }) => steps.read(id))).flat() },
+    sagas: combineSagas(inboxes.to(({ sagas }) => sagas)),
+  }
+}
 
 /** The inboxes or the outboxes of partitions as one. */
 export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
@@ -39,11 +48,7 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
   }
   return {
     axis,
-    ...(axis === 'inbox' && {
-      jobs: combineJobs(stores.to(({ jobs }) => jobs)),
-      steps: combineSteps(stores),
-      sagas: combineSagas(stores.to(({ sagas }) => sagas)),
-    }),
+    explainError: (error) => stores.ports.map((store) => store.explainError(error)).find(Boolean),
     deadLetters: combineDeadLetters(stores.to(({ deadLetters }) => deadLetters)),
     get: async (id) => lowest(await stores.find((store) => store.get(id)), newestFirst),
     // The partitions follow each other. A cursor is the name of one, and the cursor within it.
@@ -80,28 +85,11 @@ function newestFirst({ message }: MessageRecord): number {
   return -message.createdAt.getTime()
 }
 
-function combineJobs(jobs: FanOut<JobStore>): JobStore {
-  return {
-    read: async (ids) => (await jobs.read((store) => store.read(ids))).flat(),
-    cancel: async (id) => (await jobs.all((store) => store.cancel(id))).includes(true),
-    setProgress: refuseWorker,
-  }
-}
-
-function combineSteps(stores: FanOut<{ readonly steps?: StepStore }>): StepStore {
-  return {
-    read: async (id) => (await stores.read(async ({ steps }) => steps?.read(id) ?? [])).flat(),
-    save: refuseWorker,
-    saveInTransaction: refuseWorker,
-    wake: refuseWorker,
-  }
-}
-
-function combineSagas(sagas: FanOut<SagaStore>): SagaStore {
+function combineSagas(sagas: FanOut<Inbox['sagas']>): Inbox['sagas'] {
   const list =
     (method: 'list' | 'listStuck'): SagaStore['list'] =>
     (filter, range) =>
-      readMerged(sagas, range, { read: (store, part) => store[method]?.(filter, part), rank: timeOfId })
+      readMerged(sagas, range, { read: (store, part) => store[method](filter, part), rank: timeOfId })
   return {
     async read(key) {
       const found = await sagas.find((store, name) =>
@@ -111,23 +99,8 @@ function combineSagas(sagas: FanOut<SagaStore>): SagaStore {
     },
     list: list('list'),
     listStuck: list('listStuck'),
-    jobIdsOf: async (id, limit) =>
-      (await sagas.read(async (store) => store.jobIdsOf?.(id, limit) ?? [])).flat(),
-    lock: refuseWorker,
-    save: refuseWorker,
-    remove: refuseWorker,
-    findUnkeyed: refuseWorker,
-    prune: refuseWorker,
+    jobIdsOf: async (id, limit) => (await sagas.read(async (store) => store.jobIdsOf(id, limit))).flat(),
   }
-}
-
-/** Leases and transactions belong to one partition. */
-function refuseWorker(): Promise<never> {
-  return Promise.reject(
-    new InvalidOperationError(
-      'expected the storage of one partition, found the view for operators: use one of partitions.stores',
-    ),
-  )
 }
 
 function combineDeadLetters(readers: FanOut<DeadLetterReader>): DeadLetterReader {

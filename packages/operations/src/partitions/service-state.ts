@@ -41,6 +41,19 @@ export function combineSubscriptions(stores: FanOut<SubscriptionStore>): Subscri
   return {
     list: async () =>
       mergeBy(await stores.read((store) => store.list()), ({ contract, group }) => [contract, group]),
+    async read() {
+      const snapshots = await stores.read((store) => store.read())
+      return {
+        subscriptions: mergeBy(
+          snapshots.map(({ subscriptions }) => subscriptions),
+          ({ contract, group }) => [contract, group],
+        ),
+        lineages: mergeBy(
+          snapshots.map(({ lineages = [] }) => lineages),
+          ({ contract, group }) => [contract, group],
+        ),
+      }
+    },
     add: (rows) => stores.within(undefined).broadcast((store) => store.add(rows)),
     remove: (rows) => stores.within(undefined).broadcast((store) => store.remove(rows)),
     streams: {

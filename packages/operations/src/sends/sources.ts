@@ -2,7 +2,13 @@
  * The two ways to get the rows that `bus.send` would write. A bus builds them itself. Without one, they are built from what
  * the running instances report, which is possible only if those agree, and no code of the application shapes the rows.
  */
-import { ArgumentError, InvalidOperationError, type MessageContract, type SendOptions } from '@litebus/core'
+import {
+  ArgumentError,
+  InvalidOperationError,
+  type MessageContract,
+  type SendOptions,
+  type InboxStore,
+} from '@litebus/core'
 import {
   createMessageWriter,
   type NewMessage,
@@ -42,7 +48,7 @@ export async function readSources(
 ): Promise<Source[]> {
   const { subscriptions: store } = context.storage
   const instances = await context.store.instances()
-  const recorded = (await store?.read?.()) ?? { subscriptions: (await store?.list()) ?? [] }
+  const recorded = await store.read()
   const service = { instances, recorded }
   const drafts = bus && (await draftsOf(bus, instances))
   const handlers = [
@@ -95,7 +101,7 @@ function byBus(name: string, drafts: SendDrafts, { instances, recorded }: Servic
 
 function byReports(
   name: string,
-  { cipher, logger }: Context,
+  context: Context,
   contracts: readonly MessageContract<unknown>[],
   { instances, recorded }: Service,
 ): Way {
@@ -129,7 +135,7 @@ function byReports(
       `expected the instances to agree on the handler groups of ${name}, found a difference, as during a deployment: try again later, or ${passBus}`,
     )
   const encrypts = reports.some((one) => one.encrypts)
-  if (encrypts && !cipher.encrypts)
+  if (encrypts && !context.cipher.encrypts)
     return refused(
       "expected a current encryption key, since the service encrypts, found none: pass encryption (--encryption MODULE, the module that exports the bus's option)",
     )
@@ -149,11 +155,11 @@ function byReports(
         )
       const message = await createMessageWriter('inbox', {
         // The writer only prepares the message.
-        store: { axis: 'inbox', supportsEncryption: true, append: () => Promise.resolve([]) },
+        store: homeInboxOf(context),
         contracts: [contract],
         maxMessageBytes,
-        logger,
-        ...(encrypts && { encryption: cipher }),
+        logger: context.logger,
+        ...(encrypts && { encryption: context.cipher }),
       }).prepare({ contract, message: payload, options })
       return groups.map(([group, lineage]) => copyForGroup(message, group, lineage))
     },
@@ -187,4 +193,8 @@ function versionsOf(contracts: readonly { readonly version: number }[]): number[
 
 function textOf(lineages: Readonly<Record<string, string>>): string {
   return JSON.stringify(Object.entries(lineages).sort(([a], [b]) => (a < b ? -1 : 1)))
+}
+
+function homeInboxOf({ storage, partitioned }: Context): InboxStore {
+  return (partitioned?.each.ports[0]?.storage ?? storage).inbox as InboxStore
 }

@@ -27,7 +27,7 @@ export async function readChildren(
   const parents = steps.filter(({ children }) => children !== undefined)
   const { jobs } = context.storage.inbox
   const open = parents.flatMap(({ endedAt, children = [] }) => (endedAt === undefined ? children : []))
-  const rows = jobs && (await readJobs(jobs, open))
+  const rows = await readJobs(jobs, open)
   const families = await Promise.all(
     parents.map(async (step) => {
       const all = await childrenOf(context, step, rows)
@@ -58,13 +58,13 @@ export async function readChildren(
 async function childrenOf(
   { cipher }: Context,
   { children = [], value = '{}' }: StepRecord,
-  rows: ReadonlyMap<string, JobRecord | undefined> | undefined,
+  rows: ReadonlyMap<string, JobRecord | undefined>,
 ): Promise<Child[]> {
   const { ends } = parseStored(
     await cipher.decryptText('step', value, 'brief').catch(() => '{}'),
   ) as Partial<ChildEnds>
   return children.map((id, index) => {
-    const [row, end] = [rows?.get(id), ends?.[index]]
+    const [row, end] = [rows.get(id), ends?.[index]]
     if (row === undefined) return { id, state: end && 'state' in end ? end.state : 'succeeded' }
     return {
       id: row.id,

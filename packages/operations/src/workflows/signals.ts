@@ -214,7 +214,7 @@ async function findWait(
   { storage: { inbox }, store: { work }, reads }: Context,
   { id, signal, step, keepIfFailed }: Omit<SignalRequest, 'body'>,
 ): Promise<Target | undefined> {
-  const [job] = inbox.jobs ? (await readJobs(inbox.jobs, [id.toLowerCase()])).values() : []
+  const [job] = (await readJobs(inbox.jobs, [id.toLowerCase()])).values()
   const isDead = keepIfFailed === true && job?.state === 'parked'
   if (job === undefined || !(isDead || isUnfinished(job))) return undefined
   const wait =

@@ -1,6 +1,6 @@
-import type { Clock } from '@litebus/core'
+import type { Clock, MessageStore } from '@litebus/core'
 import type { Timer } from '@litebus/core/adapter'
-import { processWide, type CompleteStore } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/internal'
 import type { HeldWork } from '../held-work.ts'
 import type { LeaseCalls, HeldLeases } from '../held-leases.ts'
 import type { ErrorLog } from '../observe/error-log.ts'
@@ -26,7 +26,7 @@ export interface Heartbeat {
 }
 
 interface HeartbeatOptions {
-  readonly store: Pick<CompleteStore, 'given' | 'renew' | 'checkLeases'>
+  readonly store: Pick<MessageStore, 'renew' | 'checkLeases'>
   readonly held: HeldLeases
   readonly leaseCalls: LeaseCalls
   /** The interval between renewals, in milliseconds. */
@@ -181,8 +181,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       stage === 'running' && !lostInStore && deadline <= now
     if (held.all().some(isExpired)) await renewAll()
   }
-  const renewalsOfStore = renewals.get(store.given) ?? new Set()
-  renewals.set(store.given, renewalsOfStore.add(renewOwnExpired))
+  const renewalsOfStore = renewals.get(store) ?? new Set()
+  renewals.set(store, renewalsOfStore.add(renewOwnExpired))
   return {
     ensureBeating,
     renewNow,

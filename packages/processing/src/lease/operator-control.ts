@@ -1,6 +1,7 @@
+import type { MessageStore } from '@litebus/core'
 import { isDeepStrictEqual } from 'node:util'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
-import { pollingClock, wiringOf, type CompleteStore } from '@litebus/core/internal'
+import { pollingClock, wiringOf } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from '../processor-options.ts'
 
 /**
@@ -43,13 +44,12 @@ export interface OperatorControl {
  */
 export function createOperatorControl(
   options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
-    ProcessorLimits & { readonly store: Pick<CompleteStore, 'axis' | 'leaseFeatures'> },
+    ProcessorLimits & { readonly store: Pick<MessageStore, 'axis'> },
   onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
   const { control, group, clock, logger } = options
   const fields = { processor: options.name, group }
   const configuredLimits = withOverride(options)
-  const storeCanPause = options.store.leaseFeatures.paused === true
   let override: LimitOverride | undefined
 
   const setPaused = (isPaused: boolean): void => {
@@ -79,11 +79,6 @@ export function createOperatorControl(
     if (isDeepStrictEqual(contracts, operator.pausedContracts)) return
     operator.pausedContracts = contracts
     logger.info('an operator has paused or resumed a contract', { ...fields, paused: contracts.join(', ') })
-    if (!storeCanPause && contracts.length > 0)
-      logger.warn(
-        'paused contracts may keep running, because the store lacks paused in leaseFeatures: use a storage that has this feature',
-        fields,
-      )
     onChange('contracts')
   }
   const operator = {
@@ -94,11 +89,8 @@ export function createOperatorControl(
     report: (): ReturnType<OperatorControl['report']> => ({
       limits: operator.limits,
       canPauseContracts:
-        storeCanPause &&
-        control?.pausedContracts !== undefined &&
-        wiringOf(control).readsPauses?.() !== false,
-      ...(storeCanPause &&
-        operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
+        control?.pausedContracts !== undefined && wiringOf(control).readsPauses?.() !== false,
+      ...(operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
       ...(override && { override, configuredLimits }),
     }),
     async read() {

@@ -1,4 +1,4 @@
-import type { Clock, Failure, Logger, StoredMessage, Telemetry } from '@litebus/core'
+import type { Clock, Failure, Logger, StoredMessage, Telemetry, MessageStore } from '@litebus/core'
 import {
   absenceOf,
   errorFields,
@@ -7,7 +7,7 @@ import {
   type Timer,
   type GivenUpMessage,
 } from '@litebus/core/adapter'
-import { createLogThrottle, stackFrames, withTimeout, type CompleteStore } from '@litebus/core/internal'
+import { createLogThrottle, stackFrames, withTimeout } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
 export type StoreOperation =
@@ -84,7 +84,7 @@ interface ErrorLogOptions {
   readonly clock: Clock
   /** Name of the processor. */
   readonly name: string
-  readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics'>
+  readonly store: Pick<MessageStore, 'axis' | 'queueStatistics'>
   readonly telemetry: Telemetry
   readonly onKeyDeadLetter: string
 }
@@ -97,7 +97,7 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
     scope: store.axis === 'inbox' ? 'LiteBus.Inbox' : 'LiteBus.Outbox',
   })
   const blockedKeys = createBlockedKeysLog(options)
-  const absence = absenceOf(store.given, { logger, clock })
+  const absence = absenceOf(store, { logger, clock })
   const throttle = createLogThrottle(clock)
   /** Failing operations, and whether the failure was logged; only then is the recovery logged too. */
   const failing = new Map<StoreOperation, boolean>()

@@ -1,4 +1,11 @@
-import { noTelemetry, type Telemetry, type TenantLimits, type Clock, type StatusCounts } from '@litebus/core'
+import {
+  noTelemetry,
+  type Telemetry,
+  type TenantLimits,
+  type Clock,
+  type StatusCounts,
+  type MessageStore,
+} from '@litebus/core'
 import {
   axisInstruments,
   statusOf,
@@ -12,7 +19,6 @@ import {
   groupTimingInstruments,
   groupWaitingInstruments,
   withTimeout,
-  type CompleteStore,
 } from '@litebus/core/internal'
 import type { PassSummary } from '../held-work.ts'
 
@@ -154,7 +160,7 @@ export function createBacklogGauge({
 
 /** Options for the queue gauges of a store. */
 interface QueueGaugesOptions {
-  readonly store: Pick<CompleteStore, 'axis' | 'given' | 'queueStatistics' | 'isWorkSignalDegraded'>
+  readonly store: Pick<MessageStore, 'axis' | 'queueStatistics' | 'isWorkSignalDegraded'>
   /**
    * With `skip`, a dead letter does not block its ordering key. The gauge for the age of the oldest message then
    * includes the messages behind dead letters.
@@ -192,13 +198,13 @@ function queryCounts(
   includeBlocked: boolean,
   clock: Clock,
 ): Promise<StatusCounts | undefined> {
-  const ofStore = queries.get(store.given) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
+  const ofStore = queries.get(store) ?? new Map<boolean, Promise<StatusCounts | undefined>>()
   const query =
     ofStore.get(includeBlocked) ??
     withTimeout(store.queueStatistics({ includeBlocked }), { clock, limitMs: queryTimeoutMs }).finally(() =>
       ofStore.delete(includeBlocked),
     )
-  queries.set(store.given, ofStore.set(includeBlocked, query))
+  queries.set(store, ofStore.set(includeBlocked, query))
   return query
 }
 

@@ -1,4 +1,4 @@
-import { isLiteBusError, type Clock } from '@litebus/core'
+import { isLiteBusError, type Clock, type MessageStore } from '@litebus/core'
 import {
   isStoreNotReached,
   shortLived,
@@ -8,7 +8,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { onNextTurn, type CompleteStore } from '@litebus/core/internal'
+import { onNextTurn } from '@litebus/core/internal'
 import type { HeldWork } from '../held-work.ts'
 import type { ErrorLog, StoreOperation } from '../observe/error-log.ts'
 
@@ -57,7 +57,7 @@ export interface Settler {
 }
 
 interface SettlerOptions {
-  readonly store: Pick<CompleteStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
+  readonly store: Pick<MessageStore, 'settle' | 'release' | 'get' | 'countRefundedRuns'>
   readonly clock: Clock
   readonly errorLog: ErrorLog
   /**

@@ -17,7 +17,7 @@ import { groupsOf } from './groups.ts'
 import { deleteNamed, forget } from './forget.ts'
 import { strip } from './strip.ts'
 
-export type Retention = Required<Pick<MessageAdministration, 'runRetention' | 'runGroupRetention'>>
+export type Retention = Pick<MessageAdministration, 'runRetention' | 'runGroupRetention'>
 
 /** Handles the locked rows of one transaction, and returns the number that it has changed. */
 type Stage = (unit: Unit, rows: readonly QueueRow[]) => Promise<number>

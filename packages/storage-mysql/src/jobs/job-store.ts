@@ -10,7 +10,7 @@ import { uuid, type Read } from '../sql/rows.ts'
 import { endAsCancelled, storeCancellation } from './families.ts'
 import { readRows, type SeenRow } from '../database/job-rows.ts'
 
-type KeyOfJob = Parameters<Required<JobStore>['findByKey']>
+type KeyOfJob = Parameters<JobStore['findByKey']>
 
 /** See `JobStore.findByKey`. */
 export async function findByKey(

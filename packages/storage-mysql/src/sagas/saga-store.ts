@@ -100,7 +100,6 @@ export function createSagaStore<TTransaction>(
       AND NOT EXISTS (SELECT 1 FROM ${t.side} s WHERE s.saga = i.id)))`
 
   return {
-    reportsEveryEnd: true,
     lock: (key, transaction) => change(transaction, (run) => lockSaga(run, t, key)),
     save: (record, jobIds, transaction) =>
       change(transaction, (run) => saveSaga(context, run, record, jobIds)),
@@ -112,7 +111,6 @@ export function createSagaStore<TTransaction>(
       }),
     read: async (key) => sagaOf((await read(`SELECT doc, body FROM ${t.saga} WHERE ${isKey(key)}`))[0]),
     listUnkeyed,
-    findUnkeyed: async (id) => (await listUnkeyed(id))[0],
     readPayloads: async (ids) =>
       (
         await read(

@@ -6,7 +6,7 @@ import { integer, parsed, text, textOrNull, type Cell, type Row } from '../sql/r
 const ageMsOf = (age: Cell): number => Math.max(0, integer(age)) / 1000
 
 /** Builds the store of subscriptions. It never reads in the caller's transaction, whose snapshot can be old. */
-export function createSubscriptionStore(context: Context): Required<SubscriptionStore> {
+export function createSubscriptionStore(context: Context): SubscriptionStore {
   const { t, database, ready } = context
   const doing = 'change subscriptions'
   async function read(): Promise<SubscriptionSnapshot> {

@@ -199,10 +199,7 @@ export function createTimerCalls<TTransaction>(
     return { documentOf, isQueued, lastOwn: new Map(own.map(({ name, trigger }) => [name, trigger])) }
   }
 
-  async function trigger(
-    writer: Writer,
-    calls: readonly NewTimer[],
-  ): ReturnType<Required<TimerStore>['trigger']> {
+  async function trigger(writer: Writer, calls: readonly NewTimer[]): ReturnType<TimerStore['trigger']> {
     const time = await readTime(rowsOf(writer.run))
     const all = calls.map((call, index) => ({
       call,

@@ -39,7 +39,7 @@ import { lockMerged, merge, mergeInto } from './triggers.ts'
 /** What timers add to a storage. */
 export interface Timers<TTransaction> {
   readonly store: TimerStore<TTransaction>
-  readonly inbox: Required<TimerInbox>
+  readonly inbox: TimerInbox
   /** The jobs that have not entered the inbox. */
   readonly jobs: PendingJobs
 }
@@ -81,8 +81,6 @@ export function createTimers<TTransaction>(
   }
 
   const store: TimerStore<TTransaction> = {
-    appliesRules: true,
-    firesJobsAlone: true,
     ...createTimerCalls(context, transactions),
     merge: () => merge(context),
     fire: createFire(context),
@@ -143,7 +141,7 @@ export function createTimers<TTransaction>(
 /** How often `startTimers` tries for a timer that is locked. The lock of another instance lasts only milliseconds. */
 const startAttempts = 3
 
-function createTimerInbox(context: Context): Required<TimerInbox> {
+function createTimerInbox(context: Context): TimerInbox {
   const { t, database } = context
   const start = (timerIds: readonly string[]): Promise<string[]> =>
     database.transaction(

@@ -37,7 +37,7 @@ export function createSagaStore(
     return (await database.read('read sagas', text, values)).map(([json]) => recordOf(String(json)))
   }
   const listWhere =
-    (condition: string): NonNullable<SagaStore['listStuck']> =>
+    (condition: string): SagaStore['listStuck'] =>
     async ({ key, saga, tenant, status, encryptionKey, ids }, { limit, after }) => {
       const records = await select(
         `select ${sagaJson({ withBody: false })} from ${names.saga} s
@@ -52,7 +52,6 @@ export function createSagaStore(
       return records.map((item) => ({ item, position: ['0', item.id] }))
     }
   return {
-    reportsEveryEnd: true,
     async lock(key, transaction) {
       const json = await call(transaction, `${names.fn('saga_lock')}(${keyArguments})`, keyValues(key))
       return json === '' ? undefined : recordOf(json)
@@ -77,10 +76,6 @@ export function createSagaStore(
     },
     async remove(key, transaction) {
       await call(transaction, `${names.fn('saga_save')}(${keyArguments})`, keyValues(key))
-    },
-    async findUnkeyed(messageId, transaction) {
-      const expression = `${names.fn('saga_unkeyed')}($1::text::uuid)`
-      return (await call(transaction, expression, [messageId])) || undefined
     },
     async listUnkeyed(messageId, transaction) {
       const ids = await call(transaction, `${names.fn('saga_all_unkeyed')}($1::text::uuid)`, [messageId])

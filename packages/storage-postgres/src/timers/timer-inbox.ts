@@ -4,7 +4,7 @@ import type { Names } from '../sql/names.ts'
 import { laneIdOf } from '../sql/stored-message.ts'
 
 /** Builds the members that timers add to the inbox. */
-export function createTimerInbox(database: Database, names: Names): Required<TimerInbox> {
+export function createTimerInbox(database: Database, names: Names): TimerInbox {
   return {
     async startTimers(ids) {
       const [row] = await database.withLockTimeout(250, (waitMs) =>
@@ -29,10 +29,7 @@ export function createTimerInbox(database: Database, names: Names): Required<Tim
  * Starts the timers of a batch that allow it, in one statement instead of one before each handler. A successor is left
  * out, so that triggers still join it. Any message that keeps its `timerId` is started by its processor.
  */
-export async function startLeasedTimers(
-  { envelopes }: LeaseBatch,
-  inbox: Required<TimerInbox>,
-): Promise<void> {
+export async function startLeasedTimers({ envelopes }: LeaseBatch, inbox: TimerInbox): Promise<void> {
   const marked = envelopes.flatMap(({ message }) => (message.startsWithLease === true ? message : []))
   const lanes = Map.groupBy(marked, ({ tenantId, orderingKey = '' }) => laneIdOf(tenantId, orderingKey))
   const firsts = [...lanes.values()].flatMap(([first]) => (first?.timerId === undefined ? [] : first))

@@ -165,8 +165,6 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     readAnswer(await change(sql.set, andThen(given, setCall), transaction), await given)
 
   return {
-    appliesRules: true,
-    firesJobsAlone: true,
     set,
     setWhenReady: set,
     async trigger(given, transaction) {

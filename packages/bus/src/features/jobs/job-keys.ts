@@ -1,5 +1,5 @@
 /* Finds a job by the idempotency key with which it was sent. */
-import { ArgumentError, InvalidOperationError } from '@litebus/core'
+import { ArgumentError } from '@litebus/core'
 import { isStorableText, optionFaults, type JobStore } from '@litebus/core/adapter'
 import { defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
@@ -14,15 +14,8 @@ export interface JobKeys {
 }
 
 /** The row of a handler group has a key of its own. One that was stored before any group had subscribed has the given key. */
-export function createJobKeys(
-  store: JobStore | undefined,
-  { groupsOf, lineageOf, refresh }: Subscriptions,
-): JobKeys {
+export function createJobKeys(store: JobStore, { groupsOf, lineageOf, refresh }: Subscriptions): JobKeys {
   const storedKeys: JobKeys['storedKeys'] = async (contractName, key, transaction) => {
-    if (store?.findByKey === undefined)
-      throw new InvalidOperationError(
-        'expected a storage that finds jobs by their idempotency key, found one that does not; use a storage that has this feature',
-      )
     if (!isStorableText(key)) return []
     await refresh(transaction)
     const lineages = [defaultGroup, ...groupsOf(contractName).map((group) => lineageOf(contractName, group))]
@@ -32,7 +25,7 @@ export function createJobKeys(
     storedKeys,
     async find(contractName, { idempotencyKey, tenantId }) {
       const keys = await storedKeys(contractName, idempotencyKey)
-      return isStorableText(tenantId ?? '') ? store?.findByKey?.(contractName, tenantId, keys) : undefined
+      return isStorableText(tenantId ?? '') ? store.findByKey(contractName, tenantId, keys) : undefined
     },
   }
 }

@@ -4,7 +4,7 @@ import {
   type AnyMessageHandler,
   type MessageContract,
 } from '@litebus/core'
-import { isolateLogger, optionFaults, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { isolateLogger, optionFaults, type JobRecord } from '@litebus/core/adapter'
 import { cipherOf, coalesce, isJob, isUnfinished, parseJobValue, readJobs } from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { MessageBus } from '../../bus-types.ts'
@@ -16,7 +16,7 @@ import { checkJobKey, createJobKeys, type JobKeys } from './job-keys.ts'
 import type { Job, JobKey, JobOutcome, JobStatus } from './job.ts'
 import { statusOf, withKeptJobs, withTimerCopies } from './records.ts'
 import { untilKey, type WaitOptions } from './wait-for-progress.ts'
-import { createWaiters, type Waiters } from './waiters.ts'
+import { createWaiters } from './waiters.ts'
 
 const longestWaitMs = 2 ** 31 - 1
 
@@ -56,8 +56,8 @@ export function createJobs<TTransaction>(
   const { storage, options, local, transactions } = plan
   const warnOfOwnGroup = createOwnGroupWarning(plan)
   const { jobs } = storage.inbox
-  const store = jobs && withTimerCopies(withKeptJobs(jobs, storage.sagas), local, subscriptions)
-  const waiters = store && createWaiters(store, options.clock)
+  const store = withTimerCopies(withKeptJobs(jobs, storage.inbox.sagas), local, subscriptions)
+  const waiters = createWaiters(store, options.clock)
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)
   const keys = createJobKeys(jobs, subscriptions)
@@ -70,29 +70,28 @@ export function createJobs<TTransaction>(
       { contractName, messageId: id },
     )
   }
-  const run = runHandlers && coalesce(() => runHandlers().then(() => waiters?.poll()))
+  const run = runHandlers && coalesce(() => runHandlers().then(() => waiters.poll()))
 
-  const expectJob = (contract: MessageContract<unknown>): { store: JobStore; waiters: Waiters } => {
+  const expectJob = (contract: MessageContract<unknown>): void => {
     const { name: contractName } = contract
     if (!isJob(contract))
       throw new ArgumentError(
         `expected the contract of a job, found ${contractName}; declare it with defineJob`,
       )
-    if (store === undefined || waiters === undefined || !local.some(({ name }) => name === contractName))
+    if (!local.some(({ name }) => name === contractName))
       throw new ArgumentError(
         `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
       )
-    return { store, waiters }
   }
   const jobOf = <TResult>(contract: MessageContract<unknown>, given: string | JobKey): Job<TResult> => {
     const { name: contractName } = contract
-    const own = expectJob(contract)
+    expectJob(contract)
     if (typeof given !== 'string') checkJobKey(given)
     /** Each call looks a key up anew, since its job may be sent later. No row has the empty id. */
     const findId = async (key: JobKey): Promise<string> => (await keys.find(contractName, key)) ?? ''
     const read = async (): Promise<JobRecord | undefined> => {
       const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
-      return (await readJobs(own.store, [id])).get(id)
+      return (await readJobs(store, [id])).get(id)
     }
     /** The row can end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
@@ -101,11 +100,11 @@ export function createJobs<TTransaction>(
       if (record.wasRerun === true) return 'alreadyEnded'
       if (record.state === 'cancelled') {
         // This may be the work of an earlier call, which a failover could still undo.
-        await jobs?.awaitStandby?.()
+        await jobs.awaitStandby?.()
         return 'cancelled'
       }
       if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
-      if (!(await own.store.cancel(record.id))) return cancel(record.id)
+      if (!(await store.cancel(record.id))) return cancel(record.id)
       warnOfSkippedCleanup(record)
       return 'cancelled'
     }
@@ -120,7 +119,7 @@ export function createJobs<TTransaction>(
         const accepts =
           until && (async (text: string) => until(parseJobValue(await cipher.decryptText('progress', text))))
         const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
-        const waiting = own.waiters.wait({ id, contractName, accepts }, limits)
+        const waiting = waiters.wait({ id, contractName, accepts }, limits)
         const running = run?.()
         const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
         if (typeof answer === 'string') return { state: answer }
@@ -135,14 +134,14 @@ export function createJobs<TTransaction>(
     noteSend: local.some(isJob) ? foreignSends.record : undefined,
     withResult: (handler) => asJobHandler(handler, store, options),
     workerOptions: jobTuning,
-    flush: async (budgetMs) => waiters?.stop(Math.min(1000, budgetMs / 6)),
+    flush: async (budgetMs) => waiters.stop(Math.min(1000, budgetMs / 6)),
     jobOf,
     expectJob,
     keys,
-    read: async (ids) => (store ? readJobs(store, ids) : new Map()),
+    read: (ids) => readJobs(store, ids),
     statusOf: (contract, record) => statusOf(contract, record, cipher),
-    poll: async () => waiters?.poll(),
-    stop: async (limitMs) => waiters?.stop(limitMs),
+    poll: async () => waiters.poll(),
+    stop: async (limitMs) => waiters.stop(limitMs),
   }
 }
 

@@ -13,6 +13,9 @@ import {
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import type { JobStatus } from './job.ts'
 
+/** The part of a job store that reads and changes jobs by their ids. */
+export type JobRows = Pick<JobStore, 'read' | 'setProgress' | 'cancel'>
+
 /** Decodes a row. If the id belongs to a message of another contract, the job is unknown. */
 export async function statusOf(
   contract: MessageContract<unknown>,
@@ -56,7 +59,7 @@ export async function statusOf(
  * A saga keeps an early job in its instance, and appends the copy at the start. Its row has both a result and the id of that
  * copy. This reports it as waiting meanwhile.
  */
-export function withKeptJobs(store: JobStore, sagas: Required<Pick<SagaStore, 'findKept'>>): JobStore {
+export function withKeptJobs(store: JobRows, sagas: Pick<SagaStore, 'findKept'>): JobRows {
   return {
     setProgress: (lease, progress) => store.setProgress(lease, progress),
     cancel: (id) => store.cancel(id),
@@ -76,10 +79,10 @@ export function withKeptJobs(store: JobStore, sagas: Required<Pick<SagaStore, 'f
 
 /** A timer gets the id of its group's copy only when it fires. This reports the id of its receipt as moved to that copy. */
 export function withTimerCopies(
-  store: JobStore,
+  store: JobRows,
   contracts: readonly MessageContract<unknown>[],
   { groupsOf, lineageOf, refresh }: Subscriptions,
-): JobStore {
+): JobRows {
   return {
     setProgress: (lease, progress) => store.setProgress(lease, progress),
     cancel: (id) => store.cancel(id),

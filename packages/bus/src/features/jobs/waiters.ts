@@ -36,7 +36,7 @@ export interface Waiters {
  * One loop reads the state of all awaited jobs. Unlike a notification, a state cannot be missed, costs the completion
  * nothing, and also shows what released packages and operators have done.
  */
-export function createWaiters(store: JobStore, clock: Clock): Waiters {
+export function createWaiters(store: Pick<JobStore, 'read'>, clock: Clock): Waiters {
   const waiters = new Set<Waiter>()
   let timer: Timer | undefined
   let isReading = false

@@ -46,7 +46,7 @@ export interface Reruns<TTransaction> extends Feature<TTransaction> {
   run(rerunId: string, contexts: readonly HandlerContext[], work: () => HandlerReturn): HandlerReturn
 }
 
-/** Creates the {@link Reruns} for a store that supports reruns. */
+/** Creates the {@link Reruns}  of a store. */
 export function createReruns<TTransaction>(copies: RerunCopies, logger: Logger): Reruns<TTransaction> {
   const close = async (scope: RerunScope): Promise<void> => {
     scope.isRunning = false

@@ -22,7 +22,7 @@ export function timesOf(retention: RetentionRequest | boolean = false): Times {
 }
 
 /** Records the times that the options of this bus set. */
-export function recordingTask(own: TimesByScope, notes: StreamNotes | undefined): Task {
+export function recordingTask(own: TimesByScope, notes: StreamNotes): Task {
   return {
     name: 'recording the retention',
     everyMs: 3_600_000,
@@ -32,7 +32,7 @@ export function recordingTask(own: TimesByScope, notes: StreamNotes | undefined)
       for (const [scope, times] of own) {
         const isOff = times.retentionMs === forever && !scope.includes(':')
         for (const [fact, value] of Object.entries(isOff ? { off: 1 } : { ...times, off: 0 }))
-          await notes?.set({ stream: retentionNotePrefix + scope, fact, value: Math.ceil(value) })
+          await notes.set({ stream: retentionNotePrefix + scope, fact, value: Math.ceil(value) })
       }
     },
   }
@@ -42,7 +42,7 @@ export function recordingTask(own: TimesByScope, notes: StreamNotes | undefined)
 export async function readTimes(
   axis: string,
   own: TimesByScope,
-  notes: StreamNotes | undefined,
+  notes: StreamNotes,
   mayBeScript: boolean,
 ): Promise<TimesByScope> {
   // `false` for a whole store leaves the deletion to the other instances, or to a process that sets the times of a group.

@@ -76,7 +76,6 @@ function deletionTask<TTransaction>(
   { storage, options }: BusPlan<TTransaction>,
   logger: Logger,
 ): Task {
-  const { runGroupRetention } = storage
   const throttle = createLogThrottle(options.clock, Infinity)
   const warnOnce = (text: string): void => {
     if (throttle(text) > 0) logger.warn(text)
@@ -91,10 +90,6 @@ function deletionTask<TTransaction>(
     const policies = [...all].filter(
       ([scope, times]) => scope === axis || !isDeepStrictEqual(times, all.get(axis)),
     )
-    if (runGroupRetention === undefined && policies.splice(1).length > 0)
-      warnOnce(
-        'the retention of the default group applies to all groups, because the storage has no runGroupRetention',
-      )
     const groups = policies.map(([scope]) => scope.slice('inbox:'.length))
     let most = 0
     for (const [index, [scope, times]] of policies.entries()) {
@@ -103,7 +98,7 @@ function deletionTask<TTransaction>(
           warnOnce(
             `this process deletes nothing from the ${axis}, because another process has set ${optionOf(scope)}.retention to false: set it here too, or to true to delete old ones`,
           )
-      } else if (runGroupRetention === undefined || policies.length === 1) {
+      } else if (policies.length === 1) {
         const { payloads, identities } = await storage[axis].runRetention({ ...times, limit })
         most = Math.max(payloads, identities)
       } else {
@@ -112,7 +107,7 @@ function deletionTask<TTransaction>(
           isExcluded: index === 0,
         }
         const key = JSON.stringify(selection)
-        const { examined, next } = await runGroupRetention(
+        const { examined, next } = await storage.inbox.runGroupRetention(
           { ...times, limit },
           { ...selection, after: positions.get(key) },
         )

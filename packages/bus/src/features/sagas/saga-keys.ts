@@ -1,6 +1,6 @@
 import type { AnySaga } from '@litebus/core'
-import type { NewMessage } from '@litebus/core/adapter'
-import { andThen, cipherOf, type CompleteAppender } from '@litebus/core/internal'
+import type { NewMessage, WriterOptions } from '@litebus/core/adapter'
+import { andThen, cipherOf } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
 
 /** The business key of a row, unless this process lacks its step, its contract version or its encryption key. */
@@ -29,7 +29,7 @@ export function readKey(
 export function inboxWithSagaKeys<TTransaction>({
   options: { sagas = [], encryption },
   storage: { appender },
-}: BusPlan<TTransaction>): CompleteAppender<TTransaction> {
+}: BusPlan<TTransaction>): WriterOptions<TTransaction>['store'] {
   const cipher = cipherOf(encryption)
   const rowFor = (saga: AnySaga<TTransaction>, row: NewMessage): NewMessage | Promise<NewMessage> =>
     andThen(readKey(saga, row, cipher), (key): NewMessage => ({
@@ -46,14 +46,18 @@ export function inboxWithSagaKeys<TTransaction>({
       ? rows
       : Promise.all(rows.map(async (row) => row))
   }
+  const appendWhenReady: typeof appender.appendWhenReady = async (rows, options) => {
+    // A store that refuses the transaction never awaits the rows.
+    rows.catch(() => undefined)
+    return appender.appendWhenReady(rows, options)
+  }
   return {
-    ...appender,
+    axis: appender.axis,
+    ownsTransaction: (transaction) => appender.ownsTransaction(transaction),
     async append(given, options = {}) {
       const rows = keyed(given)
-      return rows instanceof Promise
-        ? appender.appendWhenReady(rows, options)
-        : appender.append(rows, options)
+      return rows instanceof Promise ? appendWhenReady(rows, options) : appender.append(rows, options)
     },
-    appendWhenReady: (rows, options) => appender.appendWhenReady(rows.then(keyed), options),
+    appendWhenReady: (rows, options) => appendWhenReady(rows.then(keyed), options),
   }
 }

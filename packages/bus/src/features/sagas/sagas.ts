@@ -1,6 +1,6 @@
 import { ArgumentError } from '@litebus/core'
 import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
-import { cipherOf, encryptedSagas } from '@litebus/core/internal'
+import { cipherOf, decryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../background/feature.ts'
 import { retentionTask } from '../../background/tasks.ts'
@@ -19,17 +19,16 @@ export function createSagas<TTransaction>(plan: BusPlan<TTransaction>): Sagas<TT
   const { sagas = [], sendOnly, encryption } = plan.options
   const { inbox } = plan.storage
   const { sagas: store } = inbox
-  const decrypting = store && encryptedSagas(store, cipherOf(encryption))
-  const tasks =
-    sendOnly || store === undefined
-      ? []
-      : sagas.map(({ name, retentionMs }) =>
-          retentionTask(
-            { saga: name },
-            () => retentionMs,
-            (limit) => store.prune(name, { retentionMs, limit }),
-          ),
-        )
+  const decrypting = decryptedSagas(store, cipherOf(encryption))
+  const tasks = sendOnly
+    ? []
+    : sagas.map(({ name, retentionMs }) =>
+        retentionTask(
+          { saga: name },
+          () => retentionMs,
+          (limit) => store.prune(name, { retentionMs, limit }),
+        ),
+      )
   return {
     async readSaga({ state }, key, options = {}) {
       const faults = optionFaults('', options, { shape: { tenantId: 'any?' } })

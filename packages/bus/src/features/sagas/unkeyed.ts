@@ -1,7 +1,6 @@
 import type { AnySaga } from '@litebus/core'
-import type { SagaHost } from '@litebus/core/adapter'
+import type { SagaHost, SagaStore } from '@litebus/core/adapter'
 import type { cipherOf } from '@litebus/core/internal'
-import type { SagaQueries } from '../../plan/storage.ts'
 import { readKey } from './saga-keys.ts'
 
 const payloadsPerRead = 10
@@ -10,7 +9,7 @@ const maxKnownKeys = 10_000
 /** Reads the business keys of the messages that were stored without them. One whose key is unreadable may be for any instance. */
 export function createUnkeyedSearch(
   saga: Pick<AnySaga, 'keyOf'>,
-  storeOf: () => SagaQueries<unknown>,
+  storeOf: () => Pick<SagaStore, 'listUnkeyed' | 'readPayloads'>,
   cipher: ReturnType<typeof cipherOf>,
 ): NonNullable<SagaHost['findUnkeyed']> {
   // All timeouts meet the same backlog.

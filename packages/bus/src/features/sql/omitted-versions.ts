@@ -34,7 +34,7 @@ export function reportOmittedVersions<TTransaction>(
       },
     )
     // Not awaited: the transaction of the request may have the last connection.
-    inFreshContext(async () => notes?.set({ stream, fact: sqlRequestFacts.omittedVersion, value })).catch(
+    inFreshContext(async () => notes.set({ stream, fact: sqlRequestFacts.omittedVersion, value })).catch(
       () => undefined,
     )
   }
@@ -42,7 +42,7 @@ export function reportOmittedVersions<TTransaction>(
     async onOpen() {
       try {
         for (const [stream, value] of versions)
-          await notes?.set({ stream, fact: sqlRequestFacts.version, value })
+          await notes.set({ stream, fact: sqlRequestFacts.version, value })
       } catch (error) {
         logger.warn(
           'the versions in fromSql cannot be recorded: until the next start, enqueue may not warn of an omitted version',

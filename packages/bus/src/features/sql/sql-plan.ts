@@ -4,7 +4,6 @@ import { cipherOf } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import { distinct, type BusPlan, type PlanRule } from '../../plan/plan.ts'
 import type { Route } from '../../send/route.ts'
-import { capabilitiesOf } from '../../plan/storage.ts'
 import { requestHandler } from './request-handler.ts'
 
 /** Adds a handler for the requests of each contract in `fromSql`. */
@@ -18,7 +17,7 @@ export function withSqlHandlers<TTransaction>(
       contract,
       {
         method: publishes.some(({ name }) => name === contract.name) ? 'publish' : 'send',
-        transactional: capabilitiesOf(storage).lentTransactions,
+        transactional: storage.lendsTransactions !== false,
       },
       isolateLogger(options.logger),
     ),
@@ -64,7 +63,7 @@ export function routeWithSql<TTransaction>(
 ): Route<TTransaction> {
   const { options, storage } = plan
   const route = routeOf(plan)
-  if (options.fromSql === undefined || storage.supports.lentTransactions) return route
+  if (options.fromSql === undefined || storage.lendsTransactions) return route
   const exempt = routeOf({ ...plan, options: { ...options, requireTransaction: false } })
   return (outgoing) =>
     outgoing.options.from?.handler.startsWith(sqlRequests.prefix) === true

@@ -10,7 +10,7 @@ const checksToConfirm = 4
 export function createReaderCheck(
   topology: ServiceTopology,
   findPeers: () => Promise<readonly ServiceInstance[]>,
-  notes: StreamNotes | undefined,
+  notes: StreamNotes,
 ): (stopping: AbortSignal) => Promise<Finding[]> {
   const streaks = new Map<string, number>()
   let checks = 0
@@ -25,7 +25,7 @@ export function createReaderCheck(
       const streak = others > peers ? (streaks.get(source) ?? 0) + 1 : 0
       streaks.set(source, streak)
       // What that reader has taken is still missing after it has stopped.
-      if (streak >= checksToConfirm) await notes?.set({ stream: source, fact: 'diverted', value: 1 })
+      if (streak >= checksToConfirm) await notes.set({ stream: source, fact: 'diverted', value: 1 })
       if (streak >= checksToConfirm || (isFirst && streak > 0 && peers === 0))
         findings.push({
           check: 'queues',

@@ -20,7 +20,7 @@ interface BrokerCheck {
  * view differs from that instance's. The returned function resolves with the time until it is due again.
  */
 export function shareCheck(
-  chores: SharedChores | undefined,
+  chores: SharedChores,
   { subject, check, view }: BrokerCheck,
 ): () => Promise<number> {
   const holder = crypto.randomUUID()
@@ -30,7 +30,7 @@ export function shareCheck(
     const checkOnce = (): Promise<void> => (checking ??= check())
     // Without the database, each instance keeps its own objects on the broker.
     const shared = await claimOf()
-      .then((claim) => chores?.run(claim, () => checkOnce().then(() => digestOf(view()))))
+      .then((claim) => chores.run(claim, () => checkOnce().then(() => digestOf(view()))))
       .catch(() => undefined)
     if (shared?.value === digestOf(view())) return Math.min(checkMs, holdMs - shared.ageMs)
     await checkOnce()

@@ -10,7 +10,7 @@ export function createStreams<TTransaction>(
   findPeers: () => Promise<readonly ServiceInstance[]>,
   logger: Logger,
 ): Feature<TTransaction> & { readonly watch?: TopologyWatch } {
-  const watch = createTopologyWatch(plan, { findPeers: plan.storage.given.instances && findPeers, logger })
+  const watch = createTopologyWatch(plan, { findPeers, logger })
   if (watch === undefined) return reportStrandedCommands(plan, logger)
   return {
     watch,
@@ -28,7 +28,7 @@ function reportStrandedCommands<TTransaction>(
   const own = valuesOf(handled, 'name')
   const stranded = sends.filter(({ name, receiver = service }) => receiver !== service && !own.includes(name))
   if (stranded.length === 0) return {}
-  const { system = 'postgresql' } = storage.given.operations ?? {}
+  const { system = 'postgresql' } = storage.given.operations
   const hint =
     system === 'postgresql' ? '; postgresTransport of @litebus/transport-postgres needs no broker' : ''
   const finding: Finding = {

@@ -34,7 +34,7 @@ export interface TopologyWatch {
 const marksAtOnce = 8
 
 interface WatchParts {
-  readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
   readonly logger: Logger
 }
 
@@ -49,17 +49,17 @@ export function createTopologyWatch<TTransaction>(
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const notes = plan.storage.streams
   const streamNames = valuesOf(options.publishes, 'stream')
-  const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
+  const streams = streamNames.map((name) => new PublishedStream(name, notes, clock))
   const mayLook = mode !== 'assume'
   const checkReaders =
-    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes) : undefined
+    mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes) : undefined
   const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
     queues: [],
     abandoned: [],
     readers: [],
   }
-  const lostQueues = notes && createLostQueues(plan, topology, notes)
+  const lostQueues = createLostQueues(plan, topology, notes)
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
@@ -86,7 +86,7 @@ export function createTopologyWatch<TTransaction>(
 
   /** A loss is recorded before it is repaired, and the notes are read last: each instance sees the loss or its note. */
   const compareStreams = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const connection = topology.connection?.()
     const startedAt = clock.monotonic()
     const known = await readFacts(notes)
@@ -107,7 +107,7 @@ export function createTopologyWatch<TTransaction>(
     (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
   /** Adopts the notes of other instances, and inspects if one has recorded a loss. */
   const readNotes = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const since = inspectedAt
     const facts = await readFacts(notes)
     const sinceMs = clock.monotonic() - inspectedAt
@@ -146,11 +146,11 @@ export function createTopologyWatch<TTransaction>(
     return true
   }
   const create = async (): Promise<void> => {
-    await lostQueues?.findMissing()
+    await lostQueues.findMissing()
     await topology.apply()
   }
   const checkQueues = async (): Promise<void> => {
-    found.queues = (await lostQueues?.check()) ?? []
+    found.queues = await lostQueues.check()
   }
   const checkObjects = async (): Promise<void> => {
     try {
@@ -165,7 +165,7 @@ export function createTopologyWatch<TTransaction>(
           : changedObject(error.message, mode === 'create'),
       ]
       logFindings()
-      if (mode !== 'create') return lostQueues?.findMissing()
+      if (mode !== 'create') return lostQueues.findMissing()
       await inspect()
       if (!(await mayRepair())) return
       await create()
@@ -177,8 +177,7 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
-    if (notes !== undefined && plan.handled.length > 0)
-      found.abandoned = await findAbandonedStreams(plan, notes, logger)
+    if (plan.handled.length > 0) found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []
   }
   /** A step that fails, as without the database, does not prevent the others. */
@@ -231,7 +230,7 @@ export function createTopologyWatch<TTransaction>(
     async start(signal) {
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
-      if (mayLook) await lostQueues?.noteExisting()
+      if (mayLook) await lostQueues.noteExisting()
       if (lacksStream()) await inspect()
       await checkQueues().catch(skip)
       await checkSubscriptions(signal).catch(skip)

@@ -1,4 +1,4 @@
-import { isLiteBusError, OptionsError, type LogFields, type Logger } from '@litebus/core'
+import { isLiteBusError, type LogFields, type Logger } from '@litebus/core'
 import {
   errorFields,
   sleep,
@@ -75,11 +75,9 @@ export function createScheduler<TTransaction>(
 ): Scheduler | undefined {
   const { options, storage, local } = plan
   const { clock, transport } = options
-  const { timers, inbox } = storage
+  const { timers, inbox } = storage.given
   const schedules = readSchedules(options.schedules, local, clock.now())
-  if (timers === undefined && schedules.length > 0)
-    throw new OptionsError('bus', ['expected a storage with timers for schedules, found one without'])
-  if (timers === undefined || options.sendOnly || options.handlers.length === 0) return undefined
+  if (options.sendOnly || options.handlers.length === 0) return undefined
   const pollMs = options.worker?.pollMs ?? 1000
   const throttle = createLogThrottle(clock, 60_000)
   const stopping = new AbortController()
@@ -99,7 +97,7 @@ export function createScheduler<TTransaction>(
     createTicker(schedule, plan, { timers, subscriptions, rowsOf, logger }),
   )
   const receiving = { ingresses, withholds, transport, pollMs, clock, logger }
-  const timeouts = inbox.steps?.workflows && createHeldTimeouts(inbox.steps.workflows, receiving)
+  const timeouts = createHeldTimeouts(inbox.steps.workflows, receiving)
   const catchUp = transport === undefined || ingresses.size === 0 ? undefined : createCatchUp(receiving)
   const onDeadLetter = ({ id: messageId, contractName }: NewMessage, error: unknown): void => {
     const count = throttle(`timer ${contractName}`)
@@ -116,7 +114,7 @@ export function createScheduler<TTransaction>(
     const onError = (error: unknown, contractName: string): void => void report(error, { contractName })
     const tickOf = createTickOf({ service: options.service, now, offsetMs, onError })
     const fired = await timers.fire(rowsOf, {
-      isCancellable: storage.supports.timerStarts,
+      isCancellable: true,
       isMerged: true,
       onlyJobs,
       onDeadLetter,
@@ -172,12 +170,10 @@ export function createScheduler<TTransaction>(
       let waitMs = isHeld ? catchUpCheckMs : nextTimerAt - now
       // After an outage, timers are held so that a timeout does not overtake a message that has the same ordering key
       // and is still on the broker. Unique jobs are stored as timers too, but no message on the broker has the
-      // ordering key of a unique job. So unique jobs are fired even while the other timers are held, if the store can
-      // fire them separately.
-      if (isHeld ? storage.supports.timerJobs : waitMs <= 0)
-        waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
+      // ordering key of a unique job. So unique jobs are fired even while the other timers are held.
+      if (isHeld || waitMs <= 0) waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
-      const holdsTimeouts = (await timeouts?.pass(maxLateMs)) === true
+      const holdsTimeouts = (await timeouts.pass(maxLateMs)) === true
       if (holdsTimeouts) waitMs = Math.min(waitMs, catchUpCheckMs)
       const time = now + offsetMs
       for (const ticker of tickers) {
@@ -223,7 +219,7 @@ export function createScheduler<TTransaction>(
     describe: () => ({
       schedules: digests,
       holdsTimers,
-      heldWaits: timeouts?.report() ?? [],
+      heldWaits: timeouts.report(),
       findings: tickers.flatMap((ticker) => ticker.finding() ?? []).slice(0, 10),
     }),
     async drain(deadline, isRepeated) {

@@ -1,5 +1,4 @@
 import {
-  InvalidOperationError,
   MessageContractNotRegisteredError,
   type SendOptions,
   type TimerReceipt,
@@ -9,12 +8,11 @@ import { uniqueSendPrefix } from '@litebus/core/adapter'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { Write, Written } from '../../send/outgoing.ts'
 import { writeThrough, type SendWriter } from '../../send/route.ts'
-import { unsupported } from '../../plan/storage.ts'
 import type { TimerWrite, TimerWriter } from './timer-writer.ts'
 
 /** Creates the write that stores a message with a `uniqueKey` as a unique timer. */
 export function createUniqueWrite<TTransaction>(
-  { options, storage, commands, routed }: BusPlan<TTransaction>,
+  { options, commands, routed }: BusPlan<TTransaction>,
   timers: TimerWriter<TTransaction>,
 ): Write<TTransaction> {
   const remote = new Set([...commands, ...routed].map(({ name }) => name))
@@ -34,7 +32,6 @@ export function createUniqueWrite<TTransaction>(
       throw new MessageContractNotRegisteredError(
         `expected a contract of this service for uniqueKey, found ${outgoing.contract.name}, which goes to the broker; use a local job whose handler sends it`,
       )
-    if (!storage.supports.timerTriggers) throw new InvalidOperationError(unsupported('timerTriggers'))
     return toTimer(outgoing)
   }
 }

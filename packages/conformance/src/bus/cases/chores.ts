@@ -1,8 +1,8 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from 'node:assert/strict'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
-import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { hourMs, type BusCase } from '../support.ts'
 
-const common = { concern: 'services', needs: allOf('chores') } as const
+const common = { concern: 'services' } as const
 
 /** Runs a chore whose result is the name of its holder. */
 function run(
@@ -10,7 +10,7 @@ function run(
   holder: string,
   { name = 'count', holdMs = hourMs, work = (): Promise<unknown> => Promise.resolve() } = {},
 ) {
-  return having(inbox, 'chores').chores.run({ name, holder, holdMs }, () => work().then(() => holder))
+  return inbox.chores.run({ name, holder, holdMs }, () => work().then(() => holder))
 }
 
 /** Cases of `SharedChores`. */

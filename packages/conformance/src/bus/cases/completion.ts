@@ -1,6 +1,6 @@
 import { deepStrictEqual, rejects as rejectsAny } from 'node:assert/strict'
 import { aMessage, idsOf, leaseAll, only, rejects } from '../../store/support.ts'
-import { aLease, allOf, having, statesOf, type BusCase } from '../support.ts'
+import { aLease, statesOf, type BusCase } from '../support.ts'
 
 const concern = 'completion'
 
@@ -8,10 +8,9 @@ const concern = 'completion'
 export const busCompletionCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('completeIn'),
     title: 'commits with the transaction of the caller',
     async run(fixture) {
-      const inbox = having(fixture.storage.inbox, 'completeIn')
+      const inbox = fixture.storage.inbox
       const lease = await aLease(inbox)
       const open = await fixture.begin()
       const completion = await inbox.completeIn(lease, open.transaction)
@@ -23,10 +22,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('completeIn'),
     title: 'rolls back with the transaction of the caller, and keeps the lease',
     async run(fixture) {
-      const inbox = having(fixture.storage.inbox, 'completeIn')
+      const inbox = fixture.storage.inbox
       const lease = await aLease(inbox)
       const open = await fixture.begin()
       const completion = await inbox.completeIn(lease, open.transaction)
@@ -37,10 +35,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('completeIn'),
     title: 'completes nothing under an older lease of the same owner',
     async run(fixture) {
-      const inbox = having(fixture.storage.inbox, 'completeIn')
+      const inbox = fixture.storage.inbox
       const stale = await aLease(inbox)
       await inbox.release([stale])
       deepStrictEqual(idsOf(await leaseAll(inbox)), [stale.id])
@@ -52,10 +49,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('completeIn'),
     title: 'refuses a handle without an open transaction',
     async run(fixture) {
-      const inbox = having(fixture.storage.inbox, 'completeIn')
+      const inbox = fixture.storage.inbox
       const lease = await aLease(inbox)
       await rejects(inbox.completeIn(lease, await fixture.withoutTransaction()), 'INVALID_OPERATION')
       deepStrictEqual(await statesOf(inbox, lease), ['leased'])
@@ -63,10 +59,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('batchCompletion'),
     title: 'rolls back a batch whose work throws, and completes it on a second call',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'completeBatchInTransaction')
+      const inbox = storage.inbox
       const leases = [await aLease(inbox), await aLease(inbox)]
       const fault = new Error('the work failed')
       const write = async (transaction: unknown): Promise<void> => {
@@ -85,10 +80,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('forward'),
     title: 'forwards a message to another group, and writes nothing under a lost lease',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'forward')
+      const inbox = storage.inbox
       const lease = await aLease(inbox)
       const copy = aMessage({ group: 'mail' })
       deepStrictEqual(await inbox.forward(lease, [copy]), 'applied')
@@ -99,10 +93,9 @@ export const busCompletionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('forward'),
     title: 'keeps the lease if a forwarded copy is refused',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'forward')
+      const inbox = storage.inbox
       const lease = await aLease(inbox)
       const copy = aMessage()
       await rejects(

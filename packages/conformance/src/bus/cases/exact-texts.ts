@@ -12,10 +12,9 @@ const concern = 'exact texts'
 export const busExactTextCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('subscriptions'),
     title: 'similar contracts have a subscription each',
     async run({ storage }) {
-      const { subscriptions } = having(storage, 'subscriptions')
+      const { subscriptions } = storage
       for (const contract of similarTexts) await subscriptions.add([{ contract, group: 'mail' }])
       const stored = (await subscriptions.list()).map(({ contract }) => contract)
       deepStrictEqual(stored.sort(), similarTexts.toSorted())
@@ -23,10 +22,9 @@ export const busExactTextCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers'),
     title: 'a timer does not replace that of a similar key or tenant',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       for (const text of similarTexts) {
         await timers.set(aTimer({ key: text }))
         await timers.set(aTimer({ message: aMessage({ tenantId: text }) }))
@@ -39,10 +37,9 @@ export const busExactTextCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('steps'),
     title: 'steps with similar names are all recorded',
     async run({ storage }) {
-      const { steps } = having(storage.inbox, 'steps')
+      const { steps } = storage.inbox
       const lease = await aLease(storage.inbox)
       for (const [index, name] of similarTexts.entries())
         await steps.save(lease, { name, kind: 'step', position: index + 1, startedAt: 1, endedAt: 2 })
@@ -51,11 +48,11 @@ export const busExactTextCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('sagas', 'transaction'),
+    needs: allOf('transaction'),
     title: 'similar keys and tenants have a saga instance each',
     async run(fixture) {
       const storage = having(fixture.storage, 'transaction')
-      const { sagas } = having(storage.inbox, 'sagas')
+      const { sagas } = storage.inbox
       const keys = similarTexts.flatMap((text) => [{ key: text }, { key: 'k', tenantId: text }])
       for (const key of keys) {
         const record: SagaRecord = {

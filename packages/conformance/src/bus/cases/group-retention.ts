@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import type { RetentionProgress } from '@litebus/core/adapter'
 import { aMessage, leaseAll, succeeded } from '../../store/support.ts'
-import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { hourMs, type BusCase } from '../support.ts'
 
 const concern = 'group retention'
 
@@ -9,10 +9,9 @@ const concern = 'group retention'
 export const groupRetentionCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('groupRetention'),
     title: 'deletes by group, and reads the messages of other groups only once',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'runGroupRetention')
+      const inbox = storage.inbox
       for (const group of ['audit', 'audit', 'audit', 'default', 'mail']) {
         await inbox.append([aMessage({ group })])
         await inbox.settle(succeeded(await leaseAll(inbox, { group })))

@@ -1,8 +1,8 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { defineContract, failureOf, type MessageStore } from '@litebus/core'
+import { defineContract, failureOf, type InboxStore } from '@litebus/core'
 import { createContractRegistry, type JobRecord, type Lease } from '@litebus/core/adapter'
 import { aMessage, at, deadLettered, idsOf, leaseAll, messages, only, retried } from '../../store/support.ts'
-import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aLease, allOf, hourMs, type BusCase } from '../support.ts'
 
 const concern = 'jobs'
 const nothing = (): Promise<void> => Promise.resolve()
@@ -12,25 +12,25 @@ const withResult = (lease: Lease): Lease => ({
   result: JSON.stringify([lease.id, awkward]),
   resultVersion: 7,
 })
-const read = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<Partial<JobRecord>> =>
-  (await having(inbox, 'jobs').jobs.read([id]))[0] ?? {}
+const read = async (inbox: InboxStore, { id }: { readonly id: string }): Promise<Partial<JobRecord>> =>
+  (await inbox.jobs.read([id]))[0] ?? {}
 const failed = failureOf(defineContract({ name: 'charge', version: 1 }))
 
 /** Results, progress, cancellation, and the messages of `failureOf`. */
 export const jobCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('jobs', 'batchCompletion', 'completeIn', 'transaction'),
+    needs: allOf('transaction'),
     title: 'each kind of completion stores its result, unless its lease is lost',
     async run({ storage }) {
       const { inbox } = storage
       const completions: ((leases: Lease[]) => unknown)[] = [
         (leases) => inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease }))),
         (leases) => Promise.all(leases.map((lease) => inbox.completeInTransaction(lease, nothing))),
-        (leases) => inbox.completeBatchInTransaction?.(leases, nothing),
+        (leases) => inbox.completeBatchInTransaction(leases, nothing),
         (leases) =>
           storage.transaction?.(async (transaction) => {
-            for (const lease of leases) await inbox.completeIn?.(lease, transaction)
+            for (const lease of leases) await inbox.completeIn(lease, transaction)
           }),
       ]
       for (const complete of completions) {
@@ -50,7 +50,6 @@ export const jobCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('jobs'),
     title: 'a result without a version has that of its message, if the store reports versions',
     async run({ storage: { inbox } }) {
       await inbox.append(messages(2, () => ({ contractVersion: 3 })))
@@ -66,10 +65,9 @@ export const jobCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('jobs'),
     title: 'progress is fenced and outlasts a retry; a result expires with the payload',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'jobs')
+      const inbox = storage.inbox
       await inbox.append([aMessage()])
       const first = only(await leaseAll(inbox))
       await inbox.jobs.setProgress(first.lease, '1')
@@ -91,10 +89,9 @@ export const jobCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('jobs'),
     title: 'a cancellation fences the lease, frees the key and leaves no dead letter',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'jobs')
+      const inbox = storage.inbox
       const rows = messages(3, () => ({ orderingKey: 'k' }))
       await inbox.append(rows)
       const { lease } = only(await leaseAll(inbox, { maxPerKey: 1 }))
@@ -107,21 +104,19 @@ export const jobCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('jobs', 'forward'),
     title: 'a forwarded row names its successor',
     async run({ storage: { inbox } }) {
       const lease = await aLease(inbox)
       const successor = aMessage({ group: 'mail' })
-      await inbox.forward?.(lease, [successor])
+      await inbox.forward(lease, [successor])
       deepStrictEqual((await read(inbox, lease)).movedTo, successor.id)
     },
   },
   {
     concern,
-    needs: allOf('jobs', 'lineages'),
     title: 'each dead letter writes one message per handler of its failure',
     async run({ storage }) {
-      const { inbox, subscriptions } = having(storage, 'subscriptions')
+      const { inbox, subscriptions } = storage
       for (const group of ['before', 'after'])
         await subscriptions.add([{ contract: failed.name, group, lineage: 'before' }])
       const inherited = { tenantId: 't', correlationId: awkward, headers: { originalId: awkward } }

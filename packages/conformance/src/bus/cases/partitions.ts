@@ -5,7 +5,7 @@ import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { aLease, allOf, having, hourMs, statesOf, type BusCase } from '../support.ts'
 import { aTimer, timerKey } from './timer-support.ts'
 
-const common = { concern: 'services', needs: allOf('partitions', 'timers', 'transaction') } as const
+const common = { concern: 'services', needs: allOf('partitions', 'transaction') } as const
 const place = { name: 'a', home: 'a', partitions: ['a', 'b'] }
 const recordOf = ({ inbox }: StorageUnderTest): PartitionRecord => having(inbox, 'partition').partition
 const tenantsOf = (storage: StorageUnderTest): Promise<readonly string[]> =>
@@ -49,7 +49,7 @@ export const partitionCases: readonly BusCase[] = [
     ...common,
     title: 'record the tenants of a partition from its earlier rows and its committed writes',
     async run(fixture) {
-      const storage = having(having(fixture.storage, 'timers'), 'transaction')
+      const storage = having(fixture.storage, 'transaction')
       await storage.inbox.append([aMessage({ tenantId: 't1' }), aMessage()])
       await storage.inbox.append([aMessage({ tenantId: 'kept', contractName: unplacedMessages.contract })])
       await storage.timers.set(aTimer({ message: aMessage({ tenantId: 't2' }) }))
@@ -89,7 +89,7 @@ export const partitionCases: readonly BusCase[] = [
     ...common,
     title: 'refuse every write that is meant for another partition',
     async run(fixture) {
-      const storage = having(having(fixture.storage, 'timers'), 'transaction')
+      const storage = having(fixture.storage, 'transaction')
       const lease = await aLease(storage.inbox)
       await becomePartition(storage, 'b')
       const sent = aMessage({ tenantId: 't1' })
@@ -101,7 +101,7 @@ export const partitionCases: readonly BusCase[] = [
         (transaction) => storage.outbox.append([sent, aMessage()], { transaction }),
         (transaction) => storage.timers.set(aTimer(), transaction),
         (transaction) => storage.timers.cancel(timerKey, transaction),
-        (transaction) => having(storage.inbox, 'completeIn').completeIn(lease, transaction),
+        (transaction) => storage.inbox.completeIn(lease, transaction),
       ]
       for (const write of writes)
         await rejects(storage.transaction(write), { name: 'InvalidOperationError', message })

@@ -76,7 +76,7 @@ export const redriveAuditCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('redriveOutcomes'),
+    needs: allOf('redriveAudit'),
     title: 'sets the outcome only of matching settled records that have none',
     async run({ storage }) {
       const audit = having(storage, 'redriveAudit').redriveAudit

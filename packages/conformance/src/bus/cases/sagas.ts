@@ -6,7 +6,7 @@ import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'
 
 const concern = 'sagas'
-const needs = allOf('sagas', 'transaction')
+const needs = allOf('transaction')
 const anInstance = (change: Partial<SagaRecord> = {}): SagaRecord => ({
   saga: 'checkout',
   key: 'it\'s "$1" \\ é',
@@ -22,7 +22,7 @@ const anInstance = (change: Partial<SagaRecord> = {}): SagaRecord => ({
 
 function open({ storage: given }: BusStorageFixture) {
   const storage = having(given, 'transaction')
-  const { sagas } = having(storage.inbox, 'sagas')
+  const { sagas } = storage.inbox
   const save = (record: SagaRecord, jobs: readonly ReturnType<typeof aMessage>[] = []): Promise<void> =>
     storage.transaction(async (transaction) => {
       await sagas.lock(record, transaction)
@@ -123,18 +123,16 @@ export const sagaCases: readonly BusCase[] = [
         const timeout = aMessage({ group, contractName: `litebus.saga:${group}`, orderingKey: '7' })
         for (const message of [older, timeout, aMessage({ group })]) await inbox.append([message])
         const find = (): Promise<string | undefined> =>
-          storage.transaction((transaction) => sagas.findUnkeyed(timeout.id, transaction))
+          storage.transaction((transaction) => sagas.listUnkeyed(timeout.id, transaction)).then(([id]) => id)
         const expected = isFound ? older.id : undefined
         deepStrictEqual([change, await find()], [change, expected])
-        if (sagas.listUnkeyed !== undefined) {
-          const rows = await storage.transaction(async (transaction) =>
-            sagas.readPayloads?.((await sagas.listUnkeyed?.(timeout.id, transaction)) ?? [], transaction),
-          )
-          deepStrictEqual(
-            rows?.map(({ id, body }) => [id, [...body]]),
-            isFound ? [[older.id, [...older.body]]] : [],
-          )
-        }
+        const rows = await storage.transaction(async (transaction) =>
+          sagas.readPayloads(await sagas.listUnkeyed(timeout.id, transaction), transaction),
+        )
+        deepStrictEqual(
+          rows.map(({ id, body }) => [id, [...body]]),
+          isFound ? [[older.id, [...older.body]]] : [],
+        )
         const leases = (await leaseAll(inbox, { group })).map(({ lease }) => lease)
         deepStrictEqual(await find(), expected, 'while it is leased')
         await inbox.release(leases, { delayMs: hourMs })
@@ -147,11 +145,9 @@ export const sagaCases: readonly BusCase[] = [
   {
     concern,
     needs,
-    title:
-      'with findPredecessor, a message finds the older ones of its source key under another ordering key',
+    title: 'a message finds the older ones of its source key under another ordering key',
     async run(fixture) {
       const { storage, sagas } = open(fixture)
-      if (sagas.findPredecessor === undefined) return
       const sourceKey = anInstance().key
       const common = { group: 'checkout', tenantId: 't😀', orderingKey: sourceKey, sourceKey }
       const others = [
@@ -169,7 +165,7 @@ export const sagaCases: readonly BusCase[] = [
         aMessage(common),
       ])
       const find = (): Promise<string | undefined> =>
-        storage.transaction(async (transaction) => sagas.findPredecessor?.(own, sourceKey, transaction))
+        storage.transaction(async (transaction) => sagas.findPredecessor(own, sourceKey, transaction))
       deepStrictEqual(await find(), older.id)
       await storage.inbox.purge({ ids: [older.id] })
       deepStrictEqual(await find(), undefined)
@@ -177,7 +173,7 @@ export const sagaCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('sagas', 'transaction', 'jobs', 'forward', 'completeIn'),
+    needs: allOf('transaction'),
     title: 'each end of a job appends one report to the ordering key of its instance',
     async run(fixture) {
       const { storage, save } = open(fixture)
@@ -195,13 +191,13 @@ export const sagaCases: readonly BusCase[] = [
         [
           { result },
           ({ lease }) =>
-            storage.transaction(async (transaction) => inbox.completeIn?.({ ...lease, result }, transaction)),
+            storage.transaction(async (transaction) => inbox.completeIn({ ...lease, result }, transaction)),
         ],
-        [{}, ({ lease }) => inbox.jobs?.cancel(lease.id)],
+        [{}, ({ lease }) => inbox.jobs.cancel(lease.id)],
         [
           { result },
           async ({ lease, message }) => {
-            await inbox.forward?.(lease, [{ ...message, body: message.body, id: uuidV7(), group: 'mail' }])
+            await inbox.forward(lease, [{ ...message, body: message.body, id: uuidV7(), group: 'mail' }])
             await succeed(only(await leaseAll(inbox, { group: 'mail' })))
           },
         ],
@@ -213,22 +209,20 @@ export const sagaCases: readonly BusCase[] = [
             await succeed(only(await leaseAll(inbox)))
           },
         ],
+
+        [{ result: '' }, ({ lease }) => inbox.settle([{ kind: 'succeeded', lease }])],
+        [{ result: '' }, ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve())],
+        [{}, ({ lease }) => inbox.release([lease]).then(() => inbox.purge({ ids: [lease.id] }))],
+        [
+          { result: '' },
+          async ({ lease, message }) => {
+            await inbox.forward(lease, [{ ...message, body: message.body, id: uuidV7(), group: 'mail' }])
+            await inbox.settle([
+              { kind: 'succeeded', lease: only(await leaseAll(inbox, { group: 'mail' })).lease },
+            ])
+          },
+        ],
       ]
-      if (inbox.sagas?.reportsEveryEnd === true)
-        ends.push(
-          [{ result: '' }, ({ lease }) => inbox.settle([{ kind: 'succeeded', lease }])],
-          [{ result: '' }, ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve())],
-          [{}, ({ lease }) => inbox.release([lease]).then(() => inbox.purge({ ids: [lease.id] }))],
-          [
-            { result: '' },
-            async ({ lease, message }) => {
-              await inbox.forward?.(lease, [{ ...message, body: message.body, id: uuidV7(), group: 'mail' }])
-              await inbox.settle([
-                { kind: 'succeeded', lease: only(await leaseAll(inbox, { group: 'mail' })).lease },
-              ])
-            },
-          ],
-        )
       for (const [outcome, end] of ends) {
         const inherited = { correlationId: record.key, headers: { correlationId: '"' } }
         const job = aMessage({ ...inherited, contractName: 'charge', body: Buffer.from('7') })

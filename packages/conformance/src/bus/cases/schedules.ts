@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import { aMessage, leaseAll, only, rejects } from '../../store/support.ts'
-import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aLease, hourMs, type BusCase } from '../support.ts'
 
 const concern = 'schedules'
 
@@ -10,11 +10,10 @@ const report = { name: 'report', expression: '0 * * * * UTC' }
 export const scheduleCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('timers'),
     title: 'advance for only one of two instances that expect the same tick',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
-      const other = having(await fixture.another(), 'timers').timers
+      const { timers, inbox } = fixture.storage
+      const other = (await fixture.another()).timers
       const { now } = await timers.state()
       for (const expectedAt of [undefined, now + hourMs]) {
         const lastAt = expectedAt ?? now
@@ -30,10 +29,9 @@ export const scheduleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers'),
     title: 'do not advance if the inbox refuses the message',
     async run({ storage }) {
-      const { timers, inbox } = having(storage, 'timers')
+      const { timers, inbox } = storage
       const conflicting = aMessage({ id: (await aLease(inbox)).id, contractName: 'other' })
       await timers.advance({ ...report, nextAt: 1000 }, undefined, [])
       await rejects(timers.advance({ ...report, nextAt: 2000 }, 1000, [conflicting]), 'IDEMPOTENCY_CONFLICT')
@@ -42,10 +40,9 @@ export const scheduleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers'),
     title: 'lose the other expressions of their name that are more than an hour overdue',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const { now } = await timers.state()
       for (const row of [
         { name: 'other', expression: 'foreign', nextAt: now - 2 * hourMs },

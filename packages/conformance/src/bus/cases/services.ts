@@ -4,7 +4,7 @@ import type { ServiceInstance } from '@litebus/core/adapter'
 import type { Scope } from '../../frame/scope.ts'
 import { aMessage, idsOf, leaseAll } from '../../store/support.ts'
 import type { BusStorageFixture, StorageUnderTest } from '../bus-storage-fixture.ts'
-import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { hourMs, type BusCase } from '../support.ts'
 
 const concern = 'services'
 
@@ -15,7 +15,7 @@ async function startService(
   service: string,
 ): Promise<StorageUnderTest> {
   const profile = { service, sources: [], handles: ['orders.placed'], hasHandlers: true, sends: [] }
-  const storage = having(await fixture.another(), 'forService').forService(profile)
+  const storage = (await fixture.another()).forService(profile)
   scope.defer(async () => storage[Symbol.asyncDispose]?.())
   await storage.claim?.locate()
   await storage.schema?.migrate()
@@ -29,7 +29,6 @@ const anInstance = (): ServiceInstance => ({ id: uuidV7(), sources: ['orders'], 
 export const busServiceCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('forService'),
     title: 'share their messages between instances, and never with another service',
     async run(fixture, scope) {
       const first = await startService(fixture, scope, 'billing')
@@ -49,11 +48,10 @@ export const busServiceCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('instances'),
     title: 'show an instance the latest announcement of each other instance',
     async run(fixture) {
-      const { instances } = having(fixture.storage, 'instances')
-      const other = having(await fixture.another(), 'instances').instances
+      const { instances } = fixture.storage
+      const other = (await fixture.another()).instances
       const first = anInstance()
       const updated = { ...first, startsTimers: true, subscriptions: [{ contract: 'a', group: 'mail' }] }
       deepStrictEqual(await instances.announce(first, hourMs), [])
@@ -63,10 +61,9 @@ export const busServiceCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('instances'),
     title: 'forget an instance that has expired or withdrawn',
     async run(fixture) {
-      const { instances } = having(fixture.storage, 'instances')
+      const { instances } = fixture.storage
       const [renewed, withdrawn] = [anInstance(), anInstance()]
       await instances.announce(renewed, 1)
       await instances.announce(renewed, hourMs)

@@ -1,9 +1,9 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
-import type { MessageStore } from '@litebus/core'
+import type { InboxStore } from '@litebus/core'
 import type { StepRecord } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
-import { aLease, allOf, having, hourMs, statesOf, type BusCase } from '../support.ts'
+import { aLease, hourMs, statesOf, type BusCase } from '../support.ts'
 
 const concern = 'steps'
 const finished: StepRecord = {
@@ -14,17 +14,16 @@ const finished: StepRecord = {
   endedAt: 2,
   value: '1',
 }
-const namesOf = async (inbox: MessageStore, { id }: { readonly id: string }): Promise<string[]> =>
-  (await having(inbox, 'steps').steps.read(id)).map(({ name }) => name)
+const namesOf = async (inbox: InboxStore, { id }: { readonly id: string }): Promise<string[]> =>
+  (await inbox.steps.read(id)).map(({ name }) => name)
 
 /** The steps, signals and children of workflows. */
 export const stepCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('steps'),
     title: 'a step commits with its work, unless its lease is lost, and a wake ends a postponement',
     async run({ storage }) {
-      const inbox = having(storage.inbox, 'steps')
+      const inbox = storage.inbox
       const lost = await aLease(inbox)
       deepStrictEqual(await inbox.steps.wake([lost]), [lost.id])
       await inbox.release([lost], { delayMs: hourMs })
@@ -47,10 +46,9 @@ export const stepCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('steps', 'jobs', 'forward'),
     title: 'steps and the cancellation of children follow moved messages, and a purge deletes the steps',
     async run({ storage }) {
-      const inbox = having(having(having(storage.inbox, 'steps'), 'jobs'), 'forward')
+      const inbox = storage.inbox
       const [parent, child] = [await aLease(inbox), await aLease(inbox)]
       const [movedParent, movedChild] = [aMessage(), aMessage()]
       await inbox.steps.save(parent, {
@@ -70,12 +68,11 @@ export const stepCases: readonly BusCase[] = [
   },
   ...(['signal', 'child'] as const).map((cause): BusCase => ({
     concern,
-    needs: allOf('workflows'),
     title: `a ${cause} wakes its workflow, even if that is postponed afterwards`,
     async run({ storage }) {
       const { inbox } = storage
-      const { steps } = having(inbox, 'steps')
-      const { workflows } = having(steps, 'workflows')
+      const { steps } = inbox
+      const { workflows } = steps
       const [parent, child] = [await aLease(inbox), await aLease(inbox)]
       const wait = { position: 1, startedAt: 1, writer: 'workflow' } as const
       await steps.save(parent, { ...wait, name: 'a', kind: 'children', children: [child.id] })

@@ -1,7 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import type { GroupSubscription } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
-import { allOf, having, type BusCase } from '../support.ts'
+import { allOf, type BusCase } from '../support.ts'
 
 const concern = 'subscriptions'
 
@@ -14,11 +14,10 @@ const namesOf = (rows: readonly GroupSubscription[]): string[] =>
 export const subscriptionCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('subscriptions'),
     title: 'are added once, and removed by contract and group',
     async run(fixture) {
-      const { subscriptions } = having(fixture.storage, 'subscriptions')
-      const other = having(await fixture.another(), 'subscriptions').subscriptions
+      const { subscriptions } = fixture.storage
+      const other = (await fixture.another()).subscriptions
       await Promise.all([
         subscriptions.add([mail, audit]),
         other.add([audit, mail, { ...mail, contract: 'b' }]),
@@ -29,10 +28,9 @@ export const subscriptionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('subscriptions'),
     title: 'of one call have the same age, and keep it when movedFrom changes',
     async run(fixture) {
-      const { subscriptions } = having(fixture.storage, 'subscriptions')
+      const { subscriptions } = fixture.storage
       await subscriptions.add([mail, { ...audit, movedFrom: 'default' }])
       await fixture.pass(20)
       await subscriptions.add([{ ...mail, movedFrom: 'default' }, audit, { ...mail, group: 'new' }])
@@ -45,10 +43,9 @@ export const subscriptionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('lineages'),
     title: 'keep their last lineage, also after they are removed',
     async run({ storage }) {
-      const subscriptions = having(having(storage, 'subscriptions').subscriptions, 'read')
+      const subscriptions = storage.subscriptions
       for (const lineage of ['first', 'last', undefined])
         await subscriptions.add([{ ...mail, lineage }, audit])
       await subscriptions.remove([mail])
@@ -59,15 +56,13 @@ export const subscriptionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('lineages', 'callersTransactions'),
+    needs: allOf('callersTransactions'),
     title: 'can be read in a transaction, which stays open',
     async run(fixture) {
-      const { subscriptions, inbox } = having(fixture.storage, 'subscriptions')
+      const { subscriptions, inbox } = fixture.storage
       await subscriptions.add([mail])
       const open = await fixture.begin()
-      deepStrictEqual(namesOf((await having(subscriptions, 'read').read(open.transaction)).subscriptions), [
-        'a mail',
-      ])
+      deepStrictEqual(namesOf((await subscriptions.read(open.transaction)).subscriptions), ['a mail'])
       await inbox.append([aMessage()], { transaction: open.transaction })
       await open.rollback()
       deepStrictEqual(await leaseAll(inbox), [])
@@ -75,10 +70,9 @@ export const subscriptionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('streamNotes'),
     title: 'keep one note per stream and fact, whose age counts from the last write',
     async run(fixture) {
-      const { streams } = having(having(fixture.storage, 'subscriptions').subscriptions, 'streams')
+      const { streams } = fixture.storage.subscriptions
       const note = { stream: 'a', fact: 'count', value: 2 }
       await streams.add(note)
       await streams.set({ ...note, stream: 'b' })

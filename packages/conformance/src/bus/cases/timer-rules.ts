@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
 import { leaseAll, only } from '../../store/support.ts'
-import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { allOf, hourMs, type BusCase } from '../support.ts'
 import { aTimer, fired, later, series, ticking, timerKey, unchanged } from './timer-support.ts'
 
 const concern = 'timer rules'
@@ -9,10 +9,9 @@ const concern = 'timer rules'
 export const timerRuleCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('timerRules'),
     title: 'an id from a seed is reported, and is used again only if its timer has not fired',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
+      const { timers, inbox } = fixture.storage
       const ids = new Set<string>()
       for (let round = 0; round < 3; round += 1) {
         const derived: string[] = []
@@ -31,10 +30,9 @@ export const timerRuleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers'),
     title: 'a later call cannot extend the maximum wait',
     async run(fixture) {
-      const { timers } = having(fixture.storage, 'timers')
+      const { timers } = fixture.storage
       const due = { afterMs: 9 * hourMs }
       await timers.set(aTimer({ due, maxWaitMs: hourMs }))
       const { now, nextTimerAt = Infinity } = await timers.state()
@@ -45,25 +43,24 @@ export const timerRuleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers'),
     title: 'after its maximum wait, only a cancel takes a message out of the inbox',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
+      const { timers, inbox } = fixture.storage
       const kept = await fired(fixture.storage, aTimer({ maxWaitMs: 0 }))
       const cancelled = await fired(fixture.storage, aTimer({ maxWaitMs: 0 }))
       deepStrictEqual(await timers.set(aTimer({ due: later, maxWaitMs: hourMs })), 'scheduled')
       deepStrictEqual(await timers.fire(unchanged), 0)
-      deepStrictEqual(await having(inbox, 'startTimers').startTimers([kept]), [])
+      deepStrictEqual(await inbox.startTimers([kept]), [])
       deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
-      deepStrictEqual(await having(inbox, 'startTimers').startTimers([cancelled]), [cancelled])
+      deepStrictEqual(await inbox.startTimers([cancelled]), [cancelled])
     },
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers', 'callersTransactions'),
+    needs: allOf('callersTransactions'),
     title: 'a unique timer is joined until it starts, and waits for the transaction that joins it',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
+      const { timers, inbox } = fixture.storage
       const first = aTimer({ isUnique: true, due: later })
       const joined: string[] = []
       const trigger = aTimer({ isUnique: true, onJoin: (id) => joined.push(id) })
@@ -71,20 +68,19 @@ export const timerRuleCases: readonly BusCase[] = [
       const ids = [await fired(fixture.storage, trigger)]
       const open = await fixture.begin()
       deepStrictEqual(await timers.set(trigger, open.transaction), 'rescheduled')
-      deepStrictEqual(await having(inbox, 'startTimers').startTimers(ids), undefined)
+      deepStrictEqual(await inbox.startTimers(ids), undefined)
       await open.commit()
       deepStrictEqual(await timers.fire(unchanged), 0)
-      deepStrictEqual(await having(inbox, 'startTimers').startTimers(ids), [])
+      deepStrictEqual(await inbox.startTimers(ids), [])
       deepStrictEqual(await timers.set(trigger), 'scheduled')
       deepStrictEqual(joined, [first.message.id, first.message.id])
     },
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers'),
     title: 'a unique timer whose message was purged is not joined',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
+      const { timers, inbox } = fixture.storage
       const first = aTimer({ isUnique: true })
       await timers.set(first)
       await timers.fire(unchanged, { isCancellable: true })
@@ -95,10 +91,9 @@ export const timerRuleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers'),
     title: 'a series advances only with its tick, and keeps its time until its recurrence changes',
     async run(fixture) {
-      const { timers } = having(fixture.storage, 'timers')
+      const { timers } = fixture.storage
       await timers.set(aTimer({ series }))
       deepStrictEqual(await timers.fire(unchanged), 0)
       await rejects(
@@ -115,16 +110,15 @@ export const timerRuleCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerRules', 'startTimers'),
     title: 'a cancel ends a series, with all of its ticks that have not started',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
+      const { timers, inbox } = fixture.storage
       await timers.set(aTimer({ series }))
       for (let tick = 0; tick < 3; tick += 1) await timers.fire(unchanged, ticking)
       const ids = (await leaseAll(inbox)).map(({ message }) => String(message.timerId))
-      await having(inbox, 'startTimers').startTimers(ids.slice(0, 1))
+      await inbox.startTimers(ids.slice(0, 1))
       deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
-      deepStrictEqual(new Set(await having(inbox, 'startTimers').startTimers(ids)), new Set([ids[1], ids[2]]))
+      deepStrictEqual(new Set(await inbox.startTimers(ids)), new Set([ids[1], ids[2]]))
       deepStrictEqual((await timers.state()).nextTimerAt, undefined)
     },
   },

@@ -3,7 +3,7 @@ import { uuidV7 } from '@litebus/core'
 import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
-import { having, hourMs } from '../support.ts'
+import { hourMs } from '../support.ts'
 
 type NewTimer = Parameters<TimerStore['set']>[0]
 
@@ -32,7 +32,7 @@ export function aTimer(over: Partial<NewTimer> = {}): NewTimer {
 
 /** Sets and fires a timer that can still be cancelled, and returns the `timerId` of its leased message. */
 export async function fired(storage: StorageUnderTest, timer: NewTimer = aTimer()): Promise<string> {
-  const { timers } = having(storage, 'timers')
+  const { timers } = storage
   await timers.set(timer)
   await timers.fire(unchanged, { isCancellable: true })
   const { timerId } = only(await leaseAll(storage.inbox)).message

@@ -2,14 +2,14 @@ import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
 import { timerOrderingKey, uniqueSendPrefix, type NewTimer } from '@litebus/core/adapter'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
-import { allOf, having, hourMs, type BusCase } from '../support.ts'
+import { allOf, hourMs, type BusCase } from '../support.ts'
 import { aTimer, fired, later, series, ticking, timerKey, unchanged } from './timer-support.ts'
 
 const concern = 'timer triggers'
-const needs = allOf('timerTriggers', 'startTimers', 'callersTransactions')
+const needs = allOf('callersTransactions')
 const unique = (over: Partial<NewTimer> = {}): NewTimer => aTimer({ isUnique: true, ...over })
 const debounced = (over: Partial<NewTimer> = {}): NewTimer => aTimer({ maxWaitMs: hourMs, ...over })
-const timersOf = ({ storage }: BusStorageFixture) => having(having(storage, 'timers').timers, 'trigger')
+const timersOf = ({ storage }: BusStorageFixture) => storage.timers
 
 /** Fires the due timers, and expects the messages of these. */
 async function expectFired(fixture: BusStorageFixture, ...expected: readonly NewTimer[]): Promise<void> {
@@ -81,7 +81,7 @@ export const timerTriggerCases: readonly BusCase[] = [
     async run(fixture) {
       const id = await fired(fixture.storage, debounced())
       await timersOf(fixture).trigger([debounced({ due: later })])
-      deepStrictEqual(await having(fixture.storage.inbox, 'startTimers').startTimers([id]), [id])
+      deepStrictEqual(await fixture.storage.inbox.startTimers([id]), [id])
     },
   },
   {
@@ -174,7 +174,7 @@ export const timerTriggerCases: readonly BusCase[] = [
     async run(fixture) {
       const ids: string[] = []
       while (ids.length < 4) ids.push(await fired(fixture.storage, debounced({ maxWaitMs: 0 })))
-      const withdrawn = await having(fixture.storage.inbox, 'startTimers').startTimers(ids)
+      const withdrawn = await fixture.storage.inbox.startTimers(ids)
       deepStrictEqual(new Set(withdrawn), new Set(ids.slice(1, 3)))
     },
   },

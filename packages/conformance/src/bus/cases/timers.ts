@@ -11,10 +11,9 @@ const concern = 'timers'
 export const timerCases: readonly BusCase[] = [
   {
     concern,
-    needs: allOf('timers'),
     title: 'fire when due, by due time and then in the order in which they were set',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const { now, nextTimerAt } = await timers.state()
       deepStrictEqual(nextTimerAt, undefined)
       for (const [key, time] of Object.entries({ future: now + hourMs, b: 2000, a: 2000, c: 1000 }))
@@ -35,11 +34,10 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers'),
     title: 'stay pending if firing fails, and fire once if two instances race',
     async run(fixture) {
-      const { timers, inbox } = having(fixture.storage, 'timers')
-      const other = having(await fixture.another(), 'timers').timers
+      const { timers, inbox } = fixture.storage
+      const other = (await fixture.another()).timers
       await timers.set(aTimer())
       await rejectsAny(
         timers.fire(() => {
@@ -58,10 +56,9 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers'),
     title: 'are replaced and cancelled by contract, tenant and key',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const last = aTimer()
       for (const over of [{}, { tenantId: 't' }, { contractName: 'other' }])
         deepStrictEqual(await timers.set(aTimer({ message: aMessage(over) })), 'scheduled')
@@ -78,10 +75,10 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timers', 'callersTransactions'),
+    needs: allOf('callersTransactions'),
     title: 'change with the transaction of the caller, and do not fire while it is open',
     async run(fixture) {
-      const { timers } = having(fixture.storage, 'timers')
+      const { timers } = fixture.storage
       for (const end of ['commit', 'rollback'] as const) {
         const [old, added] = [aTimer(), aTimer({ key: end })]
         await timers.set(old)
@@ -99,26 +96,25 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('startTimers'),
     title: 'can be cancelled after they fire, until they start',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const cancelled = await fired(storage)
       deepStrictEqual(await timers.cancel(timerKey), 'cancelled')
       const ids = [cancelled, await fired(storage)]
       for (let attempt = 1; attempt <= 2; attempt += 1) {
-        deepStrictEqual(await having(storage.inbox, 'startTimers').startTimers(ids), [cancelled])
+        deepStrictEqual(await storage.inbox.startTimers(ids), [cancelled])
         deepStrictEqual(await timers.cancel(timerKey), 'alreadyStarted')
       }
     },
   },
   {
     concern,
-    needs: allOf('startTimers', 'callersTransactions'),
+    needs: allOf('callersTransactions'),
     title: 'do not start while a transaction is cancelling them',
     async run(fixture) {
-      const { timers } = having(fixture.storage, 'timers')
-      const inbox = having(fixture.storage.inbox, 'startTimers')
+      const { timers } = fixture.storage
+      const inbox = fixture.storage.inbox
       const ids = [await fired(fixture.storage)]
       const open = await fixture.begin()
       await timers.cancel(timerKey, open.transaction)
@@ -129,10 +125,9 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('startTimers'),
     title: 'that the inbox refuses become dead letters, and do not stop the others',
     async run({ storage }) {
-      const { timers, inbox } = having(storage, 'timers')
+      const { timers, inbox } = storage
       const { id } = await aLease(inbox)
       const sound = aTimer()
       await timers.set(aTimer({ message: aMessage({ id, contractName: 'other' }) }))
@@ -145,10 +140,9 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerCalls'),
     title: 'answer a repeated call with its first outcome, and change nothing',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const [callId, cancel] = [uuidV7(), { ...timerKey, callId: uuidV7() }]
       const first = aTimer({ callId })
       const repeats: string[] = []
@@ -163,13 +157,12 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerCalls'),
     title: 'apply a call again after it is forgotten or undone',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const callId = uuidV7()
       await timers.set(aTimer({ callId }))
-      await having(storage.inbox, 'forgetTimerCalls').forgetTimerCalls([callId])
+      await storage.inbox.forgetTimerCalls([callId])
       deepStrictEqual(await timers.set(aTimer({ callId })), 'rescheduled')
       await timers.cancel({ ...timerKey, callId: uuidV7(), undoes: [callId] })
       deepStrictEqual(await timers.set(aTimer({ callId })), 'scheduled')
@@ -178,10 +171,10 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('timerCalls', 'callersTransactions'),
+    needs: allOf('callersTransactions'),
     title: 'make serialized transactions wait for each other',
     async run(fixture) {
-      const { timers } = having(fixture.storage, 'timers')
+      const { timers } = fixture.storage
       const [first, second] = [await fixture.begin(), await fixture.begin()]
       await timers.set(aTimer({ key: 'a', isSerialized: true }), first.transaction)
       const waiting = timers.set(aTimer({ key: 'b', isSerialized: true }), second.transaction)
@@ -194,37 +187,35 @@ export const timerCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('countTimers'),
     title: 'are counted by contract until they fire',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       for (const [key, contractName] of Object.entries({ x: 'a', y: 'a', z: 'b' }))
         await timers.set({ key, message: aMessage({ contractName }), due: later })
       await timers.set(aTimer())
       await timers.fire(unchanged)
-      deepStrictEqual(Object.fromEntries(await having(timers, 'countPending').countPending()), { a: 2, b: 1 })
+      deepStrictEqual(Object.fromEntries(await timers.countPending()), { a: 2, b: 1 })
     },
   },
   {
     concern,
-    needs: allOf('pruneTimers', 'startTimers', 'timerCalls'),
     title: 'keep recent cancellations and calls when they are pruned',
     async run({ storage }) {
-      const { timers } = having(storage, 'timers')
+      const { timers } = storage
       const ids = [await fired(storage)]
       const cancel = { ...timerKey, callId: uuidV7() }
       await timers.cancel(cancel)
-      deepStrictEqual(await having(timers, 'prune').prune(), false)
-      deepStrictEqual(await having(storage.inbox, 'startTimers').startTimers(ids), ids)
+      deepStrictEqual(await timers.prune(), false)
+      deepStrictEqual(await storage.inbox.startTimers(ids), ids)
       deepStrictEqual(await timers.cancel(cancel), 'cancelled')
     },
   },
   {
     concern,
-    needs: allOf('timers', 'advanceTime'),
+    needs: allOf('advanceTime'),
     title: 'and delayed messages become due when time is advanced far enough',
     async run({ storage }) {
-      const { timers, inbox } = having(storage, 'timers')
+      const { timers, inbox } = storage
       await timers.set(aTimer({ due: later }))
       await inbox.append([aMessage({ visibility: later }), aMessage({ visibility: later, orderingKey: 'k' })])
       for (const due of [

@@ -43,7 +43,7 @@ export const transactionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('transaction', 'savepoint'),
+    needs: allOf('transaction'),
     title: 'undo only the writes of a failed savepoint and of those inside it',
     async run(fixture) {
       const storage = having(having(fixture.storage, 'transaction'), 'savepoint')
@@ -67,7 +67,7 @@ export const transactionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('savepoint'),
+    needs: allOf('transaction'),
     title: 'of a handler roll back a savepoint that has succeeded',
     async run({ storage }) {
       const { inbox, outbox } = storage
@@ -85,7 +85,7 @@ export const transactionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('savepoint'),
+    needs: allOf('transaction'),
     title: 'that the storage does not know run no savepoint',
     async run({ storage }) {
       let runs = 0
@@ -95,13 +95,10 @@ export const transactionCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('ownsTransaction'),
     title: 'of a handler belong to inbox and outbox until they commit',
     async run({ storage: { inbox, outbox } }) {
       const owners = (transaction: unknown) =>
-        [inbox, outbox].map((store) =>
-          having(store, 'ownsTransaction').ownsTransaction(transaction as object),
-        )
+        [inbox, outbox].map((store) => store.ownsTransaction(transaction as object))
       let handle: unknown
       await inbox.completeInTransaction(await aLease(inbox), (transaction) => {
         handle = transaction

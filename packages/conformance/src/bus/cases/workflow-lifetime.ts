@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Lease, NewSignal, OpenedJob, StepRecord, WorkflowOpening } from '@litebus/core/adapter'
 import { aMessage, eventually, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageCapabilities, BusStorageFixture } from '../bus-storage-fixture.ts'
-import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
+import { aLease, allOf, hourMs, type BusCase } from '../support.ts'
 
 const cleansUp: WorkflowOpening = { terms: { onCancel: 'throw' } }
 const finished: StepRecord = {
@@ -16,9 +16,9 @@ const finished: StepRecord = {
 }
 
 function partsOf({ storage }: BusStorageFixture) {
-  const inbox = having(having(storage.inbox, 'steps'), 'jobs')
+  const inbox = storage.inbox
   const { steps, jobs } = inbox
-  const workflows = having(having(having(steps, 'workflows').workflows, 'lifetime'), 'closeSignals')
+  const workflows = steps.workflows
   const { lifetime } = workflows
   const open = async (lease: Lease, opening?: WorkflowOpening): Promise<OpenedJob> => {
     const job = await lifetime.open(lease, opening)
@@ -74,7 +74,7 @@ function aCase(
 ): BusCase {
   return {
     concern: 'steps',
-    needs: allOf('workflowLifetime', ...needs),
+    needs: allOf(...needs),
     title,
     run: (fixture) => run(partsOf(fixture), fixture),
   }
@@ -300,26 +300,22 @@ export const lifetimeCases: readonly BusCase[] = [
     await inbox.release([again.lease])
     deepStrictEqual([(await next()).id, await lifetime.releaseKey(lease)], [job.id, 'leaseLost'])
   }),
-  aCase(
-    'the record of a job follows it to another row',
-    async (parts) => {
-      const { inbox, jobs, workflows, lifetime, open, next, signal } = parts
-      const ofKey = () => aMessage({ orderingKey: 'a' })
-      const [moved, later] = [ofKey(), ofKey()]
-      await inbox.append([ofKey()])
-      const lease = await next()
-      await open(lease, { terms: { revision: 2, onCancel: 'throw' }, accepted: { version: 1, value: '1' } })
-      await lifetime.releaseKey(lease)
-      await workflows.closeSignals(lease, 'a', ['paid'])
-      await jobs.cancel(lease.id)
-      const before = await open(lease)
-      await having(inbox, 'forward').forward(lease, [moved])
-      deepStrictEqual([await open(await next()), await signal(lease)], [before, 'alreadyEnded'])
-      await inbox.append([later])
-      deepStrictEqual((await next()).id, later.id)
-    },
-    'forward',
-  ),
+  aCase('the record of a job follows it to another row', async (parts) => {
+    const { inbox, jobs, workflows, lifetime, open, next, signal } = parts
+    const ofKey = () => aMessage({ orderingKey: 'a' })
+    const [moved, later] = [ofKey(), ofKey()]
+    await inbox.append([ofKey()])
+    const lease = await next()
+    await open(lease, { terms: { revision: 2, onCancel: 'throw' }, accepted: { version: 1, value: '1' } })
+    await lifetime.releaseKey(lease)
+    await workflows.closeSignals(lease, 'a', ['paid'])
+    await jobs.cancel(lease.id)
+    const before = await open(lease)
+    await inbox.forward(lease, [moved])
+    deepStrictEqual([await open(await next()), await signal(lease)], [before, 'alreadyEnded'])
+    await inbox.append([later])
+    deepStrictEqual((await next()).id, later.id)
+  }),
   aCase('a closed signal is refused, and a dead letter keeps a signal only on request', async (parts) => {
     const { workflows, begin, fail, signal } = parts
     const [lease, id] = [await begin({ terms: {} }), randomUUID()]
@@ -349,7 +345,7 @@ export const lifetimeCases: readonly BusCase[] = [
         await aLease(inbox),
       ]
       await open(resumable)
-      const sender = await having(fixture, 'begin').begin()
+      const sender = await fixture.begin()
       for (const lease of [fresh, workflow, resumable]) await signal(lease, {}, sender.transaction)
       ok((await lifetime.open(fresh, cleansUp)) !== 'leaseLost')
       await open(workflow, { ...cleansUp, accepted: { version: 1, value: '1' } })

@@ -2,22 +2,20 @@ import { deepStrictEqual } from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import type { Lease, StepRecord } from '@litebus/core/adapter'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
-import { aLease, allOf, having, type BusCase } from '../support.ts'
+import { aLease, type BusCase } from '../support.ts'
 
 const started: StepRecord = { name: 'a', kind: 'step', position: 1, startedAt: 1, writer: 'workflow' }
-const needs = allOf('workflowLifetime', 'workflowPeek')
 
 function partsOf({ storage }: BusStorageFixture) {
-  const inbox = having(having(storage.inbox, 'steps'), 'jobs')
-  const { lifetime } = having(having(inbox.steps, 'workflows').workflows, 'lifetime')
-  return { inbox, steps: inbox.steps, lifetime: having(lifetime, 'peek') }
+  const inbox = storage.inbox
+  const { lifetime } = inbox.steps.workflows
+  return { inbox, steps: inbox.steps, lifetime: lifetime }
 }
 
 /** The reading of jobs without a lease, on which `checkWorkflows` relies. */
 export const peekCases: readonly BusCase[] = [
   {
     concern: 'steps',
-    needs,
     title: 'peek reads a job as open does, while it runs, while it waits and as a dead letter',
     async run(fixture) {
       const { inbox, steps, lifetime } = partsOf(fixture)
@@ -42,7 +40,6 @@ export const peekCases: readonly BusCase[] = [
   },
   {
     concern: 'steps',
-    needs,
     title: 'peek returns each asked row that exists, also without a workflow, and changes none',
     async run(fixture) {
       const { inbox, steps, lifetime } = partsOf(fixture)

@@ -24,7 +24,7 @@ export const blockedAgeCases: readonly StoreCase[] = (
     await fixture.pass(25)
     for (const includeBlocked of [false, true]) {
       const counts = await inbox.statusCounts({ includeBlocked })
-      const statistics = (await inbox.queueStatistics?.({ includeBlocked })) ?? counts
+      const statistics = (await inbox.queueStatistics({ includeBlocked })) ?? counts
       for (const { oldestDueAgeMs } of [counts, statistics])
         deepStrictEqual(oldestDueAgeMs !== undefined, includeBlocked || other !== undefined)
     }

@@ -62,25 +62,12 @@ export function checkerCases(options: StoreSuiteOptions): readonly StoreCase[] {
     concern: 'randomized checker',
     title,
     needs:
-      plan.hasPriorities === true
+      plan.interruption === 'disconnect'
         ? {
-            capability: 'priority and tenantLimits',
-            met: ({ priority, tenantLimits, callersTransactions }) =>
-              priority === true && tenantLimits === true && callersTransactions,
+            capability: 'earlyTakeover',
+            met: ({ earlyTakeover, callersTransactions }) => earlyTakeover === true && callersTransactions,
           }
-        : plan.isShared === true
-          ? {
-              capability: 'groupLimits and fairTenants',
-              met: ({ groupLimits, fairTenants, callersTransactions }) =>
-                groupLimits === true && fairTenants === true && callersTransactions,
-            }
-          : plan.interruption === 'disconnect'
-            ? {
-                capability: 'earlyTakeover',
-                met: ({ earlyTakeover, callersTransactions }) =>
-                  earlyTakeover === true && callersTransactions,
-              }
-            : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
+        : { capability: 'callersTransactions', met: (capabilities) => capabilities.callersTransactions },
     timeoutMs: durationMs + 60_000,
     run: (fixture) => runChecker(fixture, { ...plan, durationMs, seed: options.seed ?? Date.now() }),
   }))

@@ -7,11 +7,6 @@ const needs = {
   met: (capabilities: { readonly callersTransactions: boolean }): boolean => capabilities.callersTransactions,
 }
 
-const needsBatches: NonNullable<StoreCase['needs']> = {
-  capability: 'batchCompletion',
-  met: ({ batchCompletion }) => batchCompletion === true,
-}
-
 /** Handler and completion commit together or not at all. */
 export const completionCases: readonly StoreCase[] = [
   {
@@ -99,7 +94,7 @@ export const completionCases: readonly StoreCase[] = [
   },
   {
     concern,
-    needs: needsBatches,
+    needs,
     title: 'completes a batch together with its work, and frees its ordering key',
     async run({ inbox, outbox }) {
       await inbox.append([aMessage(), aMessage({ orderingKey: 'k' }), aMessage({ orderingKey: 'k' })])
@@ -107,7 +102,7 @@ export const completionCases: readonly StoreCase[] = [
       const leases = envelopes.map(({ lease }) => lease)
       const [sent, later] = [aMessage(), aMessage({ orderingKey: 'k' })]
       await inbox.append([later])
-      const result = await inbox.completeBatchInTransaction?.(leases, async (transaction) => {
+      const result = await inbox.completeBatchInTransaction(leases, async (transaction) => {
         await outbox.append([sent], { transaction })
       })
       deepStrictEqual([result, leases.length], ['applied', 3])
@@ -118,12 +113,12 @@ export const completionCases: readonly StoreCase[] = [
   },
   {
     concern,
-    needs: needsBatches,
+    needs,
     title: 'rolls back a whole batch if one lease is lost, and keeps the other leases',
     async run({ inbox, outbox }) {
       await inbox.append([aMessage(), aMessage(), aMessage()])
       const leases = (await leaseAll(inbox)).map(({ lease }) => lease)
-      const result = await inbox.completeBatchInTransaction?.(leases, async (transaction) => {
+      const result = await inbox.completeBatchInTransaction(leases, async (transaction) => {
         await outbox.append([aMessage()], { transaction })
         await inbox.release(leases.slice(1, 2))
         only(await leaseAll(inbox))

@@ -1,17 +1,15 @@
-import { deepStrictEqual, ok } from 'node:assert/strict'
+import { deepStrictEqual } from 'node:assert/strict'
 import type { MessageStore } from '@litebus/core'
 import {
   normalizeError,
-  type DeadLetterReader,
   type DeadLetterRecord,
   type DeadLetterSearch,
   type NewMessage,
 } from '@litebus/core/adapter'
 import { aMessage, at, deadLettered, leaseAll, messages, only, retried, type StoreCase } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'dead-letter search',
-  needs: { capability: 'deadLetterSearch', met: ({ deadLetterSearch }) => deadLetterSearch === true },
 }
 
 const cause = {
@@ -21,18 +19,13 @@ const cause = {
   code: 'POISON',
 } as const
 
-function readerOf({ deadLetters }: MessageStore): DeadLetterReader {
-  ok(deadLetters, 'expected the store to have deadLetters')
-  return deadLetters
-}
-
 async function read(
   store: MessageStore,
   search: DeadLetterSearch,
   { limit = 100, history = false } = {},
 ): Promise<readonly DeadLetterRecord[]> {
   const records: DeadLetterRecord[] = []
-  for await (const record of readerOf(store).read(search, { limit, history })) records.push(record)
+  for await (const record of store.deadLetters.read(search, { limit, history })) records.push(record)
   return records
 }
 
@@ -62,7 +55,9 @@ export const deadLetterSearchCases: readonly StoreCase[] = [
       await park(inbox, {}, { contractName: 'other' })
       await inbox.append(messages(1))
       const records = await read(inbox, {})
-      const counts = (await readerOf(inbox).count({}, { maxErrors: 2 })).toSorted((a, b) => b.count - a.count)
+      const counts = (await inbox.deadLetters.count({}, { maxErrors: 2 })).toSorted(
+        (a, b) => b.count - a.count,
+      )
       deepStrictEqual(
         counts.map(({ count }) => count),
         [7, 1, 1, 1],
@@ -94,7 +89,7 @@ export const deadLetterSearchCases: readonly StoreCase[] = [
       for (const text of texts) {
         const id = await park(inbox, { text })
         const search = { ids: [id], errors: [normalizeError(text)] }
-        const { errors } = only(await readerOf(inbox).count(search, { maxErrors: 1 }))
+        const { errors } = only(await inbox.deadLetters.count(search, { maxErrors: 1 }))
         deepStrictEqual(only(errors).text, normalizeError(text))
       }
     },
@@ -142,7 +137,7 @@ export const deadLetterSearchCases: readonly StoreCase[] = [
       ]
       for (const [search, ...ids] of expected) {
         const found = (await read(inbox, search)).map(({ message }) => message.id)
-        const { length } = await readerOf(inbox).count(search, { maxErrors: 0 })
+        const { length } = await inbox.deadLetters.count(search, { maxErrors: 0 })
         deepStrictEqual({ search, found, length }, { search, found: ids, length: ids.length })
       }
     },

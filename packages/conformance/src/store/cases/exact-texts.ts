@@ -74,7 +74,6 @@ export const exactTextCases: readonly StoreCase[] = [
   },
   {
     concern,
-    needs: { capability: 'groups', met: ({ groups }) => groups === true },
     title: 'leases the messages of a group, and not those of a similar one',
     async run({ inbox }) {
       await inbox.append(similarGroups.map((group) => aMessage({ group })))

@@ -12,9 +12,8 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'fair tenants',
-  needs: { capability: 'fairTenants', met: ({ fairTenants }) => fairTenants === true },
 }
 
 const request = aRequest({ fairTenants: true, limit: 10 })

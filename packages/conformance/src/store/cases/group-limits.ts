@@ -15,9 +15,8 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'group limits',
-  needs: { capability: 'groupLimits', met: ({ groupLimits }) => groupLimits === true },
 }
 
 const hour = 3_600_000

@@ -1,4 +1,4 @@
-import { deepStrictEqual, ok } from 'node:assert/strict'
+import { deepStrictEqual } from 'node:assert/strict'
 import {
   aMessage,
   aRequest,
@@ -16,9 +16,8 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'groups',
-  needs: { capability: 'groups', met: ({ groups }) => groups === true },
 }
 
 const mail = { group: 'mail' }
@@ -31,7 +30,6 @@ export const groupCases: readonly StoreCase[] = [
     async run({ inbox, outbox }) {
       const groups = ['default', 'mail', 'mail-2', '0']
       for (const store of [inbox, outbox]) {
-        ok(store.leaseFeatures?.group)
         await store.append(groups.map((group) => aMessage({ group, ...keyOf(0) })))
         for (const group of groups) await store.append([aMessage({ group, topic: 'orders', ...keyOf(0) })])
         for (const group of groups) {

@@ -19,9 +19,8 @@ const line: Pick<StoreCase, 'concern' | 'needs'> = {
   needs: { capability: 'oldestFirst', met: ({ oldestFirst }) => oldestFirst === true },
 }
 
-const handled: Pick<StoreCase, 'concern' | 'needs'> = {
+const handled: Pick<StoreCase, 'concern'> = {
   concern: 'handled contracts',
-  needs: { capability: 'handles', met: ({ handles }) => handles === true },
 }
 
 const keyings: readonly ((index: number) => number)[] = [
@@ -97,7 +96,6 @@ export const lineCases: readonly StoreCase[] = [
     ...handled,
     title: 'selects by name and version, within the other filters',
     async run({ inbox }) {
-      ok(inbox.leaseFeatures?.handles)
       await inbox.append(
         messages(4, (index) => ({
           contractName: index < 2 ? 'a' : 'b',
@@ -115,7 +113,7 @@ export const lineCases: readonly StoreCase[] = [
         [{ handles: [] }, ''],
         [{ handles: [{ name: 'a', versions: [] }] }, ''],
         [{ except: [] }, 'a1,a2,b1,b2'],
-        ...(inbox.leaseFeatures.paused === true ? [[{ handles: some, paused: ['b'] }, 'a2'] as const] : []),
+        [{ handles: some, paused: ['b'] }, 'a2'],
       ] as const) {
         const leased = await leaseAll(inbox, filter)
         const names = leased.map(({ message }) => message.contractName + String(message.contractVersion))

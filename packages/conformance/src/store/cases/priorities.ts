@@ -15,9 +15,8 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'priorities',
-  needs: { capability: 'priority', met: ({ priority }) => priority === true },
 }
 
 const levels = [{ priority: 'low' }, {}, { priority: 'high' }] as const
@@ -68,10 +67,6 @@ export const priorityCases: readonly StoreCase[] = [
   }).map(([name, request]): StoreCase => ({
     ...common,
     title: `keeps a share for each priority with ${name}`,
-    needs: {
-      capability: 'priority, fairTenants, groupLimits and tenantLimits',
-      met: (has) => [has.priority, has.fairTenants, has.groupLimits, has.tenantLimits].every(Boolean),
-    },
     async run(fixture) {
       const { inbox } = fixture
       await inbox.append(messages(90, (index) => ({ ...levels[index % 3], tenantId: 'a' })))

@@ -18,9 +18,8 @@ import {
   type StoreCase,
 } from '../support.ts'
 
-const common: Pick<StoreCase, 'concern' | 'needs'> = {
+const common: Pick<StoreCase, 'concern'> = {
   concern: 'tenant limits',
-  needs: { capability: 'tenantLimits', met: ({ tenantLimits }) => tenantLimits === true },
 }
 
 const hour = 3_600_000

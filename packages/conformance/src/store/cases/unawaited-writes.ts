@@ -63,7 +63,7 @@ function unawaited(
     (transaction) => store.append(batch, transaction),
     (transaction) => {
       const fresh = batch.map((message) => ({ ...message, id: uuidV7(), idempotency: { key: uuidV7() } }))
-      return store.appendWhenReady?.(later(fresh), transaction) ?? store.append(fresh, transaction)
+      return store.appendWhenReady(later(fresh), transaction)
     },
   ])
 }

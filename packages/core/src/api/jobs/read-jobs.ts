@@ -11,7 +11,7 @@ const maxMoves = 100
  * returns the new row in that group, under the id that was asked for.
  */
 export async function readJobs(
-  store: JobStore,
+  store: Pick<JobStore, 'read'>,
   ids: readonly string[],
   movesLeft: number = maxMoves,
 ): Promise<ReadonlyMap<string, JobRecord | undefined>> {

@@ -18,14 +18,14 @@ export interface SagaInstance<TState> {
 
 /** Reads an instance from a store, and decodes its state. Returns undefined before its start, and once its state is deleted. */
 export async function readSagaInstance<TState>(
-  store: Pick<SagaStore<never>, 'read'> | undefined,
+  store: Pick<SagaStore<never>, 'read'>,
   contract: MessageContract<TState>,
   { key, tenantId }: Omit<SagaKey, 'saga'>,
 ): Promise<SagaInstance<TState> | undefined> {
   if (typeof key !== 'string')
     throw new ArgumentError(`expected the key of an instance as text, found ${typeof key}`)
   if (!isStorableText(key)) return undefined
-  const record = await store?.read({ saga: contract.name, key, tenantId })
+  const record = await store.read({ saga: contract.name, key, tenantId })
   if (record?.body === undefined || record.status === 'waiting') return undefined
   const { status, version, body, progress } = record
   const { message } = await createContractRegistry([contract]).decode(contract.name, version, body)

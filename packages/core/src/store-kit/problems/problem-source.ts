@@ -1,13 +1,13 @@
-import type { MessageStore } from '../../ports/message-store.ts'
 import type { SubscriptionStore } from '../../ports/service-store.ts'
 import type { SituationSource } from '../stalls/situation.ts'
+import type { SagaStore } from '../../ports/saga-store.ts'
 
 /** The parts of one store in which problems show. */
 export interface ProblemSource extends SituationSource {
   /** Its sagas and subscriptions. */
   readonly storage: {
-    readonly inbox: Pick<MessageStore, 'sagas'>
-    readonly subscriptions?: SubscriptionStore | undefined
+    readonly inbox: { readonly sagas: Pick<SagaStore, 'listStuck'> }
+    readonly subscriptions: SubscriptionStore
   }
   /** Whether the store is a partition. */
   readonly isPartition?: boolean

@@ -33,7 +33,7 @@ export async function storedProblems(
 
 async function checkSagas({ storage }: ProblemSource): Promise<readonly Finding[]> {
   const limit = 100
-  const stuck = (await storage.inbox.sagas?.listStuck?.({ status: 'running' }, { limit })) ?? []
+  const stuck = await storage.inbox.sagas.listStuck({ status: 'running' }, { limit })
   return [...Map.groupBy(stuck, ({ item }) => item.saga)].map(([saga, instances]) => {
     const count = `${stuck.length === limit ? 'at least ' : ''}${String(instances.length)}`
     const keys = instances.slice(0, 5).map(({ item }) => item.key)
@@ -73,7 +73,7 @@ async function checkWorkers(
     // Without any worker, messages may be waiting at the broker, unseen.
     const subscriptions =
       axis === 'inbox' && instances.every(({ groups = [] }) => groups.length === 0)
-        ? ((await storage.subscriptions?.list()) ?? [])
+        ? await storage.subscriptions.list()
         : []
     const pauses = axis === 'inbox' ? ((await control?.pauses()) ?? []) : []
     // A paused processor neither leases nor waits for work, so its backlog says nothing about it.
@@ -97,7 +97,7 @@ async function checkWorkers(
 }
 
 async function checkOmittedVersions({ storage }: ProblemSource): Promise<readonly Finding[]> {
-  return ((await storage.subscriptions?.streams?.list()) ?? [])
+  return (await storage.subscriptions.streams.list())
     .filter(({ fact, ageMs }) => fact === sqlRequestFacts.omittedVersion && ageMs < dayMs)
     .map(({ stream, value }) => ({
       check: 'workers',
@@ -115,7 +115,7 @@ async function checkRetention(
 ): Promise<readonly Finding[]> {
   // Only a running instance reports the configured time.
   if (instances.length === 0) return []
-  const recorded = await readRecordedRetention(storage.subscriptions?.streams)
+  const recorded = await readRecordedRetention(storage.subscriptions.streams)
   const days = (ms: number): string => String(Math.floor(ms / dayMs))
   const findings: Finding[] = []
   for (const axis of axes) {

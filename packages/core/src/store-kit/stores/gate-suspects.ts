@@ -86,7 +86,6 @@ export function gateSuspects<TTransaction>(
     return { ...leased, askAgain }
   }
 
-  const completeBatch = store.completeBatchInTransaction?.bind(store)
   return {
     async lease(request) {
       assertLeaseRequest(request)
@@ -126,32 +125,26 @@ export function gateSuspects<TTransaction>(
       ended([lease])
       return result
     },
-    ...(completeBatch && {
-      async completeBatchInTransaction(leases, work, options) {
-        const result = await completeBatch(leases, work, options)
-        // Tell the gate that the leases have ended only if the transaction has committed. Any other result means that
-        // at least one lease was lost, and the whole batch was rolled back. The other leases are then still held, and
-        // the result does not say which ones they are.
-        if (result === 'applied') ended(leases)
-        return result
-      },
-    }),
-    ...(store.completeIn === undefined
-      ? {}
-      : {
-          async completeIn(lease, transaction) {
-            const completion = await store.completeIn?.(lease, transaction)
-            if (completion === undefined) ended([lease])
-            return (
-              completion && {
-                outcome: () =>
-                  completion.outcome().finally(() => {
-                    ended([lease])
-                  }),
-              }
-            )
-          },
-        }),
+    async completeBatchInTransaction(leases, work, options) {
+      const result = await store.completeBatchInTransaction(leases, work, options)
+      // Tell the gate that the leases have ended only if the transaction has committed. Any other result means that
+      // at least one lease was lost, and the whole batch was rolled back. The other leases are then still held, and
+      // the result does not say which ones they are.
+      if (result === 'applied') ended(leases)
+      return result
+    },
+    async completeIn(lease, transaction) {
+      const completion = await store.completeIn(lease, transaction)
+      if (completion === undefined) ended([lease])
+      return (
+        completion && {
+          outcome: () =>
+            completion.outcome().finally(() => {
+              ended([lease])
+            }),
+        }
+      )
+    },
   }
 }
 

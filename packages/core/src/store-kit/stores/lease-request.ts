@@ -7,7 +7,6 @@ import { optional, required, type OptionShape } from '../../util/options/option-
 import { rangeFaults, resolveGroup } from '../../util/options/read-options.ts'
 import type {
   ContractSelector,
-  LeaseFeature,
   LeaseRequest,
   RateLimit,
   TenantLimit,
@@ -109,7 +108,7 @@ const tenantLimitsShape: OptionShape<TenantLimits> = {
  * The validation rules for the group, the limits and `fairTenants` of a lease request. These are also options
  * of a processor.
  */
-export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>> = {
+export const leaseFeatureShape: OptionShape<Features> = {
   group: optional.that(optional.any(defaultGroup), isGroupName, groupNameFormat),
   globalConcurrency: limitShape.concurrency,
   rateLimit: limitShape.rateLimit,
@@ -126,7 +125,10 @@ export const leaseFeatureShape: OptionShape<Pick<LeaseRequest, LeaseFeature | 't
   fairTenants: optional.kind('boolean?', false),
 }
 
-type Features = Pick<LeaseRequest, LeaseFeature | 'tenantLimits'>
+type Features = Pick<
+  LeaseRequest,
+  'group' | 'globalConcurrency' | 'rateLimit' | 'fairTenants' | 'tenantLimits'
+>
 
 /**
  * Returns the group, the limits and `fairTenants` for a processor's lease requests. A setting that has its default

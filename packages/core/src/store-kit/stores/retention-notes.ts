@@ -10,10 +10,10 @@ type RecordedRetention = Partial<Record<'retentionMs' | 'dedupRetentionMs' | 'of
 
 /** What the buses of a service have recorded, by scope: `outbox`, `inbox` or `inbox:<group>`. */
 export async function readRecordedRetention(
-  notes: StreamNotes | undefined,
+  notes: StreamNotes,
 ): Promise<ReadonlyMap<string, RecordedRetention>> {
   const recorded = new Map<string, RecordedRetention>()
-  for (const { stream, fact, value, ageMs } of (await notes?.list()) ?? []) {
+  for (const { stream, fact, value, ageMs } of await notes.list()) {
     const scope = stream.slice(retentionNotePrefix.length)
     if (stream.startsWith(retentionNotePrefix) && ageMs < validMs)
       recorded.set(scope, { ...recorded.get(scope), [fact]: value })

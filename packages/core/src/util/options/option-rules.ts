@@ -3,10 +3,15 @@ import { noTelemetry } from '../telemetry/no-telemetry.ts'
 import { systemClock } from '../time/system-clock.ts'
 import { isStorableText } from '../../api/messages/storable.ts'
 
+/** Has `true` for each required member, or the required members of that member. */
+export interface MemberTree {
+  readonly [name: string]: true | MemberTree
+}
+
 /** Requires an option to be an object or function with the given members. */
 export interface PortRule {
-  /** Names of the required members. */
-  readonly members: readonly string[]
+  /** Names of the required members, or for a large port a tree of them. */
+  readonly members: readonly string[] | MemberTree
   /** Whether it may be left out. @defaultValue false */
   readonly optional?: boolean
 }

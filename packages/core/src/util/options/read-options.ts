@@ -10,6 +10,7 @@ import {
   type OptionRule,
   type OptionShape,
   type PortRule,
+  type MemberTree,
 } from './option-rules.ts'
 import { wiringKey } from './wiring.ts'
 
@@ -185,14 +186,27 @@ function faultOf(name: string, value: unknown, rule: OptionRule): string[] {
   return [`expected ${name} to be ${article[kind] ?? kind}, found ${kindOf(value)}`]
 }
 
-function portFaults(name: string, value: unknown, { members }: PortRule): string[] {
-  if (typeof value !== 'function' && (typeof value !== 'object' || value === null)) {
-    return [`expected ${name} with ${members.join(', ')}, found ${kindOf(value)}`]
-  }
-  const missing = members.filter((member) => (value as Record<string, unknown>)[member] === undefined)
-  return missing.length === 0
-    ? []
-    : [`expected ${name} with ${members.join(', ')}, found one without ${missing.join(', ')}`]
+/** The fault of a value that lacks members of a port, if any. It names all that are missing. */
+export function portFaults(name: string, value: unknown, { members }: PortRule): string[] {
+  const isList = members instanceof Array
+  const expected = `expected ${name} with ${isList ? members.join(', ') : 'all required members'}`
+  if (typeof value !== 'function' && (typeof value !== 'object' || value === null))
+    return [`${expected}, found ${kindOf(value)}`]
+  const missing = missingMembers(
+    value,
+    isList ? Object.fromEntries(members.map((one) => [one, true])) : members,
+  )
+  if (missing.length === 0) return []
+  const remedy = isList ? '' : ': implement them or, in a wrapper, pass them on'
+  return [`${expected}, found one without ${missing.join(', ')}${remedy}`]
+}
+
+function missingMembers(value: unknown, members: MemberTree): string[] {
+  return Object.entries(members).flatMap(([name, nested]) => {
+    const member = (value as Partial<Record<string, unknown>>)[name]
+    if (member == null) return name
+    return nested === true ? [] : missingMembers(member, nested).map((inner) => `${name}.${inner}`)
+  })
 }
 
 const article: Readonly<Record<string, string>> = {

@@ -69,7 +69,7 @@ export async function dryRun<TTransaction>(
       ...plan,
       // The timeouts of a dry run must pass even if the bus has a clock that a test controls.
       options: { ...plan.options, clock: systemClock, logger: silentLogger, telemetry: noTelemetry },
-      storage: { ...plan.storage, steps: snapshotOf(job) },
+      storage: { ...plan.storage, steps: snapshotOf(job), forgetTimerCalls: refuse },
     },
     {
       jobs: { expectJob: refuse, read: refuse, statusOf: refuse },

@@ -7,8 +7,6 @@ export const jobOfTimer: OpenedJob = { steps: [], isWorkflow: false, revision: 1
 
 /** A timer in one of the groups that will get its message. */
 export interface TimerRecord extends MessageRecord {
-  /** False if the storage is too old to return the messages of timers. The id is then unknown too. */
-  readonly isReadable: boolean
   readonly isRecurring: boolean
 }
 
@@ -24,16 +22,17 @@ export async function* pendingTimers(
     const page = await operations.timers(undefined, { limit, after }, true, [...groups.keys()])
     yield page.flatMap(
       ({ item: { contractName, contractVersion = 1, tenantId, dueAt, message, recurrence } }) =>
-        (groups.get(contractName) ?? []).map((group): TimerRecord => ({
-          message: {
-            ...(message ?? { id: 'a timer', body: new Uint8Array() }),
-            ...(tenantId !== undefined && { tenantId }),
-            ...{ contractName, contractVersion, group, createdAt: dueAt },
-          },
-          ...{ payload: 'stored', state: 'awaiting', attempts: 0, failures: [] },
-          isReadable: message !== undefined,
-          isRecurring: recurrence !== undefined,
-        })),
+        message === undefined
+          ? []
+          : (groups.get(contractName) ?? []).map((group): TimerRecord => ({
+              message: {
+                ...message,
+                ...(tenantId !== undefined && { tenantId }),
+                ...{ contractName, contractVersion, group, createdAt: dueAt },
+              },
+              ...{ payload: 'stored', state: 'awaiting', attempts: 0, failures: [] },
+              isRecurring: recurrence !== undefined,
+            })),
     )
     after = page.at(-1)?.position
   } while (after !== undefined)

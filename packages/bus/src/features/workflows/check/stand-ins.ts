@@ -8,7 +8,7 @@ import {
 } from '@litebus/core/adapter'
 import { startExecution, type DecodedRow, type StepHost } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
-import type { CompleteSteps } from '../../../plan/storage.ts'
+import type { RunStore } from '../../../plan/storage.ts'
 import { drySender } from './dry-writes.ts'
 
 /** A job that is about to be checked, with its payload decoded and its values decrypted. */
@@ -29,32 +29,28 @@ export function refuse(): never {
 const ignore = (): undefined => undefined
 
 /** Creates a store that has only this job. */
-export function snapshotOf<TTransaction>(job: OpenedJob): CompleteSteps<TTransaction> {
+export function snapshotOf<TTransaction>(job: OpenedJob): RunStore<TTransaction> {
   // A real store would record the payload as a new version of its schema has accepted it, and return that record.
   const open: WorkflowLifetime['open'] = (_, opening) =>
     Promise.resolve({ ...job, isWorkflow: true, accepted: opening?.accepted ?? job.accepted })
   return {
-    open,
     setCurrent: () => Promise.resolve(),
     read: refuse,
     save: refuse,
     saveInTransaction: refuse,
     isLost: refuse,
-    closeSignals: refuse,
-    forgetTimerCalls: refuse,
-    lifetime: {
-      open,
-      readAccepted: refuse,
-      readCancellations: refuse,
-      endAsCancelled: refuse,
-      releaseKey: refuse,
-    },
     workflows: {
+      lifetime: {
+        open,
+        saveRepairedPath: () => Promise.resolve('applied'),
+        readCancellations: refuse,
+        endAsCancelled: refuse,
+        releaseKey: refuse,
+      },
       wake: () => Promise.resolve(),
-      signal: refuse,
+      closeSignals: refuse,
       readSignals: refuse,
       hasSender: refuse,
-      hasBacklog: refuse,
       watchChildren: refuse,
       measureChildren: refuse,
       cancelChildren: refuse,

@@ -46,7 +46,7 @@ export class Tally {
     if (verdict === 'fits') workflow.isChecked = true
     if (typeof verdict === 'string') return
     if (verdict.severity === 'conflict' || verdict.fails === 'onlyIfStrict') workflow.isChecked = true
-    else if (verdict.fails !== 'never' && verdict.fails !== 'neverUnlessStrict') workflow.needsChecked = true
+    else if (verdict.fails !== 'neverUnlessStrict') workflow.needsChecked = true
     if (verdict.fails !== undefined) this.#failing[verdict.fails]++
     const findings = workflow.findings[verdict.severity]
     const { severity, problem, remedy } =

@@ -11,7 +11,7 @@ export interface Problem extends Pick<WorkflowFinding, 'severity' | 'problem' | 
    * checked. `ifStrict` adds the option `strict` to that. With `onlyIfStrict`, the job counts as checked without that option.
    * With `neverUnlessStrict`, it has no say in whether its workflow could be checked.
    */
-  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'neverUnlessStrict' | 'never' | undefined
+  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'neverUnlessStrict' | undefined
 }
 
 /** `fits` is for a job whose function has been run. Of a job that has `notBegun`, only the payload is checked. */
@@ -137,10 +137,7 @@ export function cannotBeDecoded(type: string): Problem {
 
 /** The problems whose texts are the same for all jobs. */
 export const problems: Readonly<
-  Record<
-    'refusedPayload' | 'wrapped' | 'resumable' | 'repaired' | 'failsAlready' | 'gone' | 'unreadTimer' | Stall,
-    Problem
-  >
+  Record<'refusedPayload' | 'wrapped' | 'resumable' | 'repaired' | 'failsAlready' | 'gone' | Stall, Problem>
 > = {
   refusedPayload: conflict('The schema refuses their payload.', accept),
   wrapped: unchecked(
@@ -170,11 +167,6 @@ export const problems: Readonly<
     'A middleware has ended their replay without calling the function.',
     'Make what the middleware needs available to the check, or check without middleware.',
     'ifStrict',
-  ),
-  unreadTimer: unchecked(
-    'They are pending timers, whose payloads this storage does not return.',
-    'Update the package of the storage.',
-    'never',
   ),
   gone: unchecked('They were deleted or moved while they were being read.', 'Check again.'),
 }

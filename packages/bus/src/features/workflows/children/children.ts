@@ -19,9 +19,8 @@ const childrenPerRead = 250
  * - `watched`: the store will wake the parent when the children end. The parent's own check is needed only if
  *   the row of a child was deleted while database triggers were disabled, since that wakes nobody.
  * - `missed`: some child could not be set up to wake the parent, for example because it has just ended, while the last one still runs.
- * - `withoutWakeUps`: the storage is too old to wake parents.
  */
-const checkMs = { watched: 86_400_000, missed: 500, withoutWakeUps: 2000 }
+const checkMs = { watched: 86_400_000, missed: 500 }
 const childShape = {
   priority: 'any?',
   afterMs: 'any?',
@@ -213,13 +212,10 @@ async function awaitCleanup<TTransaction>(
  */
 async function watch<TTransaction>(parts: Parts<TTransaction>, children: readonly string[]): Promise<number> {
   const { id, workflows, clock, reach } = parts
-  const areWatched = await reach(workflows?.watchChildren(id, children))
+  const areWatched = await reach(workflows.watchChildren(id, children))
   // A quick child can end before it is watched.
-  if (areWatched === false && (await mayHaveEnded(parts, children))) return clock.now()
-  return (
-    clock.now() +
-    (areWatched === undefined ? checkMs.withoutWakeUps : areWatched ? checkMs.watched : checkMs.missed)
-  )
+  if (!areWatched && (await mayHaveEnded(parts, children))) return clock.now()
+  return clock.now() + (areWatched ? checkMs.watched : checkMs.missed)
 }
 
 /**
@@ -272,7 +268,7 @@ async function readEnds<TTransaction>(
   while (open.length > 0) {
     const some = open.splice(0, childrenPerRead)
     const ids = some.map(([, id]) => id)
-    const { bytes = 0, endedAt = 0 } = (await workflows?.measureChildren(ids)) ?? {}
+    const { bytes, endedAt } = await workflows.measureChildren(ids)
     happenedAt = Math.max(happenedAt, endedAt)
     // Checks the size limit before the results are loaded into memory. The limit applies to the decrypted
     // results, whereas `bytes` is their stored size. Encryption at most doubles the size of a large result, so

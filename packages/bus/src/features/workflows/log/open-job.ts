@@ -14,7 +14,7 @@ import {
   type DataKey,
   type StepHost,
 } from '@litebus/core/internal'
-import type { CompleteSteps } from '../../../plan/storage.ts'
+import type { RunStore } from '../../../plan/storage.ts'
 import { RunEnd } from '../run/run-end.ts'
 
 /** A loaded job, with its stored values decrypted. */
@@ -29,7 +29,7 @@ export interface Job extends Omit<OpenedJob, 'accepted'> {
 }
 
 interface Opening<TTransaction> {
-  readonly store: CompleteSteps<TTransaction>
+  readonly store: RunStore<TTransaction>
   readonly cipher: Cipher
   readonly lease: Lease
   readonly context: HandlerContext
@@ -51,7 +51,8 @@ export async function openJob<TTransaction>({
   // The encryption key is fetched before any step runs. Otherwise a missing key could fail a step after its
   // work has had effects.
   const key = executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief'))
-  const payload = workflow?.host.payload.contract.schema && store.lifetime ? workflow.host.payload : undefined
+  const { lifetime } = store.workflows
+  const payload = workflow?.host.payload.contract.schema ? workflow.host.payload : undefined
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
@@ -60,9 +61,9 @@ export async function openJob<TTransaction>({
    * `former` is the validation result that an earlier run stored, or `{}` in the first run. Generated defaults, such
    * as a random id, are copied from it, so that they stay the same.
    */
-  const open = async (former?: Accepted): ReturnType<typeof store.open> => {
+  const open = async (former?: Accepted): ReturnType<typeof lifetime.open> => {
     if (workflow === undefined || payload === undefined || former === undefined)
-      return store.open(lease, workflow && { terms: workflow.terms })
+      return lifetime.open(lease, workflow && { terms: workflow.terms })
     const { contract, encoded, message } = payload
     const text = await recordAccepted(contract, encoded, message, former)
       .then((recorded) => JSON.stringify(recorded))
@@ -72,7 +73,7 @@ export async function openJob<TTransaction>({
         throw missingKeyOf(error) === undefined ? RunEnd.failed(error) : error
       })
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
-    return store.open(lease, { terms: workflow.terms, accepted })
+    return lifetime.open(lease, { terms: workflow.terms, accepted })
   }
   let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
   // A job stores its validated payload together with the contract version. Store it now if it is missing or outdated.

@@ -9,7 +9,7 @@ import {
   type StepRecord,
 } from '@litebus/core/adapter'
 import { announceCommit, idleTransactionError, isIdleTransaction, type DataKey } from '@litebus/core/internal'
-import type { CompleteSteps } from '../../../plan/storage.ts'
+import type { RunStore } from '../../../plan/storage.ts'
 import { withoutAccepted } from '../children/child-results.ts'
 import { invalidStep, RunEnd } from '../run/run-end.ts'
 import type { OpenTransaction } from '../definition/types.ts'
@@ -40,7 +40,7 @@ export interface TransactionTerms {
 }
 
 interface LogParts<TTransaction> {
-  readonly store: CompleteSteps<TTransaction>
+  readonly store: RunStore<TTransaction>
   readonly hasCondition: (error: unknown, condition: DatabaseCondition) => boolean
   readonly lease: Lease
   readonly clock: Clock

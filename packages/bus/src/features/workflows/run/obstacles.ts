@@ -134,7 +134,7 @@ export function createObstacles<TTransaction>({
         )
         const [oldest = id] = late.set(id, grace).keys()
         if (late.size > maxLateMessages) late.delete(oldest)
-        storage.steps?.workflows?.wake(id).catch(unavailable)
+        storage.steps.workflows.wake(id).catch(unavailable)
       },
     }
   }
