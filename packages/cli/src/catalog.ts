@@ -77,7 +77,7 @@ function postgresSession(url: string): Promise<Session | undefined> {
 
 async function mysqlSession(settings: Settings): Promise<Session> {
   await using storage = await openMysql(settings)
-  return { user: await storage.operations?.user?.(), address: storage.address }
+  return { user: await storage.operations.user?.(), address: storage.address }
 }
 
 /** The sets of LiteBus tables in a database; none if it cannot be reached. */

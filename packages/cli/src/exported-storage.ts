@@ -1,4 +1,5 @@
 import type { Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
+import { portFaults, storageMembers } from '@litebus/core/internal'
 import type { OperationsStorage } from '@litebus/operations'
 import { loadExport } from './load-export.ts'
 import type { PartitionStore } from './partitions/storage.ts'
@@ -16,7 +17,12 @@ export interface ExportedStorage extends OperationsStorage, Partial<AsyncDisposa
 /** Imports the storage of a module. The caller closes it. */
 export async function loadStorage(path: string): Promise<ExportedStorage> {
   const exported = (await loadExport('storage', path)) as Partial<ExportedStorage> | null
-  if (exported?.partitions ?? (exported?.inbox && exported.outbox)) return exported as ExportedStorage
+  if (exported?.partitions) return exported as ExportedStorage
+  if (exported?.inbox && exported.outbox) {
+    const [fault] = portFaults(`${path} to export a storage`, exported, { members: storageMembers })
+    if (fault === undefined) return exported as ExportedStorage
+    throw new UsageError(fault)
+  }
   throw new UsageError(
     `expected ${path} to export a storage, found another value: export the result of a call such as postgresStorage(…)`,
   )

@@ -2,7 +2,6 @@ import type { Clock, Logger } from '@litebus/core'
 import {
   createListQueries,
   type ListQueries,
-  createOperations,
   createReruns,
   type Reruns,
   createStepReruns,
@@ -31,9 +30,7 @@ import type { Access, ConsoleService } from './types.ts'
 export interface Service {
   /** Only the single service of a console can be without a name. */
   readonly name: string | undefined
-  readonly operations: Operations
-  /** The same operations, if the storage supports browsing, actions and history. */
-  readonly work: (ServiceOperations & LimitOperations & RecoveryOperations) | undefined
+  readonly operations: ServiceOperations & LimitOperations & RecoveryOperations
   readonly reruns: Reruns
   readonly stepReruns: StepReruns
   readonly signals: BulkSignals
@@ -56,7 +53,7 @@ export interface Service {
 interface OpenService extends Service {
   readonly withoutErrorTexts: Pick<
     Service,
-    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
+    'operations' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
   >
 }
 
@@ -73,15 +70,10 @@ export function openService(
     hideErrorTexts: boolean,
   ): Pick<
     Service,
-    'operations' | 'work' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
+    'operations' | 'signals' | 'uncheckedSignals' | 'steps' | 'lists' | 'reruns' | 'stepReruns'
   > => {
-    // Validates the storage before it is read.
-    const basic = createOperations({ ...options, hideErrorTexts })
-    const work =
-      options.storage.operations?.work && createServiceOperations({ ...options, hideErrorTexts, contracts })
     return {
-      operations: work ?? basic,
-      work,
+      operations: createServiceOperations({ ...options, hideErrorTexts, contracts }),
       signals: createSignals({ ...options, hideErrorTexts, contracts }),
       uncheckedSignals: createSignals({ ...options, hideErrorTexts }),
       steps: createStepQueries({ ...options, hideErrorTexts }),

@@ -1,6 +1,5 @@
 import type { Page } from '@litebus/operations'
 import type { ServiceAccess } from './http/access.ts'
-import { HttpError } from './http/errors.ts'
 import type { Service } from './services.ts'
 import type { ConsoleOptions } from './types.ts'
 import type { Content } from './ui/elements.ts'
@@ -67,13 +66,4 @@ export function slicePage<T>(visit: Visit, all: readonly T[], cursor?: string): 
   const start = requestedOffset(visit, cursor)
   const end = start + pageSize
   return { items: all.slice(start, end), ...(end < all.length && { next: String(end) }) }
-}
-
-/** @throws HttpError if the storage does not support browsing, actions and history. */
-export function workOf({ work }: Visit): NonNullable<Service['work']> {
-  if (work !== undefined) return work
-  throw new HttpError(
-    501,
-    'Expected a storage with operations.work, found one without. This page is not available with this storage.',
-  )
 }

@@ -43,9 +43,9 @@ async function summarize(
 }
 
 /** The replays, newest first. */
-export function replayList({ reads }: Context): List<ReplayEntry> {
+export function replayList({ store }: Context): List<ReplayEntry> {
   return async (range) =>
-    (await reads.replays(range)).map(({ item: { id, at, actor, reason, queued }, position }) => ({
+    (await store.replays.list(range)).map(({ item: { id, at, actor, reason, queued }, position }) => ({
       item: { action: 'replay', at, actor, reason, redriveId: id, count: queued },
       position,
     }))

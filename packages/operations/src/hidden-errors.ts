@@ -6,7 +6,7 @@ import type { OperationsStorage } from './storage.ts'
 const text = '[needs the permission for payloads]'
 
 /** A view of a storage without error texts. No mask would do: a handler can quote a payload in any form. */
-export function withHiddenErrors(storage: OperationsStorage): OperationsStorage {
+export function withHiddenErrors<TStorage extends OperationsStorage>(storage: TStorage): TStorage {
   return replacingErrors(storage, { appliesTo: () => true, replace: () => Promise.resolve(text), readerOf })
 }
 

@@ -62,17 +62,13 @@ const requestShape = { group: text, actor: text, reason: text }
 export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
   const { limits: log } = context.control
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
-    if (log === undefined)
-      throw new InvalidOperationError(
-        'expected a storage with control.limits, found one without: use a storage that has this feature',
-      )
     await requireGroup(context, group)
     await log.record({ group, actor, reason }, patch)
   }
   return {
     async limits(group) {
       await requireGroup(context, readShape({ group: text }, { group }).group)
-      return limitStatusOf(group, await context.store.instances(), (await log?.current()) ?? [])
+      return limitStatusOf(group, await context.store.instances(), await log.current())
     },
     async setLimits(request) {
       readShape<LimitRequest & LimitPatch>(
@@ -129,7 +125,7 @@ export function limitStatusOf(
 /** The changes of limits, newest first. */
 export function limitList({ control }: Context): List<LimitEntry> {
   return async (range) =>
-    ((await control.limits?.history(range)) ?? []).map(({ item, position }) => ({
+    (await control.limits.history(range)).map(({ item, position }) => ({
       item: { action: item.override === undefined ? 'resetLimits' : 'setLimits', ...item },
       position,
     }))

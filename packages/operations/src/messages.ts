@@ -31,6 +31,7 @@ import { isWorkflow } from './families/family.ts'
 import { isFinalFailure, laterSteps } from './families/later-steps.ts'
 import { isDenial } from './families/notes.ts'
 import { withStepIds } from './workflows/step-ids.ts'
+import { readJobRecord, readStepRecords } from './inbox-reads.ts'
 
 const shown = { limit: 100 }
 
@@ -45,7 +46,7 @@ export async function findMessages(
   const lineages = request.by === undefined ? await readLineages(context) : []
   const search = async (wanted: string): Promise<FoundMessages> => {
     const idempotencyKeys = lineages.map((lineage) => keyOfGroupCopy(wanted, lineage))
-    const timerIds = (request.by === undefined ? await store.work?.firedTimers(wanted) : undefined) ?? []
+    const timerIds = (request.by === undefined ? await store.work.firedTimers(wanted) : undefined) ?? []
     const ofTimers: List<MessageSummary> = async ({ limit, after }) => {
       const rows: MessageSummary[] = []
       for (const id of timerIds)
@@ -82,8 +83,8 @@ export async function findMessages(
 
 /** The row of a handler group stores its idempotency key with a prefix, which names the first group that had the handler. */
 async function readLineages(context: Context): Promise<string[]> {
-  const found = await inEachStore(context, async ({ storage: { subscriptions: store } }) => {
-    const { subscriptions, lineages = [] } = await store.read()
+  const found = await inEachStore(context, async ({ storage }) => {
+    const { subscriptions, lineages = [] } = await storage.subscriptions.read()
     return [...subscriptions, ...lineages].map(({ group, lineage = group }) => lineage)
   }).catch((error: unknown) => {
     if (isDenial(context, error)) return []
@@ -110,7 +111,7 @@ export async function explainMessage(
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])
   const situation = await readSituation(context)
   const reason = await reasonOf(current, situation)
-  const steps = await context.reads.steps(axis, id)
+  const steps = await readStepRecords(context, axis, id)
   const isOfWorkflow = isWorkflow({ steps, isWorkflow: current.workflow && true })
   return definedOptions<MessageDetails>({
     message: current.message,
@@ -118,8 +119,8 @@ export async function explainMessage(
     reason,
     ...(isOfWorkflow && { isWorkflow: true, ...explainFinalFailure(steps, current.message, reason) }),
     ...(current.workflow?.isCleaningUp === true && { isCleaningUp: true }),
-    actions: (await work?.actions(id, shown))?.map(({ item }) => item).filter((one) => one.axis === axis),
-    pastFailures: (await work?.pastFailures(axis, id, shown))?.map(({ item }) => item),
+    actions: (await work.actions(id, shown)).map(({ item }) => item).filter((one) => one.axis === axis),
+    pastFailures: (await work.pastFailures(axis, id, shown)).map(({ item }) => item),
     warning: await unroutedWarning(context, current.message),
     causedBy: await byId('inbox', message.causationId),
     caused: await findMessages(context, id, { by: ['causationId'] }),
@@ -134,18 +135,15 @@ export async function explainMessage(
   })
 }
 
-async function courseOf({ reads }: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
-  const { state, movedTo, progress, result } = (await reads.job(axis, id)) ?? {}
+async function courseOf(context: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
+  const { state, movedTo, progress, result } = (await readJobRecord(context, axis, id)) ?? {}
   const isCancelled = state === 'cancelled'
   return [isCancelled, movedTo, progress, result].some(Boolean) ? { isCancelled, movedTo } : undefined
 }
 
 async function itemOf({ store }: Context, message: MessageSummary): Promise<WorkItem> {
   const { axis, id } = message
-  if (store.work !== undefined)
-    return (await store.work.browse(axis, { ids: [id] }, { limit: 1 }))[0]?.item ?? { message }
-  const waitsFor = await store.waitsFor(axis, id)
-  return waitsFor?.state === 'parked' ? { message, letter: waitsFor } : { message, predecessor: waitsFor }
+  return (await store.work.browse(axis, { ids: [id] }, { limit: 1 }))[0]?.item ?? { message }
 }
 
 /** Publishers count unrouted events by stream, and record when they last did. */

@@ -13,8 +13,9 @@ import { withPartitionFanOut } from './partitions/coverage.ts'
 import { factsOf, matches } from './selection/criteria.ts'
 import type { Operations, MessagePayload, Overview } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
-import { assertListsByKey } from './encryption/keys-in-use.ts'
 import { addStatusCounts } from './partitions/merge.ts'
+import { onlyStoreOf } from './partitions/each-store.ts'
+import { readJobRecord } from './inbox-reads.ts'
 
 /**
  * Creates the operations API of one service. It opens no connections of its own, and does not close the storage.
@@ -25,7 +26,7 @@ export function createOperations(options: OperationsOptions): Operations {
   return withPartitionFanOut(readOptions(options), operationsOf)
 }
 
-/** The operations that every storage supports. */
+/** The operations of {@link createOperations}. */
 export function operationsOf(context: Context): Operations {
   const { storage, store } = context
   const idOf = (axis: Axis, id: string): string => readRequest('message', { axis, id }).id.toLowerCase()
@@ -40,8 +41,8 @@ export function operationsOf(context: Context): Operations {
       const id = idOf(axis, given)
       const record = isUuid(id) ? await storage[axis].get(id) : undefined
       if (record?.payload !== 'stored') return undefined
-      const originalBody = await store.work?.originalBody(axis, id)
-      const { progress, result } = (await context.reads.job(axis, id)) ?? {}
+      const originalBody = await store.work.originalBody(axis, id)
+      const { progress, result } = (await readJobRecord(context, axis, id)) ?? {}
       return decryptPayload(context.cipher, record.message, {
         body: record.message.body,
         headers: record.message.headers ?? {},
@@ -68,7 +69,6 @@ export function operationsOf(context: Context): Operations {
     workers: () => listWorkers(context),
     async timers(request = {}) {
       const { key, ...page } = readRequest('timers', request)
-      assertListsByKey(store, page)
       const search = (wanted?: string): ReturnType<Operations['timers']> =>
         readPage(
           [(range) => store.timers(wanted, range, true)],
@@ -80,7 +80,7 @@ export function operationsOf(context: Context): Operations {
       return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())
     },
     async schedules() {
-      const { schedules = [] } = (await storage.timers?.state()) ?? {}
+      const { schedules = [] } = await storage.timers.state()
       return schedules
         .toSorted((a, b) => a.nextAt - b.nextAt)
         .map(({ name, expression, nextAt, lastAt }) => ({
@@ -94,7 +94,8 @@ export function operationsOf(context: Context): Operations {
       readPage(auditLists(context), readRequest('page', page), ({ at }) => -at.getTime()),
     pause: (request) => setState(context, 'paused', request),
     resume: (request) => setState(context, 'running', request),
-    doctor: () => (context.partitioned ? checkPartitions(context.partitioned) : findProblems(context)),
+    doctor: () =>
+      context.partitioned ? checkPartitions(context.partitioned) : findProblems(onlyStoreOf(context)),
   }
 }
 
@@ -125,7 +126,7 @@ async function decryptPayload(
 async function readOverview(context: Context): Promise<Overview> {
   const { store, control, partitioned } = context
   const instances = await store.instances()
-  const retryingSteps = (await store.work?.countRetryingSteps?.()) ?? 0
+  const retryingSteps = await store.work.countRetryingSteps()
   const service = {
     pauses: await control.pauses(),
     instances: instances.length,

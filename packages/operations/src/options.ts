@@ -5,22 +5,14 @@ import {
   type Logger,
   type MessageContract,
 } from '@litebus/core'
-import {
-  optional,
-  resolveOptions,
-  type ControlLog,
-  type OperationsStore,
-  type OptionShape,
-  type RedriveAudit,
-} from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, processWide, type Cipher } from '@litebus/core/internal'
+import { optional, resolveOptions, type OptionShape, type RedriveAudit } from '@litebus/core/adapter'
+import { cipherOf, encryptionRule, processWide, type Cipher, storageMembers } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'
 import { combine } from './partitions/combine.ts'
 import { fanOut, type FanOut, type Reach } from './partitions/fan-out.ts'
-import type { OperationsStorage } from './storage.ts'
-import { optionalReads, type CompleteWork, type OptionalReads } from './complete-storage.ts'
+import type { OperationsStorage, SingleStorage } from './storage.ts'
 
 /** Options of {@link createOperations}. */
 export interface OperationsOptions {
@@ -43,13 +35,14 @@ export interface OperationsOptions {
 }
 
 /** The options with their defaults, and the required parts of the storage. */
-export interface Context extends OperationsOptions {
+export interface Context<TStorage extends OperationsStorage = OperationsStorage> extends OperationsOptions {
+  readonly storage: TStorage
   readonly places: readonly DeadLetterPlace[]
   readonly logger: Logger
   readonly clock: Clock
-  readonly store: OperationsStore
-  readonly reads: OptionalReads
-  readonly control: ControlLog
+  readonly store: TStorage['operations']
+  readonly work: TStorage['operations']['work']
+  readonly control: TStorage['control']
   readonly audit: RedriveAudit
   readonly cipher: Cipher
   readonly timers: OperationsStorage['timers']
@@ -57,18 +50,20 @@ export interface Context extends OperationsOptions {
   readonly partitioned?: Partitioned
 }
 
+/** The context of a single store, or of one partition. */
+export type StoreContext = Context<SingleStorage>
+
 /** What the context of a partitioned storage has besides its merged ports. */
 export interface Partitioned {
   readonly reach: Reach
   /** The context of each partition. */
-  readonly each: FanOut<Context>
+  readonly each: FanOut<StoreContext>
   /** The same context, with another reach. */
   with(change: Partial<Reach>): Context & { readonly partitioned: Partitioned }
 }
 
-/** The same for a storage that supports browsing and actions. */
+/** The same with the contracts of the service. */
 export interface ServiceContext extends Context {
-  readonly work: CompleteWork
   readonly contracts: readonly MessageContract<unknown>[]
 }
 
@@ -76,7 +71,7 @@ export interface ServiceContext extends Context {
 const keyWaitMs = 5000
 
 const shape: OptionShape<OperationsOptions> = {
-  storage: { members: ['inbox', 'outbox', 'operations', 'control'] },
+  storage: { members: storageMembers },
   places: optional.kind('list?', []),
   credentials: { members: ['application'], optional: true },
   principal: 'text?',
@@ -97,16 +92,16 @@ export function readOptions(given: OperationsOptions): Context {
   if (checks.faults.length > 0) throw new OptionsError('operations', checks.faults)
   const cipher = cipherOf(options.encryption, options.clock, keyWaitMs)
   const { partitions, partitionView } = options.storage
-  const contextOf = (ports: OperationsStorage): Context => {
+  const contextOf = <TStorage extends OperationsStorage>(ports: TStorage): Context<TStorage> => {
     const storage = options.hideErrorTexts ? withHiddenErrors(ports) : withReadableErrors(ports, cipher)
-    const { operations: store, control } = storage as Required<OperationsStorage>
+    const { operations: store, control } = storage
     const audit = ports.redriveAudit ?? auditInMemory(partitions ?? ports)
     return {
       ...options,
       cipher,
       storage,
       store,
-      reads: optionalReads(storage, store),
+      work: store.work,
       control,
       timers: storage.timers,
       audit,

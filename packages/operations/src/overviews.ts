@@ -73,7 +73,7 @@ export async function listGroups(
     axis === 'inbox'
       ? (await control.pauses()).filter(({ group }) => contractOfScope(group) === undefined)
       : []
-  const changes = axis === 'inbox' ? ((await control.limits?.current()) ?? []) : []
+  const changes = axis === 'inbox' ? await control.limits.current() : []
   const subscriptions = axis === 'inbox' ? await storage.subscriptions.list() : []
   const names = new Set([
     ...[...loads, ...pauses, ...changes, ...subscriptions].flatMap(({ group }) => group ?? []),

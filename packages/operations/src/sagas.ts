@@ -9,7 +9,6 @@ import type {
   SagaStore,
 } from '@litebus/core/adapter'
 import { timerOfSaga, decryptedSagas } from '@litebus/core/internal'
-import { assertListsByKey } from './encryption/keys-in-use.ts'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './arguments.ts'
@@ -71,7 +70,6 @@ export interface SagaOperations {
 export function createSagaOperations({
   storage: { inbox },
   store,
-  reads,
   work,
   cipher,
 }: ServiceContext): SagaOperations {
@@ -106,10 +104,10 @@ export function createSagaOperations({
     tenantId: tenant = '',
   }: SagaRecord): Promise<Pick<SagaDetails, 'isStuck' | 'deadLetters' | 'awaits'>> => {
     const keyed = await browse({ tenant, orderingKey: key })
-    const jobIds = await reads.jobIdsOfSaga(id, shown)
+    const jobIds = await inbox.sagas.jobIdsOf(id, shown)
     const ids = jobIds.filter((jobId) => !keyed.some((message) => message.id === jobId))
     return {
-      isStuck: (await reads.stuckSagas({ saga, key, tenant }, { limit: 1 })).length === 1,
+      isStuck: (await inbox.sagas.listStuck({ saga, key, tenant }, { limit: 1 })).length === 1,
       deadLetters: await browse({ tenant, orderingKey: key, state: 'parked' }),
       awaits: ids.length === 0 ? keyed : [...keyed, ...(await browse({ ids }))],
     }
@@ -117,13 +115,16 @@ export function createSagaOperations({
   return {
     async sagas(request = {}) {
       const { limit, after, stuck = false, ...filter } = readRequest('sagas', request)
-      assertListsByKey(store, filter)
       const status =
         filter.status ?? ((filter.key ?? filter.encryptionKey) === undefined ? 'running' : undefined)
-      const pageOf = (list: 'sagas' | 'stuckSagas', more = {}): Promise<Page<Omit<SagaRecord, 'body'>>> =>
-        readPage([(range) => reads[list]({ ...filter, status, ...more }, range)], { limit, after }, () => 0)
-      const page = await pageOf(stuck ? 'stuckSagas' : 'sagas')
-      const ofStuck = stuck ? page : await pageOf('stuckSagas', { ids: page.items.map(({ id }) => id) })
+      const pageOf = (list: 'list' | 'listStuck', more = {}): Promise<Page<Omit<SagaRecord, 'body'>>> =>
+        readPage(
+          [(range) => inbox.sagas[list]({ ...filter, status, ...more }, range)],
+          { limit, after },
+          () => 0,
+        )
+      const page = await pageOf(stuck ? 'listStuck' : 'list')
+      const ofStuck = stuck ? page : await pageOf('listStuck', { ids: page.items.map(({ id }) => id) })
       const stuckIds = new Set(ofStuck.items.map(({ id }) => id))
       return {
         ...page,

@@ -1,4 +1,3 @@
-import { OptionsError } from '@litebus/core'
 import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
 import { nameOfEntry } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
@@ -23,14 +22,13 @@ import { countMessages, listMessages } from './selection/select-messages.ts'
 import type { ServiceOperations, ServiceOperationsOptions } from './service-types.ts'
 import type { AuditEntry, Page, PageRequest } from './types.ts'
 import { keysInUse } from './encryption/keys-in-use.ts'
-import { completeWork } from './complete-storage.ts'
 
 type Audited = AuditEntry | ReplayEntry | ActionRecord
 
 const minuteMs = 60_000
 
 /**
- * Like {@link createOperations}, with browsing, actions, replay and history. The storage needs `operations.work`.
+ * Like {@link createOperations}, with browsing, actions, replay and history.
  *
  * @throws OptionsError naming every fault.
  */
@@ -44,16 +42,9 @@ export function createServiceOperations({
   ...options
 }: ServiceOperationsOptions): ServiceOperations & LimitOperations & RecoveryOperations {
   const base = readOptions(options)
-  const { work } = base.store
-  if (work === undefined)
-    throw new OptionsError('operations', [
-      'expected a storage with operations.work, found one without: use a storage that has this feature, or createOperations',
-    ])
   // Refuses invalid contracts now, and not during an incident.
   createContractRegistry(contracts)
-  return withPartitionFanOut(base, (context) =>
-    serviceOperationsOf({ ...context, work: completeWork(context.store.work ?? work), contracts }),
-  )
+  return withPartitionFanOut(base, (context) => serviceOperationsOf({ ...context, contracts }))
 }
 
 function serviceOperationsOf(
@@ -69,7 +60,7 @@ function serviceOperationsOf(
     ...operations,
     ...createActions(context, operations),
     ...createErasure(
-      { ...(context.partitioned?.with({ only: undefined }) ?? context), work },
+      context.partitioned?.with({ only: undefined }) ?? context,
       context.partitioned ? createDeadLetters(context.partitioned.with({ only: undefined })) : operations,
     ),
     ...createReplayOperations(context),
@@ -99,7 +90,7 @@ function serviceOperationsOf(
       const { axis, windowMs, group } = readRequest('history', request)
       const stepMs = Math.ceil(windowMs / intervals / minuteMs) * minuteMs
       const length = Math.ceil(windowMs / stepMs)
-      const now = (await context.timers?.state())?.now ?? context.clock.now()
+      const now = (await context.timers.state()).now
       const from = (Math.floor(now / stepMs) - length + 1) * stepMs
       const stored = await work.history(axis, { from: new Date(from), stepMs, group })
       return Array.from({ length }, (_, index) => from + index * stepMs).map(

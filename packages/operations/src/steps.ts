@@ -8,6 +8,7 @@ import type { ExplainedMessage } from './service-types.ts'
 import { readChildren, type Children } from './workflows/children.ts'
 import { parseStored } from './workflows/stored-value.ts'
 import type { StepSummary } from './types.ts'
+import { readStepRecords } from './inbox-reads.ts'
 
 const maxSignals = 20
 
@@ -26,7 +27,12 @@ export async function stepsOf(
   const summaries = await Promise.all(
     steps.map(async (step) => summaryOf(step, message, children.get(step), await errorOf(context, step))),
   )
-  const signals = await inEachStore(context, ({ reads }) => reads.signals(axis, id, { limit: maxSignals }))
+  const signals =
+    axis === 'inbox'
+      ? await inEachStore(context, ({ storage }) =>
+          storage.inbox.steps.workflows.readSignals(id, { limit: maxSignals }),
+        )
+      : []
   for (const { name, sentAt } of signals.flat())
     summaries.push({
       name,
@@ -47,7 +53,7 @@ export async function stepFailureOf(
   message: MessageSummary,
 ): Promise<ExplainedMessage['stepFailure']> {
   if (!isRetryingStep(message)) return undefined
-  const steps = await context.reads.steps(message.axis, message.id).catch((error: unknown) => {
+  const steps = await readStepRecords(context, message.axis, message.id).catch((error: unknown) => {
     if (isDenial(context, error)) return []
     throw error
   })

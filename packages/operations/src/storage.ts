@@ -9,6 +9,7 @@ import type {
   JobStore,
   SagaStore,
   StepStore,
+  WorkStore,
 } from '@litebus/core/adapter'
 import type { StorePlaceOptions } from '@litebus/redrive'
 
@@ -16,28 +17,39 @@ import type { StorePlaceOptions } from '@litebus/redrive'
 export interface OperationsStorage {
   /** The inbox. */
   readonly inbox: OperationsStorage['outbox'] &
-    Pick<InboxStore, 'partition'> &
-    Partial<Pick<InboxStore, 'rerunCopies'>> & {
+    Pick<InboxStore, 'partition'> & {
       readonly jobs: Pick<JobStore, 'read'>
-      readonly steps: Pick<StepStore, 'read'> & Partial<Pick<StepStore, 'workflows'>>
+      readonly steps: Pick<StepStore, 'read'>
       readonly sagas: Pick<SagaStore, 'read' | 'list' | 'listStuck' | 'jobIdsOf'>
     }
   /** The outbox. */
   readonly outbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'explainError'>
-  /** Its queries; a storage without them is rejected. */
-  readonly operations?: OperationsStore
-  /** Its pauses; a storage without them is rejected. */
-  readonly control?: ControlLog
+  /** Its queries. */
+  readonly operations: Omit<OperationsStore, 'reruns' | 'families' | 'work'> & {
+    readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses'>
+  }
+  /** Its pauses and limits. */
+  readonly control: Omit<ControlLog, 'pausedContracts' | 'desiredLimits'>
   /** The contracts that each handler group gets. */
   readonly subscriptions: SubscriptionStore
   /** Its schedules. */
-  readonly timers?: Pick<TimerStore, 'state'>
+  readonly timers: Pick<TimerStore, 'state'>
   /** The redrive audit. @defaultValue an audit in memory */
   readonly redriveAudit?: RedriveAudit
   /** The stores of a partitioned storage, which are used instead of the members above. */
-  readonly partitions?: Partitions<OperationsStorage>
+  readonly partitions?: Partitions<SingleStorage>
   /** The options with which `combinePartitions` has made this storage. */
   readonly partitionView?: PartitionView
+}
+
+/** A storage that is not partitioned, or one partition. */
+export interface SingleStorage extends OperationsStorage {
+  /** The inbox. */
+  readonly inbox: InboxStore
+  /** Its queries. */
+  readonly operations: OperationsStore
+  /** Its pauses and limits. */
+  readonly control: ControlLog
 }
 
 /** Options of `combinePartitions`. */

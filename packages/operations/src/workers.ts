@@ -22,7 +22,7 @@ export async function listWorkers({ store, control, storage }: Context): Promise
   const pauses = await control.pauses()
   const traces = [
     ...pauses,
-    ...((await control.limits?.current()) ?? []),
+    ...(await control.limits.current()),
     ...(await storage.subscriptions.list()),
     ...(await store.backlogs('inbox')),
   ]
@@ -120,7 +120,7 @@ async function requireContract({ store, control, storage }: Context, contract: s
   ]
   if (known.includes(contract)) return
   for (const axis of axes)
-    if ((await store.work?.browse(axis, { contract }, { limit: 1 }))?.length === 1) return
+    if ((await store.work.browse(axis, { contract }, { limit: 1 })).length === 1) return
   throw new ArgumentError(
     `expected a contract of this service, found ${contract}: litebus messages --count-by contract lists them`,
   )

@@ -107,8 +107,8 @@ export interface Dispatcher {
   /** Dispatches one message. Envelopes of one ordering key come one after another, others concurrently. */
   dispatch(envelope: LeasedEnvelope, context: DispatchContext): Promise<DispatchOutcome> | DispatchOutcome
   /**
-   * The messages that it can process. If the store has `leaseFeatures.handles`, others reach `dispatch` only in a periodic
-   * pass, to be disposed of or answered with `needsOtherInstance`.
+   * The messages that it can process. Others reach `dispatch` only in a periodic pass,
+   * to be disposed of or answered with `needsOtherInstance`.
    * @defaultValue all
    */
   readonly handles?: readonly ContractSelector[]

@@ -86,7 +86,7 @@ export async function auditOutcomes(
     const ended = letters.filter((_, index) => states[index] === state)
     if (ended[0] === undefined) continue
     const messageIds = ended.map(({ messageId }) => messageId)
-    await audit.setOutcome?.({ redriveId, place: ended[0].place, messageIds }, outcome)
+    await audit.setOutcome({ redriveId, place: ended[0].place, messageIds }, outcome)
   }
 }
 

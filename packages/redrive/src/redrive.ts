@@ -25,7 +25,7 @@ import type { Redrive, RedriveOptions } from './redrive-types.ts'
 
 const shape: OptionShape<RedriveOptions> = {
   places: 'list',
-  audit: { members: ['append', 'read', 'countRedrives', 'forget'] },
+  audit: { members: ['append', 'setOutcome', 'read', 'countRedrives', 'forget'] },
   credentials: { members: ['application'], optional: true },
   auditRetentionMs: optional.where(
     optional.any(365 * 86_400_000),

@@ -18,13 +18,16 @@ interface Parts {
 }
 
 /** Creates the queries of operators. */
-export function createMemoryOperations({ axes, instances, timers, clock }: Parts): OperationsStore {
+export function createMemoryOperations({
+  axes,
+  instances,
+  timers,
+  clock,
+}: Parts): Omit<OperationsStore, 'work' | 'reruns' | 'families' | 'replays'> {
   const rowsOf = (axis: Axis): Row[] => [...axes[axis].state.byId.values()]
   const summarize = (axis: Axis, row: Row): MessageSummary =>
     summaryOf(axis, recordOf(row, clock.now()), row.message.body.byteLength)
   return {
-    listsByEncryptionKey: true,
-    listsByOutcome: true,
     find(axis, { text, by, idempotencyKeys = [] }, range) {
       const found = rowsOf(axis).filter(
         ({ message }) =>

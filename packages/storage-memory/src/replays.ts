@@ -107,7 +107,6 @@ export function createMemoryReplays({ axes, transactions, subscribersOf, clock }
     return { rows, deleted: rest.filter(({ row, verdict }) => verdict === 'deleted' && isPassed(row)).length }
   }
   return {
-    hasFullFilter: true,
     survey(filter) {
       let survey: ReplaySurvey = {}
       for (const { row, verdict } of scan(filter)) {

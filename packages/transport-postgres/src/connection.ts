@@ -50,9 +50,8 @@ export function openConnection(options: ResolvedOptions): Connection {
   return {
     options,
     storage,
-    // These members are optional in the ports, but every supported release of the storage has them.
     store: storage.outbox,
-    work: (storage.operations as Required<typeof storage.operations>).work,
+    work: storage.operations.work,
     onLoss,
     location: () => locationOf(pool),
     async close() {

@@ -86,12 +86,11 @@ export function createMonitor<TTransaction>(
   hasOpened: () => boolean,
   homeControl: ControlLog,
 ): Monitor {
-  const { clock } = options
   const { operations: store, control, timers } = storage.given
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const hasGauges = (options.telemetry ?? noTelemetry) !== noTelemetry
   const isPartition = partition !== undefined
-  const source = { store, control, timers, clock, storage: storage.given, isPartition }
+  const source = { store, control, timers, storage: storage.given, isPartition }
   let down: HealthReport['parts'] = []
   let latest: Survey = { causes: [] }
   let inspected: Tally = {}
@@ -107,7 +106,7 @@ export function createMonitor<TTransaction>(
       .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
   }
   const warnOfHeldKeys = async (): Promise<void> => {
-    for (const { message, predecessor: job } of (await store.work?.behindWorkflows?.()) ?? []) {
+    for (const { message, predecessor: job } of await store.work.behindWorkflows()) {
       if (job === undefined || holdingContracts.has(job.contractName)) continue
       holdingContracts.add(job.contractName)
       isolateLogger(options.logger).warn(
@@ -124,13 +123,13 @@ export function createMonitor<TTransaction>(
   const readSurvey = async (): Promise<Survey> => {
     const { work } = source.store
     const situation = await readSituation(source)
-    const stalls = work ? await findStalls(work, situation) : []
+    const stalls = await findStalls(work, situation)
     await warnOfHeldKeys()
     return {
       causes: [...new Set(stalls.map(({ cause }) => cause))],
       ...(hasGauges && {
         problems: tallyOf(await liveProblems(source, situation, stalls)),
-        timings: (await work?.timings?.('inbox', timingWindowMs)) ?? [],
+        timings: await work.timings('inbox', timingWindowMs),
       }),
     }
   }
@@ -203,11 +202,11 @@ export function createMonitor<TTransaction>(
         skipsDrain: true,
         run: inspect,
       },
-      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store.work?.record('inbox') },
+      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store.work.record('inbox') },
       {
         name: 'the history of the outbox',
         everyMs: surveyMs,
-        run: async () => store.work?.record('outbox'),
+        run: async () => store.work.record('outbox'),
       },
     ],
     downParts: () => down,

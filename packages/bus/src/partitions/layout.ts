@@ -215,6 +215,5 @@ function placeFault(found: PartitionPlace, { name, home, partitions }: Partition
 /** A new partition starts under the pauses and limits that operators have set for the service. */
 async function copyControl(from: ControlLog, to: ControlLog): Promise<void> {
   for (const pause of await from.pauses()) await to.record(pause)
-  for (const change of (await from.limits?.current()) ?? [])
-    await to.limits?.record(change, change.override ?? {})
+  for (const change of await from.limits.current()) await to.limits.record(change, change.override ?? {})
 }

@@ -105,7 +105,7 @@ async function serve(
 
   await using storage = await openStorage(settings)
   // Reports a wrong address or schema here, and not in the browser.
-  await storage.control?.pauses()
+  await storage.control.pauses()
   await using others = await openOthers(settings, flags, terminal)
   const { serveConsole } = await import('@litebus/console')
   await using server = await serveConsole({
@@ -164,7 +164,7 @@ async function openOthers(
         )
       const storage = await openStorage(await locator.locate(settings))
       services.set(name, { storage, ...credentialsOf(settings), ...(await loadEncryption(settings)) })
-      await storage.control?.pauses().catch((error: unknown) => {
+      await storage.control.pauses().catch((error: unknown) => {
         err(plain(withoutSecrets(`Warning: ${name} is unavailable: ${String(error)}`, secretsOf(settings))))
       })
     }

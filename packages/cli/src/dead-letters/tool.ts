@@ -97,7 +97,7 @@ export async function openTool(
     return {
       redrive: operations?.deadLetters ?? createRedrive({ places, audit, logger }),
       async awaitStandby() {
-        if (changes) await storage?.operations?.awaitStandby?.()
+        if (changes) await storage?.operations.awaitStandby?.()
       },
       operations,
       address,
@@ -125,7 +125,7 @@ export async function openTool(
 /** The user who writes the audit of a module's storage. */
 async function homeUserOf({ exported }: Settings): Promise<string | undefined> {
   const home = exported?.partitions?.stores.get(exported.partitions.home) ?? exported
-  return home?.operations?.user?.().catch(() => undefined)
+  return home?.operations.user?.().catch(() => undefined)
 }
 
 async function openStorageIfNeeded(settings: Settings, changes: boolean): Promise<OpenStorage | undefined> {

@@ -39,15 +39,14 @@ export function alarmCommands(
 
 /** The scopes of the running services in this database that send a contract which the selected one handles. */
 export async function findSenders(invocation: Invocation): Promise<readonly Flags[]> {
-  const own = (await invocation.storage.operations?.instances()) ?? []
+  const own = await invocation.storage.operations.instances()
   const handled = new Set(own.flatMap(({ handles }) => handles))
   return withServices(invocation, [], async (services) => {
     const senders: Flags[] = []
     for (const { storage, scope } of services.values()) {
       // The user may have no rights in another service.
-      const instances = await storage.operations?.instances().catch(() => [])
-      if (instances?.some(({ sends }) => sends.some((name) => handled.has(name))) === true)
-        senders.push(scope)
+      const instances = await storage.operations.instances().catch(() => [])
+      if (instances.some(({ sends }) => sends.some((name) => handled.has(name))) === true) senders.push(scope)
     }
     return senders
   })

@@ -96,7 +96,7 @@ export async function purgeOf(
   id: string,
 ): Promise<Pick<AuditEntry, 'at' | 'actor' | 'reason'> | undefined> {
   if (!isUuid(id)) return undefined
-  const [last] = (await storage.operations?.work?.actions(id, { limit: 1 })) ?? []
+  const [last] = await storage.operations.work.actions(id, { limit: 1 })
   if (last?.item.action === 'purge') return last.item
   for (const place of ['inbox', 'outbox'])
     for await (const { step, target, at, approver, reason } of storage.redriveAudit?.read({

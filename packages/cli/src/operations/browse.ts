@@ -188,7 +188,7 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
       hint: largest === undefined ? '' : `The largest backlog: ${commandLine('messages', undefined, flags)}`,
     },
   )
-  for (const contract of pausedContractsOf((await storage.control?.pauses()) ?? []))
+  for (const contract of pausedContractsOf(await storage.control.pauses()))
     terminal.err(
       plain(
         `The contract ${contract} is paused: ${commandLine('resume', undefined, { contract, ...scope })}`,

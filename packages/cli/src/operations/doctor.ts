@@ -110,7 +110,7 @@ async function callersOfEnqueue({ storage }: Service): Promise<readonly string[]
       ? [storage]
       : [...storage.partitions.stores].flatMap(([name, store]) => (name === (only ?? name) ? store : []))
   const lists = await Promise.all(
-    stores.map(async ({ operations }) => (await operations?.enqueueCallers?.().catch(() => [])) ?? []),
+    stores.map(async ({ operations }) => (await operations.enqueueCallers?.().catch(() => [])) ?? []),
   )
   return [...new Set(lists.flat())]
 }

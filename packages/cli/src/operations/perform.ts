@@ -90,7 +90,7 @@ export async function performWith(
   if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)
   if (options.dryRun === true || isEmpty) {
     // An earlier run of this command may have done the work, without reaching a synchronous standby.
-    if (options.dryRun !== true) await invocation.storage.operations?.awaitStandby?.()
+    if (options.dryRun !== true) await invocation.storage.operations.awaitStandby?.()
     print({ ...plan, count }, intent)
     return { count, isComplete: true }
   }

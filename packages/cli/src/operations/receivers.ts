@@ -10,11 +10,11 @@ export async function receiversOf(settings: Settings, ids: readonly string[]): P
     if (service === undefined || place === placeOf(settings)) continue
     await using storage = await openStorage({ ...settings, [selectorOf(settings.database)]: place })
     // Any id exceeds a bound of zero, which ends the search.
-    const hasAny = await storage.operations?.work?.trailOf?.({ ids }, 0).then(
+    const hasAny = await storage.operations.work.trailOf({ ids }, 0).then(
       (trail) => trail === undefined,
       () => false,
     )
-    if (hasAny === true) receivers.push(service)
+    if (hasAny) receivers.push(service)
   }
   return receivers
 }

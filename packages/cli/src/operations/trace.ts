@@ -128,8 +128,6 @@ async function replayAdvice(
   const receiver = topic?.startsWith(receiverTopic) === true ? topic.slice(receiverTopic.length) : undefined
   if (receiver !== undefined && !searched.has(receiver))
     return `\n${id}: Its receiver ${plain(receiver)} was not searched. To search its database, add --with-config FILE.`
-  if (storage.operations?.replays === undefined)
-    return `\n${id}: No searched service has received it. To search another service, add --with-config FILE.`
   const check =
     receiver === undefined
       ? 'For other databases, add --with-config FILE. Start the subscriber, with movedFrom if the stream was misspelt'

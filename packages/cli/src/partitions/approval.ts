@@ -50,7 +50,7 @@ async function refusalIn(
   const storage = storeOf(partitions, name)
   const options = credentialsOf(settings)
   // The usual advice, to start the service, would spoil a split.
-  if (options.credentials === undefined && (await storage.operations?.instances())?.length === 0)
+  if (options.credentials === undefined && (await storage.operations.instances()).length === 0)
     return `expected the application's database user in partition ${name}, found no running instance that reports it: pass --application USER`
   const refusal = await createOperations({ storage, ...options }).redriveRefusal()
   return refusal && `in partition ${name}, ${refusal}`

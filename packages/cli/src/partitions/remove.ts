@@ -36,7 +36,7 @@ async function requireEmpty({ partitions }: PartitionCommandContext, name: strin
     throw new UsageError(
       `expected no tenants in partition ${name}, found tenant ${tenant}: release each with litebus partitions forget`,
     )
-  if ((await timers?.state())?.nextTimerAt !== undefined)
+  if ((await timers.state()).nextTimerAt !== undefined)
     throw new UsageError(`expected no timers in partition ${name}, found some: let them fire, or cancel them`)
   if ((await inbox.sagas.list({ status: 'running' }, { limit: 1 }))[0] !== undefined)
     throw new UsageError(

@@ -1,13 +1,13 @@
 import type { PartitionRecord, Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
-import type { OperationsStorage } from '@litebus/operations'
+import type { OperationsStorage, SingleStorage } from '@litebus/operations'
 import type { SchemaManager } from '@litebus/storage-postgres'
 import { UsageError } from '../usage-error.ts'
 
 /** One store of a partitioned storage. */
-export interface PartitionStore extends OperationsStorage, Partial<AsyncDisposable> {
+export interface PartitionStore extends SingleStorage, Partial<AsyncDisposable> {
   readonly schema: SchemaManager
   readonly claim?: ServiceClaim
-  forService?(profile: ServiceProfile): PartitionStore
+  forService(profile: ServiceProfile): PartitionStore
 }
 
 /** The view of all partitions. */
@@ -24,7 +24,7 @@ export function storeOf({ stores }: Partitions<PartitionStore>, name: string): P
 
 /** @throws UsageError if a bus runs on the partition. */
 export async function requireStopped(partitions: Partitions<PartitionStore>, name: string): Promise<void> {
-  const [instance] = (await storeOf(partitions, name).operations?.instances()) ?? []
+  const [instance] = await storeOf(partitions, name).operations.instances()
   if (instance !== undefined)
     throw new UsageError(
       `expected a stopped service, found an instance on ${instance.host ?? instance.id} in partition ${name}: stop it. A killed instance is listed for 45 seconds`,

@@ -6,10 +6,10 @@ import { replayCases } from './replay-cases.ts'
 import { serviceCases } from './service-cases.ts'
 import { workCases } from './work-cases.ts'
 
-/** Options for running the suite against a storage. Declare the capability `replays: true` if it has `operations.replays`. */
+/** Options for running the suite against a storage.  */
 export type OperationsBinding = SuiteBinding<OperationsFixture, object>
 
-/** Binds the suite of the optional `operations` and `control` members of a storage. */
+/** Binds the suite of the `operations` and `control` members of a storage. */
 export function operationsConformance(binding: OperationsBinding): BoundSuite {
   return bindSuite(
     'operations',

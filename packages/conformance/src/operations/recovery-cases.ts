@@ -1,4 +1,3 @@
-/* Each of these members is optional, so a storage without it passes. */
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { uuidV7 } from '@litebus/core'
 import type { ErasureTrail } from '@litebus/core/adapter'
@@ -17,7 +16,6 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
     timers,
     operations: { work },
   }) {
-    if (work?.trailOf === undefined) return
     const first = aMessage({ tenantId: 't', orderingKey: 'k' })
     const second = aMessage({ tenantId: 't', causationId: first.id })
     const third = aMessage({ tenantId: 't', causationId: second.id })
@@ -39,7 +37,6 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
     }
   },
   async 'an erasure selects by id and by encryption key'({ inbox, operations: { work } }) {
-    if (work?.trailOf === undefined) return
     const named = aMessage()
     const all = [named, encryptedWith('k1'), encryptedWith('k10')]
     await inbox.append(all)
@@ -51,11 +48,9 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
     deepStrictEqual(payloads, ['deleted', 'deleted', 'stored'])
   },
   async 'a new storage keeps no samples of content'({ operations: { work } }) {
-    deepStrictEqual((await work?.sampledColumns?.()) ?? [], [])
+    deepStrictEqual((await work.sampledColumns?.()) ?? [], [])
   },
   async 'the batches of an action are one record'({ inbox, operations: { work } }) {
-    const wholeActions = work?.wholeActions?.bind(work)
-    if (work === undefined || wholeActions === undefined) return
     const all = messages(4, () => ({}))
     await inbox.append(all)
     const actionId = uuidV7()
@@ -65,21 +60,19 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
         index < 2 ? { ...note, actionId } : note,
         { limit: 1 },
       )
-    const records = await readAll(wholeActions)
+    const records = await readAll((range) => work.wholeActions(range))
     deepStrictEqual(
       records.map(({ messageIds, count = messageIds.length }) => count),
       [1, 1, 2],
     )
   },
   async 'a timer names its encryption key'({ timers, operations }) {
-    if (operations.listsByEncryptionKey !== true) return
     await timers.set({ key: 'k', due, message: encryptedWith('k1') })
     deepStrictEqual(only(await readAll((range) => operations.timers('k', range))).encryptionKey, 'k1')
   },
   async 'sagas are found by their steps and by their encryption key'({ inbox, operations }) {
     const { sagas } = inbox
-    const { work, listsByEncryptionKey = false } = operations
-    if (work?.sagasChangedBy === undefined && !listsByEncryptionKey) return
+    const { work } = operations
     const messageId = uuidV7()
     await inbox.completeInTransaction(await aLease(inbox), async (transaction) => {
       for (const key of ['k1', 'k10']) {
@@ -91,9 +84,7 @@ const cases: Readonly<Record<string, (fixture: OperationsFixture) => Promise<voi
         await sagas.save({ ...record, status: 'running' }, [], transaction)
       }
     })
-    if (listsByEncryptionKey)
-      deepStrictEqual(only(await readAll((range) => sagas.list({ encryptionKey: 'k1' }, range))).key, 'k1')
-    if (work?.sagasChangedBy === undefined) return
+    deepStrictEqual(only(await readAll((range) => sagas.list({ encryptionKey: 'k1' }, range))).key, 'k1')
     const keys: string[] = []
     for await (const { key } of work.sagasChangedBy(new Set([messageId]))) keys.push(key)
     deepStrictEqual(keys, ['k1'])

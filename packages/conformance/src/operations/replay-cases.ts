@@ -151,7 +151,6 @@ const cases: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     deepStrictEqual(ids(await publish()), ids(history))
   },
   async 'with hasFullFilter, selects by receiver, id, key, tenant and age'({ publish, begin, replays }) {
-    if (replays.hasFullFilter !== true) return
     const command = (receiver: string) => aMessage({ topic: `service:${receiver}`, contractName: 'bill' })
     const all = [aMessage(keyed), aMessage(keyed), aMessage(event), command('b'), command('b-eu')]
     await publish(all)
@@ -182,7 +181,6 @@ const cases: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
     replays,
     outbox,
   }) {
-    if (replays.blockerOf === undefined) return
     const history = await publish(messages(2, () => keyed))
     const advanceOther = await begin({ to: 'b' })
     const other = await advanceOther()
@@ -209,10 +207,5 @@ const cases: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
 export const replayCases: readonly OperationsCase[] = Object.entries(cases).map(([title, run]) => ({
   concern: 'replay',
   title,
-  needs: { capability: 'replays', met: (declared) => 'replays' in declared && declared.replays === true },
-  async run(fixture) {
-    const { replays } = fixture.operations
-    ok(replays !== undefined, 'expected operations.replays')
-    await run(sceneOf(fixture, replays))
-  },
+  run: (fixture) => run(sceneOf(fixture, fixture.operations.replays)),
 }))

@@ -17,7 +17,6 @@ const note = { actor: 'on-call', reason: 'incident', subject: 'test' }
 const all = { limit: 100 }
 const ids = (list: readonly { readonly id: string }[]): string[] => list.map(({ id }) => id)
 
-/** `operations.work` is optional, so a storage without it passes. */
 function workCase(
   title: string,
   run: (fixture: OperationsFixture, work: WorkStore) => Promise<void>,
@@ -25,9 +24,7 @@ function workCase(
   return {
     concern: 'work',
     title,
-    async run(fixture) {
-      if (fixture.operations.work !== undefined) await run(fixture, fixture.operations.work)
-    },
+    run: (fixture) => run(fixture, fixture.operations.work),
   }
 }
 
@@ -223,7 +220,6 @@ export const workCases: readonly OperationsCase[] = [
     )
   }),
   workCase('counts the stored contract versions, if it can', async ({ inbox, outbox, timers }, work) => {
-    if (work.versionUses === undefined) return
     const of = (contractVersion: number) => aMessage({ contractName: 'c', contractVersion })
     await inbox.append([of(1), of(2), of(2)])
     const leased = await leaseAll(inbox)

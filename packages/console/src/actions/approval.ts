@@ -3,7 +3,7 @@ import { nameOfEntry } from '@litebus/core/internal'
 import type { ActionApproval } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
-import { pageSize, workOf, type Visit } from '../visit.ts'
+import { pageSize, type Visit } from '../visit.ts'
 import { permissionsFor, type ActionName } from './catalog.ts'
 import { readSelection } from './selection.ts'
 
@@ -20,7 +20,7 @@ export async function confirmationUrl(
   query: URLSearchParams,
   { count, countedAt }: { readonly count: number; readonly countedAt: Date },
 ): Promise<string> {
-  const audit = await visit.read(workOf(visit).auditLog({ limit: 1 }))
+  const audit = await visit.read(visit.operations.auditLog({ limit: 1 }))
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
   target.set('counted', String(countedAt.getTime()))
@@ -32,7 +32,7 @@ export async function confirmationUrl(
 export async function approvalOf(name: Name, visit: Visit, form: URLSearchParams): Promise<ActionApproval> {
   const { query, access, read } = visit
   const { actor } = access
-  const work = workOf(visit)
+  const { operations } = visit
   const { limit = '', audited = '', counted } = Object.fromEntries(query)
   if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
     throw new HttpError(400, 'Preview the action first.')
@@ -41,7 +41,7 @@ export async function approvalOf(name: Name, visit: Visit, form: URLSearchParams
     throw new HttpError(400, `Type ${limit}, the count of the preview, to confirm. Nothing was changed.`)
   // A repeated submit would go on to messages that the preview has not counted, or reach the same ones again.
   const isRepeatable = readSelection(query).ids === undefined || name === 'rerun' || name === 'signal'
-  const { items } = isRepeatable ? await read(work.auditLog({ limit: pageSize })) : { items: [] }
+  const { items } = isRepeatable ? await read(operations.auditLog({ limit: pageSize })) : { items: [] }
   if (
     items.some(
       (one) =>

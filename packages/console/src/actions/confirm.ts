@@ -7,7 +7,7 @@ import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
 import { planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
 import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
@@ -21,20 +21,20 @@ type Request = Exclude<Action, { action: 'correct' }> | ({ readonly action: 'rer
 /** Shows what an action would do, with the form that confirms it. */
 export async function previewPage(name: Name, visit: Visit): Promise<View> {
   const { query, read, now } = visit
-  const work = workOf(visit)
+  const { operations } = visit
   const { label, noun, effect, appliesTo, isDestructive } = catalog[name]
   const request = requestOf(name, query, () => new Date(now))
   const ofStep = name === 'rerun' ? stepRerunOf(query) : undefined
   if (ofStep?.fromStep === unchosenStep) return stepChoicePage(visit)
   const preview: Promise<Awaited<ReturnType<Reruns['preview']>> & Partial<Pick<StepRerunPlan, 'steps'>>> =
     request.action !== 'rerun'
-      ? work.preview(request)
+      ? operations.preview(request)
       : ofStep
         ? visit.stepReruns.preview(ofStep)
         : visit.reruns.preview(rerunOf(query))
   const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = await read(preview)
   const isEmpty = count === 0 && appliesTo !== undefined
-  const isRefused = (name === 'purge' ? await read(work.redriveRefusal()) : refusal) !== undefined
+  const isRefused = (name === 'purge' ? await read(operations.redriveRefusal()) : refusal) !== undefined
   return {
     heading: ofStep ? 'Rerun from a step' : label,
     content: planLayout(
@@ -68,13 +68,13 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
 /** Performs an action on no more messages than its preview has counted. */
 export async function confirmAction(name: Name, visit: Visit, form: URLSearchParams): Promise<string> {
   const { query } = visit
-  const work = workOf(visit)
+  const { operations } = visit
   const approval = await approvalOf(name, visit, form)
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
   const ofStep = stepRerunOf(query)
   const { count, cleaningUp } = await (request.action !== 'rerun'
-    ? work.act(request, approval)
+    ? operations.act(request, approval)
     : ofStep
       ? visit.stepReruns.act(ofStep, approval)
       : visit.reruns.act(rerunOf(query), approval))

@@ -8,7 +8,7 @@ import { element, tag } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
 import { formatPayload, maxPayloadBytes } from '../ui/payload.ts'
 import { planCard, planLayout } from '../ui/plan.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 import { asTypedField, requireExactNumbers } from './as-typed.ts'
 import { catalog } from './catalog.ts'
 
@@ -19,13 +19,13 @@ const digestOf = (body: Uint8Array): string => createHash('sha256').update(body)
 
 /** The form that replaces a payload. */
 export async function correctionPage(visit: Visit): Promise<View> {
-  const work = workOf(visit)
+  const { operations } = visit
   const { axis, id, body } = await readPayload(visit)
-  const refusal = await visit.read(work.redriveRefusal())
+  const refusal = await visit.read(operations.redriveRefusal())
   if (refusal !== undefined) throw new HttpError(409, `This console may not correct payloads: ${refusal}.`)
   const value = editableText(body)
   const { notes } = await visit
-    .read(work.preview({ action: 'correct', axis, id, body }))
+    .read(operations.preview({ action: 'correct', axis, id, body }))
     .catch((error: unknown) => {
       if (statusOf(error) !== 400) throw error
       return { notes: [`The stored payload is invalid: ${messageOf(error)}`] }
@@ -92,7 +92,7 @@ export async function confirmCorrection(visit: Visit, form: URLSearchParams): Pr
       'The payload has changed since this form was opened. Nothing was saved; reload the page.',
     )
   requireExactNumbers(form)
-  const { count } = await workOf(visit).act({ action: 'correct', axis, id, body }, approval)
+  const { count } = await visit.operations.act({ action: 'correct', axis, id, body }, approval)
   if (count === 0)
     throw new HttpError(409, 'A worker has taken the message. Nothing was changed; cancel it first.')
   return urlOf('message', { axis, id, done: 'correct', changed: String(count) })

@@ -14,8 +14,8 @@ import { stepRerunUrl } from './step-rerun.ts'
 /** The plan of a rerun starts with all follow-ups withheld. */
 const sendNothing = { send: '' }
 
-function isOffered({ work, access }: Visit, name: ActionName): boolean {
-  return work !== undefined && permissionsFor(name).every((one) => access.permissions.includes(one))
+function isOffered({ access }: Visit, name: ActionName): boolean {
+  return permissionsFor(name).every((one) => access.permissions.includes(one))
 }
 
 /** A link to the preview of an action, for users who may perform it. */
@@ -63,11 +63,11 @@ export function messageActions(
  * out of a message that blocks others, but {@link messageActions} needs it to recognize a cancelled workflow.
  */
 export async function readOutcomes(
-  { work, read }: Visit,
+  { operations, read }: Visit,
   messages: readonly MessageSummary[],
 ): Promise<(message: MessageSummary) => MessageSummary> {
   const ids = messages.filter(({ axis, state }) => axis === 'inbox' && state === 'parked').map(({ id }) => id)
-  const page = work && ids.length > 0 ? await read(work.messages({ ids, limit: ids.length })) : undefined
+  const page = ids.length > 0 ? await read(operations.messages({ ids, limit: ids.length })) : undefined
   return (message) =>
     page?.items.find(({ message: { axis, id } }) => axis === message.axis && id === message.id)?.message ??
     message
@@ -93,8 +93,8 @@ export function keptSignalLink(visit: Visit, { message }: MessageDetails): Conte
   )
 }
 
-function maySignal({ work, access }: Visit): boolean {
-  return work !== undefined && signalPermissions.every((one) => access.permissions.includes(one))
+function maySignal({ access }: Visit): boolean {
+  return signalPermissions.every((one) => access.permissions.includes(one))
 }
 
 const actionsByState: Record<NonNullable<MessageSelection['state']>, readonly ActionName[]> = {

@@ -17,7 +17,7 @@ import { selectionFacts } from '../ui/filters.ts'
 import { counted } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import { parameterForm, planCard, planLayout, selectionSummary } from '../ui/plan.ts'
-import { pageSize, workOf, type View, type Visit } from '../visit.ts'
+import { pageSize, type View, type Visit } from '../visit.ts'
 import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
 import { asTypedField, requireExactNumbers } from './as-typed.ts'
 import { readSelection, selectionUrl } from './selection.ts'
@@ -135,7 +135,7 @@ function keepsIfFailed({ query }: Visit): true | undefined {
 
 /** The signal for which the first waiting workflow of a selection waits. */
 async function awaitedSignal(selection: MessageSelection, visit: Visit): Promise<string | undefined> {
-  const { items } = await visit.read(workOf(visit).messages({ ...selection, limit: pageSize }))
+  const { items } = await visit.read(visit.operations.messages({ ...selection, limit: pageSize }))
   const waiting = items.find(({ message }) => message.step?.activity === 'signal')?.message
   const details = waiting && (await visit.read(visit.operations.message('inbox', waiting.id)))
   return details?.steps?.flatMap(({ signals = [] }) => signals)[0]

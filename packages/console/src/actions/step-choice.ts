@@ -3,7 +3,7 @@ import { button, card, notice, table } from '../ui/components.ts'
 import { tag } from '../ui/elements.ts'
 import { parameterForm } from '../ui/plan.ts'
 import { reworded } from '../ui/wording.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 import { readSelection } from './selection.ts'
 
 /** The value of `from-step` that leads to this page. */
@@ -15,7 +15,7 @@ const shownSteps = 50
 /** Lets the operator choose among the steps of the first selected workflow, or name another step. */
 export async function stepChoicePage(visit: Visit): Promise<View> {
   const { query, operations, read } = visit
-  const { items } = await read(workOf(visit).messages({ ...readSelection(query), limit: 100 }))
+  const { items } = await read(visit.operations.messages({ ...readSelection(query), limit: 100 }))
   const first = items.find(({ message }) => message.step !== undefined) ?? items[0]
   const details = first && (await read(operations.message('inbox', first.message.id)))
   const steps = (details?.steps ?? []).filter(({ state }) => state !== 'unreceived').slice(0, shownSteps)

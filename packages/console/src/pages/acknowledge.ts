@@ -2,7 +2,7 @@ import type { Finding } from '@litebus/operations'
 import { reasonOf } from '../http/form.ts'
 import { actionForm, actionLink, buttons, card, reasonField, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 
 /** Links to the repair of a loss, and to the end of its alarm. */
 export function alarmLinks({ name, replay }: NonNullable<Finding['alarm']>, visit: Visit): Content {
@@ -30,7 +30,7 @@ export function acknowledgePage(visit: Visit): View {
 
 export async function acknowledge(visit: Visit, form: URLSearchParams): Promise<string> {
   const { query, access } = visit
-  await workOf(visit).acknowledge({
+  await visit.operations.acknowledge({
     name: query.get('name') ?? '',
     actor: access.actor,
     reason: reasonOf(form),

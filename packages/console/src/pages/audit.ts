@@ -53,7 +53,7 @@ export async function auditPage(visit: Visit): Promise<View> {
   const { from, before } = readSelection(visit.query)
   const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
   const { items, next } = await visit.read(
-    visit.work?.auditTrail({ ...page, from, before, action, actor }) ?? visit.operations.audit(page),
+    visit.operations.auditTrail({ ...page, from, before, action, actor }),
   )
   return {
     heading: 'Audit',
@@ -62,7 +62,7 @@ export async function auditPage(visit: Visit): Promise<View> {
       resultNotice(visit),
       card(
         'Actions of operators, newest first',
-        visit.work && filterBar(visit, filters, { options: { action: actionChoices } }),
+        filterBar(visit, filters, { options: { action: actionChoices } }),
         table(
           items,
           noMatch(next, isFiltered(visit, filters) ? 'No entry matches.' : 'Nobody has changed anything.'),

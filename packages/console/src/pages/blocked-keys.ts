@@ -12,23 +12,22 @@ const filters = ['key', 'group', 'contract', 'tenant', 'error', 'from', 'before'
 const heldCursor = 'held-after'
 
 export async function blockedKeysPage(visit: Visit): Promise<View> {
-  const { operations, work, read } = visit
+  const { operations, read } = visit
   const { orderingKey, group, contract, tenant, error, from, before } = readSelection(visit.query)
   const criteria = { orderingKey, group, contract, tenant, error, from, before }
   const [{ items, next }, held] = await Promise.all([
     read(operations.blockedKeys({ ...criteria, ...requestedPage(visit) })),
-    work &&
-      partOf(
-        'The held keys',
-        read(work.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then(async (page) => {
-          const complete = await readOutcomes(
-            visit,
-            page.items.map(({ message }) => message),
-          )
-          return { ...page, items: page.items.map((key) => ({ ...key, message: complete(key.message) })) }
-        }),
-        (page) => heldCard(page, visit),
-      ),
+    partOf(
+      'The held keys',
+      read(operations.heldKeys({ ...criteria, ...requestedPage(visit, heldCursor) })).then(async (page) => {
+        const complete = await readOutcomes(
+          visit,
+          page.items.map(({ message }) => message),
+        )
+        return { ...page, items: page.items.map((key) => ({ ...key, message: complete(key.message) })) }
+      }),
+      (page) => heldCard(page, visit),
+    ),
   ])
   const withOutcome = await readOutcomes(
     visit,
@@ -48,9 +47,8 @@ export async function blockedKeysPage(visit: Visit): Promise<View> {
             Key: ({ blockedBy }) => keyOf(blockedBy),
             'Blocked by': ({ blockedBy }) => messageLink(blockedBy),
             Failure: ({ blockedBy }) => lastFailure(blockedBy),
-            Waiting: ({ blockedBy, waiting }) => countLink(visit, blockedBy, waiting),
-            'Dead letters': ({ blockedBy, deadLetters }) =>
-              countLink(visit, blockedBy, deadLetters, 'parked'),
+            Waiting: ({ blockedBy, waiting }) => countLink(blockedBy, waiting),
+            'Dead letters': ({ blockedBy, deadLetters }) => countLink(blockedBy, deadLetters, 'parked'),
             Since: ({ blockedBy }) => relativeTime(blockedBy.endedAt, visit),
             Action: ({ blockedBy }) => buttons(...messageActions(visit, { message: withOutcome(blockedBy) })),
           },
@@ -73,7 +71,7 @@ function heldCard({ items, next }: Page<HeldKey>, visit: Visit): Content {
         Key: ({ message }) => keyOf(message),
         'Held by': ({ message }) => messageLink(message),
         State: ({ message, reason }) => [stateBadge(message, reason), reasonText(reason)],
-        Waiting: ({ message, waiting }) => countLink(visit, message, waiting),
+        Waiting: ({ message, waiting }) => countLink(message, waiting),
         Action: (key) => buttons(...messageActions(visit, key)),
       },
     ),
@@ -93,12 +91,9 @@ function keyOf({ orderingKey, axis, group, tenantId, partition }: MessageSummary
 }
 
 function countLink(
-  { work }: Visit,
   { axis, group, orderingKey, tenantId: tenant = '' }: MessageSummary,
   count: number,
   state?: 'parked',
-): Content | number {
-  return work === undefined
-    ? count
-    : link(selectionUrl('messages', { axis, state, group, tenant, orderingKey }), formatCount(count))
+): Content {
+  return link(selectionUrl('messages', { axis, state, group, tenant, orderingKey }), formatCount(count))
 }

@@ -67,7 +67,6 @@ export async function causePage(visit: Visit): Promise<View> {
     heading: 'Dead letters of one cause',
     section: 'dead-letters',
     tools:
-      visit.work &&
       cause &&
       button(
         selectionUrl('messages', { axis: storeOf(cause.place), state: 'parked', contract: cause.contract }),

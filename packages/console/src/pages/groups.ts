@@ -5,13 +5,13 @@ import { storeOf } from '../redrive/selection.ts'
 import { badge, buttons, card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { counted, formatCount, formatDuration, formatElapsed } from '../ui/format.ts'
-import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
+import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
 import { groupState, pauseLink } from './workers.ts'
 
 export async function groupsPage(visit: Visit): Promise<View> {
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
-  const groups = await visit.read(workOf(visit).groups(axis))
+  const groups = await visit.read(visit.operations.groups(axis))
   const { items, next } = slicePage(visit, groups)
   return {
     heading: 'Groups',

@@ -6,20 +6,20 @@ import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { tag } from '../ui/elements.ts'
 import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { lastFailure, messageLink } from '../ui/messages.ts'
-import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 const filters = ['error', 'message', 'group', 'contract', 'from', 'before'] as const
 
 /** The stored counts, and the failures that are no longer dead letters. */
 export async function historyPage(visit: Visit): Promise<View> {
-  const work = workOf(visit)
+  const { operations } = visit
   const axis = storeOf(visit.query.get('axis') ?? 'inbox')
   const { ids, group, contract, error, from, before } = readSelection(visit.query)
   const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
   const [points, failures] = await visit.read(
     Promise.all([
-      work.history({ axis, group, windowMs }),
-      work.pastFailures(axis, { ...requestedPage(visit), ids, group, contract, error, from, before }),
+      operations.history({ axis, group, windowMs }),
+      operations.pastFailures(axis, { ...requestedPage(visit), ids, group, contract, error, from, before }),
     ]),
   )
   const total = (field: 'succeeded' | 'deadLettered'): number =>

@@ -21,7 +21,7 @@ import {
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 import { scopeOf } from './pause.ts'
 
 const labels = {
@@ -95,7 +95,7 @@ async function formPage(
   form: (group: string, override: LimitOverride) => Content,
 ): Promise<View> {
   const group = visit.query.get('group') ?? ''
-  const status = await visit.read(workOf(visit).limits(group))
+  const status = await visit.read(visit.operations.limits(group))
   return {
     heading,
     section: 'groups',
@@ -117,12 +117,12 @@ function field(name: Field, value: number | false | undefined, hint?: string): C
 }
 
 export async function changeLimits(visit: Visit, form: URLSearchParams): Promise<string> {
-  await workOf(visit).setLimits({ ...requestOf(visit, form), ...patchOf(form) })
+  await visit.operations.setLimits({ ...requestOf(visit, form), ...patchOf(form) })
   return urlOf('groups')
 }
 
 export async function resetLimits(visit: Visit, form: URLSearchParams): Promise<string> {
-  await workOf(visit).resetLimits(requestOf(visit, form))
+  await visit.operations.resetLimits(requestOf(visit, form))
   return urlOf('groups')
 }
 

@@ -10,7 +10,7 @@ import { filterBar, noMatch, selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { messageRows } from '../ui/message-rows.ts'
 import { stateLabel } from '../ui/messages.ts'
-import { requestedPage, workOf, type Redirect, type View, type Visit } from '../visit.ts'
+import { requestedPage, type Redirect, type View, type Visit } from '../visit.ts'
 import { changeLink } from './pause.ts'
 import { offersPayloads, payloadStartCell, payloadStartSource } from './payload-slots.ts'
 import { isOfUnfinished, stateTabs } from './state-tabs.ts'
@@ -41,24 +41,24 @@ const searched = ['contract', 'orderingKey', 'tenant', 'group', 'step', 'error']
 
 /** Lists a selection. It is counted exactly only on request, since that reads all its messages. */
 export async function messagesPage(visit: Visit): Promise<View | Redirect> {
-  const work = workOf(visit)
+  const { operations } = visit
   const page = visit.query.get('page') ?? 'messages'
   const selection = readSelection(visit.query)
   const text = visit.query.get('find')
   if (text !== null) return { location: selectionUrl(page, await narrowed(selection, text.trim(), visit)) }
   const by = dimensions.find((one) => one === visit.query.get('by'))
   const [{ items, next, coverage }, counts] = await Promise.all([
-    visit.read(work.messages({ ...selection, ...requestedPage(visit) })),
+    visit.read(operations.messages({ ...selection, ...requestedPage(visit) })),
     by &&
       partOf(
         'The counts',
-        visit.read(by === 'step' ? visit.steps.counts(selection) : work.counts(by, selection)),
+        visit.read(by === 'step' ? visit.steps.counts(selection) : operations.counts(by, selection)),
         (found) => countLinks(page, found, by, selection),
       ),
   ])
   const nearby =
     items.length === 0 && next === undefined
-      ? await visit.read(findNearby(work, selection)).catch(() => [])
+      ? await visit.read(findNearby(operations, selection)).catch(() => [])
       : []
   const isNewestFirst =
     selection.state === 'succeeded' ||
@@ -132,7 +132,7 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
   ]
   for (const candidate of candidates) {
-    const { items } = await visit.read(workOf(visit).messages({ ...selection, ...candidate, limit: 1 }))
+    const { items } = await visit.read(visit.operations.messages({ ...selection, ...candidate, limit: 1 }))
     if (items.length > 0) return { ...selection, ...candidate }
   }
   const found = await visit.read(visit.operations.find(text, { allTenants: true }))

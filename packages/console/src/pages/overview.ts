@@ -1,6 +1,5 @@
 import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
-import type { Service } from '../services.ts'
 import { activityCharts, chosenWindow, countCancelled, hasActivity } from '../ui/activity.ts'
 import {
   badge,
@@ -25,18 +24,18 @@ const maxStalls = 3
 
 /** Counts and charts. They are read separately, so that one slow query does not hide the rest. */
 export async function overviewPage(visit: Visit): Promise<View> {
-  const { operations, work, read } = visit
+  const { operations, read } = visit
   const { windowMs, links } = chosenWindow(visit, [5, 60, 360, 1440], 60)
   // The stored history is too coarse for a few minutes, and it is empty if no bus has run.
   const points = async (axis: 'inbox' | 'outbox'): Promise<readonly ActivityPoint[]> => {
-    const stored = work === undefined || windowMs < 3_600_000 ? [] : await work.history({ axis, windowMs })
+    const stored = windowMs < 3_600_000 ? [] : await operations.history({ axis, windowMs })
     return hasActivity(stored) ? stored : operations.activity(axis, windowMs)
   }
   const [overview, inbox, outbox, stalls, problems] = await Promise.allSettled([
     read(operations.overview()),
     read(points('inbox')),
     read(points('outbox')),
-    work && read(work.stalls()),
+    read(operations.stalls()),
     problemsOf(visit, visit),
   ])
   if (overview.status === 'rejected' && inbox.status === 'rejected' && outbox.status === 'rejected')
@@ -46,10 +45,9 @@ export async function overviewPage(visit: Visit): Promise<View> {
       heading,
       overview.status === 'fulfilled' &&
         storeCounts(
-          visit,
           axis,
           overview.value,
-          activity.status === 'fulfilled' ? cancelledStat(visit, axis, activity.value, windowMs) : undefined,
+          activity.status === 'fulfilled' ? cancelledStat(axis, activity.value, windowMs) : undefined,
         ),
       activity.status === 'fulfilled'
         ? activityCharts(activity.value, windowMs)
@@ -61,13 +59,13 @@ export async function overviewPage(visit: Visit): Promise<View> {
     tools: links,
     content: [
       problems.status === 'fulfilled'
-        ? problemBanner(problems.value, visit)
+        ? problemBanner(problems.value)
         : unavailable('The checks', problems.reason),
       overview.status === 'fulfilled'
         ? alerts(overview.value, visit)
         : unavailable('The counts', overview.reason),
       stalls.status === 'fulfilled'
-        ? firstStalls(stalls.value ?? [], visit)
+        ? firstStalls(stalls.value, visit)
         : unavailable('The stalls', stalls.reason),
       store('Inbox', 'inbox', inbox),
       store('Outbox', 'outbox', outbox),
@@ -115,25 +113,17 @@ function firstStalls(stalls: readonly Stall[], visit: Visit): Content {
 
 /** A job that has ended for good is in none of the present counts, so cancellations are counted for the period. */
 function cancelledStat(
-  { work }: Service,
   axis: 'inbox' | 'outbox',
   points: readonly ActivityPoint[],
   windowMs: number,
 ): Content {
   const [label, count] = [`Cancelled, ${formatDuration(windowMs)}`, countCancelled(points)]
   if (count === 0) return undefined
-  return work === undefined
-    ? stat(label, count)
-    : linkedStat(label, count, selectionUrl('messages', { axis, outcome: 'cancelled' }))
+  return linkedStat(label, count, selectionUrl('messages', { axis, outcome: 'cancelled' }))
 }
 
 /** The counts of a store, each leading to its list. `ofPeriod` replaces the count of the cancelled messages that are kept as dead letters. */
-export function storeCounts(
-  { work }: Service,
-  axis: 'inbox' | 'outbox',
-  overview: Overview,
-  ofPeriod?: Content,
-): Content {
+export function storeCounts(axis: 'inbox' | 'outbox', overview: Overview, ofPeriod?: Content): Content {
   const {
     awaiting,
     leased,
@@ -144,9 +134,7 @@ export function storeCounts(
     keysBlocked,
   } = overview[axis]
   const listed = (label: string, value: number | string, state?: MessageSelection['state']): Content =>
-    work === undefined
-      ? stat(label, value)
-      : linkedStat(label, value, selectionUrl('messages', { axis, state }))
+    linkedStat(label, value, selectionUrl('messages', { axis, state }))
   return tag(
     'div.stats',
     listed('Waiting', awaiting, 'awaiting'),

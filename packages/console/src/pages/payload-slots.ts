@@ -6,14 +6,14 @@ import { storeOf } from '../redrive/selection.ts'
 import { card, link, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
 import { slot, slotSource } from '../ui/slots.ts'
-import { workOf, type Slots, type Visit } from '../visit.ts'
+import type { Slots, Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
 
 const maxCharacters = 200
 
 /** Whether the user gets the switch. */
-export function offersPayloads({ access, work }: Visit): boolean {
-  return work !== undefined && access.permissions.includes('payloads')
+export function offersPayloads({ access }: Visit): boolean {
+  return access.permissions.includes('payloads')
 }
 
 /** Partitions can share an id. */
@@ -86,7 +86,7 @@ export function payloadSection({ axis, id }: MessageSummary): Content {
 export async function payloadSlot(visit: Visit): Promise<Slots> {
   const { query, operations, read } = visit
   const [axis, id] = [storeOf(query.get('axis')), query.get('id') ?? '']
-  const { items } = await read(workOf(visit).messages({ axis, ids: [id] }))
+  const { items } = await read(visit.operations.messages({ axis, ids: [id] }))
   if (items.some(({ encryptionKey }) => encryptionKey !== undefined))
     return new Map([['payload', card('Payload', tag('p', closed(axis, id)))]])
   const payload = await read(operations.payload(axis, id))

@@ -20,7 +20,7 @@ import {
 import { tag, type Content } from '../ui/elements.ts'
 import { filterBar } from '../ui/filters.ts'
 import { messageLink, messageTable, searchLink } from '../ui/messages.ts'
-import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 import { bodyCard } from './payload.ts'
 import { timerTable } from './schedules.ts'
 
@@ -45,7 +45,7 @@ export async function sagasPage(visit: Visit): Promise<View> {
     ((key ?? encryptionKey) === undefined ? 'running' : undefined)
   const show = query.get('show') === 'stuck' ? 'stuck' : 'all'
   const page = await read(
-    workOf(visit).sagas({
+    visit.operations.sagas({
       ...requestedPage(visit),
       key,
       tenant,
@@ -84,11 +84,11 @@ export async function sagasPage(visit: Visit): Promise<View> {
 export async function sagaPage(visit: Visit): Promise<View> {
   const { saga = '', key = '', tenant } = Object.fromEntries(visit.query)
   const selection = { saga, key, tenant }
-  const instance = await visit.read(workOf(visit).saga(selection))
+  const instance = await visit.read(visit.operations.saga(selection))
   if (instance === undefined)
     throw new HttpError(404, 'This instance does not exist. Retention may have deleted it.')
   const maySeeState = visit.access.permissions.includes('payloads')
-  const state = maySeeState ? await visit.read(workOf(visit).sagaState(selection)) : undefined
+  const state = maySeeState ? await visit.read(visit.operations.sagaState(selection)) : undefined
   return {
     heading: `Saga ${saga}`,
     section: 'sagas',

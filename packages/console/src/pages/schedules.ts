@@ -17,7 +17,7 @@ import { tag, type Content } from '../ui/elements.ts'
 import { filterBar, isFiltered, noMatch } from '../ui/filters.ts'
 import { formatTime } from '../ui/format.ts'
 import { lastFailure, reasonText, stateBadge } from '../ui/messages.ts'
-import { refreshMs, requestedPage, slicePage, type View, type Visit } from '../visit.ts'
+import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 const filters = ['q', 'contract', 'tenant', 'encryption-key', 'from', 'before'] as const
 const cursor = 'schedules-after'
@@ -94,10 +94,7 @@ export async function schedulesPage(visit: Visit): Promise<View> {
 }
 
 async function readSchedules(visit: Visit): Promise<Page<Schedule & Partial<ScheduleOverview>>> {
-  return (
-    visit.work?.scheduleStates(requestedPage(visit, cursor)) ??
-    slicePage(visit, await visit.operations.schedules(), cursor)
-  )
+  return visit.operations.scheduleStates(requestedPage(visit, cursor))
 }
 
 export function timerTable(visit: Visit, timers: readonly PendingTimer[], whenEmpty: string): Content {

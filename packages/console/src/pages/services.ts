@@ -9,13 +9,13 @@ export async function servicesPage(visit: Visit): Promise<View> {
   const { services, read } = visit
   const cards = services.map(async (service) => {
     const { name, operations } = service
-    const banner = partOf('The checks', problemsOf(service, visit), (found) => problemBanner(found, service))
+    const banner = partOf('The checks', problemsOf(service, visit), (found) => problemBanner(found))
     const content = await partOf('This service', read(operations.overview()), (overview) => [
       overview.instances === 0 && notice('warning', 'No bus is running on this storage.'),
       detail('Inbox'),
-      storeCounts(service, 'inbox', overview),
+      storeCounts('inbox', overview),
       detail('Outbox'),
-      storeCounts(service, 'outbox', overview),
+      storeCounts('outbox', overview),
     ])
     return serviceScope(name, card(name ?? 'This service', await banner, content))
   })

@@ -5,14 +5,14 @@ import { badge, button, buttons, card, empty, pager, partOf, table, urlOf, notic
 import { tag, type Content } from '../ui/elements.ts'
 import { problemsOf } from '../ui/problem-banner.ts'
 import { reworded } from '../ui/wording.ts'
-import { refreshMs, slicePage, workOf, type View, type Visit } from '../visit.ts'
+import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { alarmLinks } from './acknowledge.ts'
 
 /** The stalled work, and what else `doctor` finds. */
 export async function stallsPage(visit: Visit): Promise<View> {
-  const work = workOf(visit)
+  const { operations } = visit
   const doctor = problemsOf(visit, visit, 0)
-  const [stalls] = await Promise.all([visit.read(work.stalls()), Promise.allSettled([doctor])])
+  const [stalls] = await Promise.all([visit.read(operations.stalls()), Promise.allSettled([doctor])])
   const { items, next } = slicePage(visit, stalls)
   // The text of a problem can change between two reads.
   const remedies = new Set(stalls.map(({ remedy }) => remedy))

@@ -21,8 +21,8 @@ export async function workersPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
   const { instances, groups } = await read(operations.workers())
   const servicePause = await readServicePause(groups, visit)
-  // The page Groups lists the others, if the storage supports it.
-  const listed = groups.filter(({ pause }) => visit.work === undefined || pause?.group !== undefined)
+  // The page Groups lists the others.
+  const listed = groups.filter(({ pause }) => pause?.group !== undefined)
   return {
     heading: 'Workers',
     refreshMs,
@@ -31,18 +31,16 @@ export async function workersPage(visit: Visit): Promise<View> {
       servicePause.notice,
       listed.length > 0 &&
         card(
-          visit.work === undefined ? 'Handler groups' : 'Pauses',
+          'Pauses',
           table(listed, 'No handler groups.', {
             Group: ({ group }) =>
-              visit.work === undefined
-                ? group
-                : link(
-                    selectionUrl(
-                      'messages',
-                      group.startsWith(contractScope) ? { contract: contractOfScope(group) } : { group },
-                    ),
-                    group,
-                  ),
+              link(
+                selectionUrl(
+                  'messages',
+                  group.startsWith(contractScope) ? { contract: contractOfScope(group) } : { group },
+                ),
+                group,
+              ),
             State: groupState,
             Instances: (group) => group.instances,
             'Paused by': ({ pause }) =>

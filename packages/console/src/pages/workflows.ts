@@ -5,7 +5,7 @@ import { element, tag, type Content } from '../ui/elements.ts'
 import { filterBar } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
 import { stateLabel } from '../ui/messages.ts'
-import { refreshMs, workOf, type Redirect, type View, type Visit } from '../visit.ts'
+import { refreshMs, type Redirect, type View, type Visit } from '../visit.ts'
 import { messagesPage } from './messages.ts'
 
 /** The states in which a workflow has a current step. */
@@ -66,12 +66,12 @@ export async function workflowsPage(visit: Visit): Promise<View | Redirect> {
 
 async function countIn(state: State, visit: Visit): Promise<{ counts: StepCount[]; isCutOff: boolean }> {
   const { read, steps } = visit
-  const work = workOf(visit)
+  const { operations } = visit
   const hasWorkflows = (await read(steps.counts({ state }))).length > 0
-  const contracts = hasWorkflows ? await read(work.counts('contract', { state })) : []
+  const contracts = hasWorkflows ? await read(operations.counts('contract', { state })) : []
   const counts: StepCount[] = []
   const mayRetry =
-    state === 'awaiting' && hasWorkflows && (await read(work.overview())).retryingSteps !== undefined
+    state === 'awaiting' && hasWorkflows && (await read(operations.overview())).retryingSteps !== undefined
   for (const { name: contract, count: total } of contracts.slice(0, maxContracts)) {
     const all = await read(steps.counts({ state, contract }))
     const activity = 'retry'

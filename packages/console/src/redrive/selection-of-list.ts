@@ -9,7 +9,7 @@ import type { Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { formatCount } from '../ui/format.ts'
 import { selectionSummary } from '../ui/plan.ts'
-import { workOf, type Visit } from '../visit.ts'
+import type { Visit } from '../visit.ts'
 import { filterOf } from './selection.ts'
 
 /** The ids that are held for filters which a redrive does not have. */
@@ -69,7 +69,7 @@ async function readIds(visit: Visit, selection: MessageSelection): Promise<strin
   const ids: string[] = []
   let after: string | undefined
   do {
-    const { items, next } = await visit.read(workOf(visit).messages({ ...selection, limit: 1000, after }))
+    const { items, next } = await visit.read(visit.operations.messages({ ...selection, limit: 1000, after }))
     for (const { message } of items)
       if (wantsCancelled || whyOf(message) !== 'cancelled') ids.push(message.id)
     after = next

@@ -14,12 +14,12 @@ import {
 } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatTime } from '../ui/format.ts'
-import { refreshMs, requestedPage, workOf, type View, type Visit } from '../visit.ts'
+import { refreshMs, requestedPage, type View, type Visit } from '../visit.ts'
 
 /** The replays of all operators, with their progress. */
 export async function replaysPage(visit: Visit): Promise<View> {
   const { replays, access } = visit
-  const { items, next } = await visit.read(workOf(visit).replays(requestedPage(visit)))
+  const { items, next } = await visit.read(visit.operations.replays(requestedPage(visit)))
   const actionOf = ({ id }: Replay): Content =>
     replays.has(id)
       ? actionForm(urlOf('stop-replay', { id }), 'Stop')
@@ -87,9 +87,9 @@ export function resumeReplayPage({ query }: Visit): View {
 }
 
 export async function resumeReplay(visit: Visit, form: URLSearchParams): Promise<string> {
-  const work = workOf(visit)
-  const { id } = await work.resumeReplay(visit.query.get('id') ?? '', { signal: AbortSignal.abort() })
-  visit.replays.start(work, id, rateOf(form))
+  const { operations } = visit
+  const { id } = await operations.resumeReplay(visit.query.get('id') ?? '', { signal: AbortSignal.abort() })
+  visit.replays.start(operations, id, rateOf(form))
   return urlOf('replays')
 }
 

@@ -5,7 +5,7 @@ import { actionForm, card, empty, partOf, reasonField, table, urlOf } from '../u
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
 import { planCard, planLayout } from '../ui/plan.ts'
-import { workOf, type View, type Visit } from '../visit.ts'
+import type { View, Visit } from '../visit.ts'
 import { HttpError } from '../http/errors.ts'
 import { rateField, rateOf } from './list.ts'
 
@@ -27,10 +27,10 @@ type Field = keyof typeof labels
 /** Selects messages, and shows the plan with the form that starts it. */
 export async function replayPage(visit: Visit): Promise<View> {
   const { query, read } = visit
-  const work = workOf(visit)
+  const { operations } = visit
   const planned = async (): Promise<ReplayPlan | undefined> => {
     const filter = filterOf(query)
-    return filter && read(work.planReplay(filter))
+    return filter && read(operations.planReplay(filter))
   }
   const inputs = Object.entries(labels).map(([name, label]) => {
     const type = name === 'from' || name === 'before' ? 'datetime-local' : undefined
@@ -83,18 +83,18 @@ function planCards({ retained, omitted = [], warnings }: ReplayPlan, visit: Visi
 }
 
 export async function startReplay(visit: Visit, form: URLSearchParams): Promise<string> {
-  const work = workOf(visit)
+  const { operations } = visit
   const filter = filterOf(visit.query)
   if (filter === undefined) throw new HttpError(400, 'Select what to replay. Nothing was changed.')
   const rate = rateOf(form)
   // With an aborted signal, the call only records the replay.
-  const { id } = await work.replay({
+  const { id } = await operations.replay({
     ...filter,
     actor: visit.access.actor,
     reason: reasonOf(form),
     signal: AbortSignal.abort(),
   })
-  visit.replays.start(work, id, rate)
+  visit.replays.start(operations, id, rate)
   return urlOf('replays')
 }
 

@@ -27,9 +27,6 @@ const navigation = {
   Records: { history: 'History', audit: 'Audit' },
 }
 
-/** The sections that need a storage with `operations.work`. */
-const workSections = new Set(['stalls', 'workflows', 'messages', 'groups', 'sagas', 'replays', 'history'])
-
 /** Renders a page with its navigation. */
 export function renderDocument(view: View, frame: Frame): string {
   const now = new Date(frame.now)
@@ -63,7 +60,7 @@ export function renderDocument(view: View, frame: Frame): string {
 }
 
 function header(view: View, frame: Frame): Content {
-  const { title, access, section, work, name } = frame
+  const { title, access, section, name } = frame
   const logo = element('img', { src: '?asset=icon', alt: '', width: 26, height: 26 })
   const groups = Object.entries(navigation).map(([group, sections]) =>
     element(
@@ -71,7 +68,6 @@ function header(view: View, frame: Frame): Content {
       { role: 'group', 'aria-label': group },
       element('small', { 'aria-hidden': 'true' }, group),
       Object.entries(sections)
-        .filter(([page]) => work !== undefined || !workSections.has(page))
         .filter(([page]) => page !== 'send' || maySend(frame))
         .map(([page, label]) =>
           element(

@@ -21,14 +21,14 @@ export function problemsOf(
 }
 
 /** Counts the problems, and quotes the first ones. Those of workers change too quickly to be quoted. */
-export function problemBanner(all: readonly Finding[], { work }: Service): Content {
+export function problemBanner(all: readonly Finding[]): Content {
   const findings = all.filter(({ isUnchecked }) => isUnchecked !== true)
   const count = counted(findings.length, 'problem')
   return (
     findings.length > 0 &&
     notice(
       findings[0]?.severity === 'error' ? 'bad' : 'warning',
-      tag('strong', work ? link(urlOf('stalls'), count) : `${count}: run litebus doctor.`),
+      tag('strong', link(urlOf('stalls'), count)),
       findings
         .filter(({ check }) => check !== 'workers')
         .slice(0, 3)

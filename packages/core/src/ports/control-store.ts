@@ -67,9 +67,9 @@ export interface ControlChange {
 }
 
 /** A {@link ControlStore} that records who changed what. A pause of the whole service applies to every group. */
-export interface ControlLog extends ControlStore {
-  /** The source of `desiredLimits`. @defaultValue limits cannot be changed at run time */
-  readonly limits?: LimitLog
+export interface ControlLog extends Required<ControlStore> {
+  /** The source of `desiredLimits`. */
+  readonly limits: LimitLog
   /** Records a change, and deletes replaced ones that are more than a year old. */
   record(change: Omit<ControlChange, 'at'>): Promise<void>
   /** The last change of each group and of the service, unless its state is `running`. */

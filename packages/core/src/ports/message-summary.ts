@@ -49,7 +49,7 @@ export interface MessageSummary {
   readonly idempotencyKey?: string
   /** Its processing state. A job that a cancellation has ended for good has the state `succeeded`; see `outcome`. */
   readonly state: MessageState
-  /** How it has ended. Absent while it is unfinished, and if the store has no `listsByOutcome`. Only lists and searches set it. */
+  /** How it has ended. Absent while it is unfinished. Only lists and searches set it. */
   readonly outcome?: MessageOutcome
   /** Where its workflow stands, unless it has succeeded. A search by text leaves it out. */
   readonly step?: CurrentStep

@@ -98,16 +98,12 @@ export interface GroupBacklog {
 export interface OperationsStore {
   /** The database system, such as `mysql`. Only for `postgresql` do remedies name the tools of PostgreSQL. @defaultValue 'postgresql' */
   readonly system?: string
-  /** Runs succeeded messages again. @defaultValue unsupported */
-  readonly reruns?: RerunStore
-  /** Parents and their child jobs. @defaultValue actions consider only the selected messages */
-  readonly families?: FamilyStore
+  /** Runs succeeded messages again. */
+  readonly reruns: RerunStore
+  /** Parents and their child jobs. */
+  readonly families: FamilyStore
   /** Browsing, actions and history. */
-  readonly work?: WorkStore
-  /** Whether timers name their `encryptionKey`, and sagas can be listed by it. @defaultValue false */
-  readonly listsByEncryptionKey?: boolean
-  /** Whether `find` and `work.browse` set the `outcome` of messages, and `work.browse` selects by it. @defaultValue false */
-  readonly listsByOutcome?: boolean
+  readonly work: WorkStore
   /**
    * Resolves once no failover can undo what the store shows now. It is called before each change of an operator, who would
    * otherwise find work done that a synchronous standby lacks. @defaultValue a change begins at once
@@ -159,8 +155,8 @@ export interface OperationsStore {
   ): Promise<readonly Listed<PendingTimer>[]>
   /** Redrives and purges, newest first, if the storage has the redrive audit. */
   redrives?(range: ListRange): Promise<readonly Listed<RedriveSummary>[]>
-  /** The replays of the outbox, if the storage supports them. They need write permission. */
-  readonly replays?: ReplayStore
+  /** The replays of the outbox. They need write permission. */
+  readonly replays: ReplayStore
   /** The user of this connection, if the storage has users. */
   user?(): Promise<string>
   /** Checks the schema, the server settings, and the permissions of this connection and of the application's users. */

@@ -53,8 +53,8 @@ export interface RedriveAuditFilter {
 export interface RedriveAudit {
   /** Resolves when all entries are durable. */
   append(records: readonly RedriveRecord[]): Promise<void>
-  /** Sets the outcome of the matching `settled` entries that have none. @defaultValue they stay without one */
-  setOutcome?(filter: Required<RedriveAuditFilter>, outcome: string): Promise<void>
+  /** Sets the outcome of the matching `settled` entries that have none. */
+  setOutcome(filter: Required<RedriveAuditFilter>, outcome: string): Promise<void>
   /** Entries in the order in which they were written. */
   read(filter: RedriveAuditFilter): AsyncIterable<RedriveRecord>
   /** For each group, the number of redrives that settled its dead letters in `place`. A missing group means 0. */

@@ -92,8 +92,6 @@ export interface Replay {
 
 /** Returns published messages to the queue of the outbox, under their ids and sequences. */
 export interface ReplayStore {
-  /** Whether it knows all members of a filter. @defaultValue only `streams`, `contracts`, `from` and `before` */
-  readonly hasFullFilter?: boolean
   /** Counts messages. It needs read permission only. */
   survey(filter: ReplayFilter): Promise<ReplaySurvey>
   /** Records a replay, which ends with the last message that has been published so far. */
@@ -109,9 +107,9 @@ export interface ReplayStore {
   /**
    * The id of the dead letter that keeps a replay from continuing. A replay waits if its next message is still in the queue
    * because another replay has queued it for one receiver. That wait lasts if the message is a dead letter, or is behind one.
-   * It needs read permission only. @defaultValue none
+   * It needs read permission only.
    */
-  blockerOf?(id: string): Promise<string | undefined>
+  blockerOf(id: string): Promise<string | undefined>
   /** Replays, newest first. */
   list(range: ListRange): Promise<readonly Listed<Replay>[]>
 }

@@ -59,10 +59,10 @@ export interface RerunStore {
   examine(ids: readonly string[]): Promise<readonly RerunCandidate[]>
   /** The number of selected messages without a payload. */
   countExpired(filter: WorkFilter): Promise<number>
-  /** The retained messages and pending timers that have one of these causation ids, by contract. @defaultValue unknown */
-  countSent?(messageIds: readonly string[]): Promise<readonly WorkCount[]>
-  /** How many of these dead letters are copies that no longer block their key, which has a later message. @defaultValue 0 */
-  countOvertakenCopies?(ids: readonly string[]): Promise<number>
+  /** The retained messages and pending timers that have one of these causation ids, by contract. */
+  countSent(messageIds: readonly string[]): Promise<readonly WorkCount[]>
+  /** How many of these dead letters are copies that no longer block their key, which has a later message. */
+  countOvertakenCopies(ids: readonly string[]): Promise<number>
   /** Atomically copies and audits those that can still run, and returns their number. */
   queue(ids: readonly string[], rerun: Rerun, note: ActionNote): Promise<number>
 }

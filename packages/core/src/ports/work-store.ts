@@ -8,7 +8,7 @@ import type { SagaKey, SagaRecord } from './saga-store.ts'
 import type { TimerKey } from './timer-store.ts'
 import type { NewSignal, SignalOutcome } from './workflow-store.ts'
 
-/** Selects messages. All given fields must match. A store may ignore the times, `step`, `outcome` and `encryptionKey`: its caller checks them. */
+/** Selects messages. All given fields must match. A store may ignore the times, `step` and `encryptionKey`: its caller checks them. */
 export interface WorkFilter {
   /** Their state. @defaultValue with `ids` or `outcome`, any; otherwise all except `succeeded` and `parked` */
   readonly state?: MessageState | undefined
@@ -62,7 +62,7 @@ export interface WorkItem {
   readonly letter?: MessageSummary | undefined
   /** A child job for which it waits, and that an operator has set aside. */
   readonly setAsideChild?: MessageSummary | undefined
-  /** Present if it is the job of a workflow. A store that does not record this leaves it out. */
+  /** Present if it is the job of a workflow.  */
   readonly workflow?: {
     /** Whether only instances with `keepsWorkflowLifetime` lease it. */
     readonly needsLifetime: boolean
@@ -247,8 +247,8 @@ export interface VersionUse {
 export interface WorkStore {
   /** Messages in the order in which they were stored; succeeded ones newest first. */
   browse(axis: Axis, filter: WorkFilter, range: ListRange): Promise<readonly Listed<WorkItem>[]>
-  /** Reads a bounded number of rows in the order of `browse`. The result is empty only at the end. @defaultValue unsupported */
-  scanPayloads?(
+  /** Reads a bounded number of rows in the order of `browse`. The result is empty only at the end. */
+  scanPayloads(
     axis: Axis,
     filter: WorkFilter,
     text: string,
@@ -277,10 +277,10 @@ export interface WorkStore {
     ids: readonly string[],
     maxBytes: number,
   ): Promise<readonly Pick<StoredMessage, 'id' | 'body'>[]>
-  /** The number of delayed messages whose current step waits for its next attempt. @defaultValue 0 */
-  countRetryingSteps?(): Promise<number>
-  /** Atomically stores and audits the signal of an operator. @defaultValue unsupported */
-  signal?(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>
+  /** The number of delayed messages whose current step waits for its next attempt. */
+  countRetryingSteps(): Promise<number>
+  /** Atomically stores and audits the signal of an operator. */
+  signal(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>
   /** The groups that have waiting or leased messages. */
   loads(axis: Axis): Promise<readonly GroupLoad[]>
   /** The first unfinished message of each key that has several, or has a blocking dead letter, with their number. */
@@ -294,9 +294,9 @@ export interface WorkStore {
   front(axis: Axis): Promise<readonly (WorkItem & { readonly count: number })[]>
   /**
    * For each contract, one due message whose `predecessor` is a workflow without `onWait` that waits for a sleep, a signal or children.
-   * A store may examine only some of the waiting workflows. @defaultValue none
+   * A store may examine only some of the waiting workflows.
    */
-  behindWorkflows?(): Promise<readonly WorkItem[]>
+  behindWorkflows(): Promise<readonly WorkItem[]>
   /** The message ids of up to 100 fired timers of a business key, latest first. */
   firedTimers(key: string): Promise<readonly string[]>
   /** The number of messages, timers, schedules or subscriptions to which a change applies. */
@@ -321,17 +321,17 @@ export interface WorkStore {
   countErasable(selection: TracedErasure): Promise<ErasureCounts>
   /**
    * Follows a selection within its tenant, starting also from what its earlier erasures have recorded. Undefined beyond
-   * `maxIds`. A store without this method erases only by tenant, ordering key and correlation id.
+   * `maxIds`.
    *
    * With `from`, which only a partition gets, it starts from those ids instead: the trail of another partition has led to them.
    */
-  trailOf?(
+  trailOf(
     selection: ErasureSelection,
     maxIds: number,
     from?: readonly string[],
   ): Promise<ErasureTrail | undefined>
-  /** The instances with a state that have one of these messages among their recorded steps. @defaultValue none */
-  sagasChangedBy?(
+  /** The instances with a state that have one of these messages among their recorded steps. */
+  sagasChangedBy(
     ids: ReadonlySet<string>,
   ): AsyncIterable<Omit<SagaRecord, 'body'>> | Iterable<Omit<SagaRecord, 'body'>>
   /** The columns with content of which the server keeps samples that an erasure cannot remove. @defaultValue none */
@@ -340,12 +340,12 @@ export interface WorkStore {
   erase(erasure: TracedErasure, note: ActionNote): Promise<ErasureCounts>
   /** The audited changes, newest first; with an id, those of that message. */
   actions(messageId: string | undefined, range: ListRange): Promise<readonly Listed<ActionRecord>[]>
-  /** Like `actions`, with one record for all batches of an `actionId`. @defaultValue `actions` */
-  wholeActions?(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
+  /** Like `actions`, with one record for all batches of an `actionId`. */
+  wholeActions(range: ListRange): Promise<readonly Listed<ActionRecord>[]>
   /** Reads all stored content. A key and place can occur several times. */
   keyUses(): AsyncIterable<KeyUse> | Iterable<KeyUse>
   /** The stored contract versions, as partial counts. With `maxRows`, a store may stop after that many rows of each place. */
-  versionUses?(maxRows?: number): AsyncIterable<VersionUse> | Iterable<VersionUse>
+  versionUses(maxRows?: number): AsyncIterable<VersionUse> | Iterable<VersionUse>
   /** The body of a message before its first correction. It is deleted with the payload. */
   originalBody(axis: Axis, id: string): Promise<Uint8Array | undefined>
   /** Stores counts and a sample of the backlog, and deletes expired history. Returns whether more is left to do. */
@@ -357,8 +357,8 @@ export interface WorkStore {
   ): Promise<readonly HistoryPoint[]>
   /** Successes per minute by group, over the last five minutes that have been counted. */
   throughput(axis: Axis): Promise<readonly WorkCount[]>
-  /** The timings of each group in the last `windowMs`, by default an hour. @defaultValue none */
-  timings?(axis: Axis, windowMs?: number): Promise<readonly TimingSum[]>
+  /** The timings of each group in the last `windowMs`, by default an hour. */
+  timings(axis: Axis, windowMs?: number): Promise<readonly TimingSum[]>
   /** Former dead letters, the last removed first, without cancelled messages; with an id, all of that message. */
   pastFailures(axis: Axis, id: string | undefined, range: ListRange): Promise<readonly Listed<PastFailure>[]>
 }

@@ -1,5 +1,4 @@
-import { InvalidOperationError } from '@litebus/core'
-import type { OperationsStore, KeyUse, WorkStore } from '@litebus/core/adapter'
+import type { KeyUse, WorkStore } from '@litebus/core/adapter'
 
 /** How much stored content needs one encryption key. */
 export interface KeyInUse extends Readonly<Record<KeyUse['place'], number>> {
@@ -8,7 +7,7 @@ export interface KeyInUse extends Readonly<Record<KeyUse['place'], number>> {
 }
 
 /** Sums the uses by key, clear text first. */
-export async function keysInUse(work: WorkStore): Promise<readonly KeyInUse[]> {
+export async function keysInUse(work: Pick<WorkStore, 'keyUses'>): Promise<readonly KeyInUse[]> {
   const sums = new Map<string, Record<KeyUse['place'], number>>()
   for await (const { keyId = '', place, count } of work.keyUses()) {
     const sum = sums.get(keyId) ?? { unfinished: 0, deadLetters: 0, timers: 0, sagas: 0, retained: 0 }
@@ -18,15 +17,4 @@ export async function keysInUse(work: WorkStore): Promise<readonly KeyInUse[]> {
   return [...sums]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([keyId, sum]) => ({ ...(keyId !== '' && { keyId }), ...sum }))
-}
-
-/** An older storage would list all sagas, and no timers. */
-export function assertListsByKey(
-  store: OperationsStore,
-  request: { readonly encryptionKey?: string | undefined },
-): void {
-  if (request.encryptionKey !== undefined && store.listsByEncryptionKey !== true)
-    throw new InvalidOperationError(
-      'expected a storage that lists by encryption key, found one that does not: use a storage that has this feature',
-    )
 }

@@ -3,10 +3,12 @@ import type { DeadLetterReader } from '@litebus/core/adapter'
 import { keyIdOf, type Cipher } from '@litebus/core/internal'
 import type { OperationsStorage } from '../storage.ts'
 import { searchingDecrypted } from './search-errors.ts'
-import { overriding } from '../complete-storage.ts'
 
 /** A view of a storage whose error texts are decrypted, or else replaced by the name of their key. */
-export function withReadableErrors(storage: OperationsStorage, cipher: Cipher): OperationsStorage {
+export function withReadableErrors<TStorage extends OperationsStorage>(
+  storage: TStorage,
+  cipher: Cipher,
+): TStorage {
   const decrypt = (text: string): Promise<string> =>
     cipher.decryptText('error', text, 'brief').catch(() => `[encrypted with key ${String(keyIdOf(text))}]`)
   return replacingErrors(storage, {
@@ -23,10 +25,10 @@ interface Replacement {
 }
 
 /** A view of a storage with other error texts. */
-export function replacingErrors(
-  storage: OperationsStorage,
+export function replacingErrors<TStorage extends OperationsStorage>(
+  storage: TStorage,
   { appliesTo, replace, readerOf }: Replacement,
-): OperationsStorage {
+): TStorage {
   const reveal = async <T>(value: T): Promise<T> => {
     if (failuresIn(value, appliesTo).length === 0) return value
     // The memory storage returns its own records.
@@ -51,12 +53,12 @@ export function replacingErrors(
       deadLetters: readerOf(store.deadLetters),
     })
   const { inbox, outbox, operations, timers } = storage
-  const work = operations?.work && revealing(operations.work, ['browse', 'heldKeys', 'front', 'pastFailures'])
+  const work = revealing(operations.work, ['browse', 'heldKeys', 'front', 'pastFailures'])
   return overriding(storage, {
     inbox: storeOf(inbox),
     outbox: storeOf(outbox),
-    operations: operations && revealing(operations, ['find', 'waitsFor', 'blockedKeys'], { work }),
-    timers: timers && revealing(timers, ['state']),
+    operations: revealing(operations, ['find', 'waitsFor', 'blockedKeys'], { work }),
+    timers: revealing(timers, ['state']),
   })
 }
 
@@ -66,4 +68,15 @@ function failuresIn(value: unknown, appliesTo: Replacement['appliesTo']): { text
   const { text } = value as { readonly text?: unknown }
   if (typeof text === 'string' && appliesTo(text)) return [value as { text: string }]
   return Object.values(value).flatMap((inner) => failuresIn(inner, appliesTo))
+}
+
+/** A view of an object with some other members. Unlike a copy, this works for an instance of a class. */
+function overriding<T extends object>(target: T, members: object): T {
+  return new Proxy(members as T, {
+    has: (_, name) => name in target,
+    get(own, name) {
+      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name)
+      return typeof member === 'function' ? (member.bind(target) as unknown) : member
+    },
+  })
 }

@@ -107,7 +107,7 @@ async function copiesOf(
   const copies: Copies[] = []
   for (const parent of (await family.parentsOf([...erased])).filter(isOtherParent)) {
     // Values are large, so they are read again for the change.
-    const read = (): Promise<readonly StepRecord[]> => context.reads.steps('inbox', parent.id)
+    const read = (): Promise<readonly StepRecord[]> => context.storage.inbox.steps.read(parent.id)
     const erase = async (name: string): Promise<boolean> => {
       const step = (await read()).find((one) => one.name === name)
       if (step?.value === undefined) return true

@@ -1,5 +1,6 @@
 import { isUuid, type FamilyMember, type FamilyStore, type StepOutline } from '@litebus/core/adapter'
-import type { Context } from '../options.ts'
+import type { Context, StoreContext } from '../options.ts'
+import { onlyStoreOf } from '../partitions/each-store.ts'
 
 const idsPerRead = 500
 
@@ -89,11 +90,10 @@ export class Family {
 /** A family is within one store. This asks each store of a service that knows of families, and fails unless all answer. */
 export async function askFamilies<T>(
   context: Context,
-  ask: (family: Family, context: Context) => Promise<T>,
+  ask: (family: Family, context: StoreContext) => Promise<T>,
 ): Promise<T[]> {
-  const askIn = async (one: Context): Promise<T[]> =>
-    one.store.families === undefined ? [] : [await ask(new Family(one.store.families), one)]
-  return (await context.partitioned?.each.all(askIn))?.flat() ?? askIn(context)
+  const askIn = (one: StoreContext): Promise<T> => ask(new Family(one.store.families), one)
+  return (await context.partitioned?.each.all(askIn)) ?? [await askIn(onlyStoreOf(context))]
 }
 
 /** Splits a list into parts for one statement each. */

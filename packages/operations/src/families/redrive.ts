@@ -36,8 +36,7 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   const finalFailures = async (letters: readonly DeadLetter[]): Promise<ReadonlySet<string>> => {
     const final = new Set<string>()
     for (const ids of portionsOf(idsOf(letters)))
-      for (const { item } of (await context.store.work?.browse('inbox', { ids }, { limit: ids.length })) ??
-        [])
+      for (const { item } of await context.store.work.browse('inbox', { ids }, { limit: ids.length }))
         if (item.message.step?.activity === 'failedFinally') final.add(item.message.id)
     return final
   }
@@ -129,7 +128,7 @@ function isSuspended({ state, steps }: FamilyMember): boolean {
 async function overtakenCopyNotes(context: Context, letters: readonly DeadLetter[]): Promise<string[]> {
   const ids = letters.filter(({ orderingKey }) => orderingKey !== undefined).map(({ messageId }) => messageId)
   if (ids.length === 0) return []
-  const counts = await inEachStore(context, ({ reads }) => reads.countOvertakenCopies(ids))
+  const counts = await inEachStore(context, ({ store }) => store.reruns.countOvertakenCopies(ids))
   const count = counts.reduce((sum, one) => sum + one, 0)
   return count === 0
     ? []

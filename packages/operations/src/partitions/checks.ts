@@ -3,11 +3,12 @@ import type { Finding, Stall } from '@litebus/core/adapter'
 import { controlsOf, findProblems, findStalls, readSituation } from '@litebus/core/internal'
 import type { Context, Partitioned } from '../options.ts'
 import { labelled, mergeBy } from './merge.ts'
+import { onlyStoreOf } from './each-store.ts'
 
 /** The stalls of a store, or of each partition. */
 export async function stallsOf(context: Context): Promise<readonly Stall[]> {
-  const { partitioned, store } = context
-  if (partitioned === undefined) return store.work ? findStalls(store.work, await readSituation(context)) : []
+  const { partitioned } = context
+  if (partitioned === undefined) return findStalls(onlyStoreOf(context).work, await readSituation(context))
   const stalls = await partitioned.each.read(async (one, name) =>
     (await stallsOf(one)).map((stall) => ({
       ...located(stall, [name]),

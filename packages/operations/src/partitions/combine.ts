@@ -8,7 +8,6 @@ import { combineQueries } from './queries.ts'
 import { combineReplays } from './replays.ts'
 import { combineControl, combineSubscriptions, listAt } from './service-state.ts'
 import { combineWork } from './work.ts'
-import { completeWork } from '../complete-storage.ts'
 
 /**
  * Shows a partitioned storage as one. `createOperations` and the console do so by themselves: call it to pass them options,
@@ -50,7 +49,7 @@ export function combine(reach: Reach): OperationsStorage {
     operations: {
       ...combineQueries(queries),
       work: combineWork(
-        queries.to(({ work }) => work && completeWork(work)),
+        queries.to(({ work }) => work),
         home,
       ),
       replays: combineReplays(
@@ -70,7 +69,7 @@ export function combine(reach: Reach): OperationsStorage {
     },
     ...(audit && {
       redriveAudit: auditAt(
-        storages.to(({ redriveAudit }) => redriveAudit),
+        storages.to(() => audit),
         reach,
       ),
     }),
@@ -87,7 +86,7 @@ function auditAt(audits: FanOut<RedriveAudit>, { partitions: { home }, isStrict 
       await own.all((audit) => audit.append(records))
     },
     async setOutcome(...given) {
-      await own.all(async (audit) => audit.setOutcome?.(...given))
+      await own.all(async (audit) => audit.setOutcome(...given))
     },
     async *read(filter): AsyncIterable<RedriveRecord> {
       for (const audit of await list((one) => Promise.resolve([one]))) yield* audit.read(filter)

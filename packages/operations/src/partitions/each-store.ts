@@ -1,9 +1,18 @@
-import type { Context } from '../options.ts'
+import { InvalidOperationError } from '@litebus/core'
+import type { Context, StoreContext } from '../options.ts'
 
 /** Reads each partition, or the only store. */
 export async function inEachStore<T>(
   context: Context,
-  read: (store: Context) => Promise<T>,
+  read: (store: StoreContext) => Promise<T>,
 ): Promise<readonly T[]> {
-  return (await context.partitioned?.each.read(read)) ?? [await read(context)]
+  return (await context.partitioned?.each.read(read)) ?? [await read(onlyStoreOf(context))]
+}
+
+/** The context of a storage without partitions, which `readOptions` has found complete. */
+export function onlyStoreOf(context: Context): StoreContext {
+  if (context.partitioned === undefined) return context as StoreContext
+  throw new InvalidOperationError(
+    'expected the storage of one partition, found the view of several: use one of partitions.stores',
+  )
 }

@@ -1,7 +1,6 @@
 import type { ErasureCounts, ErasureTrail, WorkStore } from '@litebus/core/adapter'
 import type { FanOut } from './fan-out.ts'
 import { added } from './merge.ts'
-import type { CompleteWork } from '../complete-storage.ts'
 
 type ErasureStore = Pick<
   WorkStore,
@@ -9,8 +8,8 @@ type ErasureStore = Pick<
 >
 
 /** What decides whether data is gone, or a key can be destroyed. A part of the answer would mislead, so each call needs all partitions. */
-export function combineErasure(stores: FanOut<CompleteWork>): ErasureStore {
-  const each = (): Promise<CompleteWork[]> => stores.all((store) => Promise.resolve(store))
+export function combineErasure(stores: FanOut<WorkStore>): ErasureStore {
+  const each = (): Promise<WorkStore[]> => stores.all((store) => Promise.resolve(store))
   return {
     countErasable: async (selection) => total(await stores.all((store) => store.countErasable(selection))),
     erase: async (erasure, note) => total(await stores.all((store) => store.erase(erasure, note))),
@@ -18,7 +17,7 @@ export function combineErasure(stores: FanOut<CompleteWork>): ErasureStore {
     sampledColumns: async () =>
       (
         await stores.all(async (store, name) =>
-          (await store.sampledColumns()).map((column) => `${column} in partition ${name}`),
+          ((await store.sampledColumns?.()) ?? []).map((column) => `${column} in partition ${name}`),
         )
       ).flat(),
     async *sagasChangedBy(ids) {
@@ -36,8 +35,8 @@ function total(counts: readonly ErasureCounts[]): ErasureCounts {
 
 /** A handler can send to another tenant, so each partition continues from the ids that the others have found. */
 async function followAcross(
-  stores: FanOut<CompleteWork>,
-  ...[selection, maxIds]: Parameters<Required<WorkStore>['trailOf']>
+  stores: FanOut<WorkStore>,
+  ...[selection, maxIds]: Parameters<WorkStore['trailOf']>
 ): Promise<ErasureTrail | undefined> {
   const ids = new Set<string>()
   const published = new Set<string>()

@@ -1,6 +1,6 @@
 import { isLiteBusError, StoreUnavailableError } from '@litebus/core'
 import type { Partitions } from '@litebus/core/adapter'
-import type { OperationsStorage, PartitionView } from '../storage.ts'
+import type { SingleStorage, PartitionView } from '../storage.ts'
 import { findUnavailable } from './availability.ts'
 
 /** What to do in one partition. */
@@ -20,24 +20,21 @@ export interface FanOut<TPort> {
   /** Makes a change wherever it can, and then rejects unless that was everywhere. */
   broadcast(ask: Ask<TPort, unknown>): Promise<void>
   /** The same for a member of the port. */
-  to<TNext>(pick: (port: TPort) => TNext | undefined): FanOut<TNext>
+  to<TNext>(pick: (port: TPort) => TNext): FanOut<TNext>
   /** The same for one partition or, without a name, for all, whichever this one has. */
   within(partition: string | undefined): FanOut<TPort>
 }
 
 /** Which partitions are asked, and whether a read needs them all. */
 export interface Reach extends PartitionView {
-  readonly partitions: Partitions<OperationsStorage>
+  readonly partitions: Partitions<SingleStorage>
   readonly isStrict: boolean
 }
 
 type Missing = readonly (readonly [partition: string, error: Error])[]
 
 /** Creates a fan-out to the port that `pick` takes from each storage. */
-export function fanOut<TPort>(
-  reach: Reach,
-  pick: (storage: OperationsStorage) => TPort | undefined,
-): FanOut<TPort> {
+export function fanOut<TPort>(reach: Reach, pick: (storage: SingleStorage) => TPort): FanOut<TPort> {
   const { partitions, only, isStrict, onUnavailable } = reach
   const isAsked = ([name]: readonly [string, unknown]): boolean => name === (only ?? name)
   const isHome = (name: string): number => Number(name === partitions.home)
@@ -54,14 +51,7 @@ export function fanOut<TPort>(
     const asked = [...stores].map(async ([name, storage]): Promise<T[]> => {
       if (faults.has(name)) return []
       try {
-        const port = pick(storage)
-        if (port !== undefined) return [await ask(port, name)]
-        faults.set(
-          name,
-          new StoreUnavailableError(
-            'expected a storage that supports this operation, found one that does not: use a storage that has this feature',
-          ),
-        )
+        return [await ask(pick(storage), name)]
       } catch (error) {
         faults.set(name, error)
       }
@@ -85,7 +75,7 @@ export function fanOut<TPort>(
   }
   return {
     names: [...stores.keys()],
-    ports: [...stores.values()].flatMap((storage) => pick(storage) ?? []),
+    ports: [...stores.values()].map(pick),
     all,
     read: (ask) => some(ask, () => true),
     find: async (ask) =>
@@ -102,11 +92,7 @@ export function fanOut<TPort>(
         `The change has reached ${answers.join(', ') || 'none'}: repeat it when all are available`,
       )
     },
-    to: (next) =>
-      fanOut(reach, (storage) => {
-        const port = pick(storage)
-        return port === undefined ? undefined : next(port)
-      }),
+    to: (next) => fanOut(reach, (storage) => next(pick(storage))),
     within: (partition) => fanOut({ ...reach, only: partition }, pick),
   }
 }

@@ -4,9 +4,10 @@ import { readMerged } from './lists.ts'
 import { added, labelled, later, mergeBy } from './merge.ts'
 
 /** The queries of partitions as one. */
-export function combineQueries(stores: FanOut<OperationsStore>): OperationsStore {
+export function combineQueries(
+  stores: FanOut<OperationsStore>,
+): Omit<OperationsStore, 'work' | 'replays' | 'reruns' | 'families'> {
   return {
-    listsByEncryptionKey: true,
     async awaitStandby() {
       await stores.read(async (store) => store.awaitStandby?.())
     },

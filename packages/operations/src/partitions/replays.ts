@@ -21,7 +21,6 @@ export function combineReplays(stores: FanOut<ReplayStore>, only: string | undef
     return (last = steps.find(Boolean)?.replay)
   }
   return {
-    hasFullFilter: true,
     survey: async (filter) => (await stores.all((store) => store.survey(filter))).reduce(addSurveys),
     async begin(replay) {
       const filter: ConfinedFilter = { ...replay.filter, ...(only !== undefined && { partitions: [only] }) }
@@ -51,7 +50,7 @@ export function combineReplays(stores: FanOut<ReplayStore>, only: string | undef
           },
       )
     },
-    blockerOf: async (id) => (await stores.read(async (store) => store.blockerOf?.(id))).find(Boolean),
+    blockerOf: async (id) => (await stores.read(async (store) => store.blockerOf(id))).find(Boolean),
     list: (range) =>
       readMerged(stores, range, {
         read: (store, part) => store.list(part),

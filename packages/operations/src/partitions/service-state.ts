@@ -2,9 +2,10 @@
 import type { ControlLog, StreamNotes, SubscriptionStore } from '@litebus/core/adapter'
 import type { FanOut } from './fan-out.ts'
 import { mergeBy } from './merge.ts'
+import type { OperationsStorage } from '../storage.ts'
 
 /** A pause or limit is listed if any partition has it. The history is that of home. */
-export function combineControl(logs: FanOut<ControlLog>, home: string): ControlLog {
+export function combineControl(logs: FanOut<ControlLog>, home: string): OperationsStorage['control'] {
   const limits = logs.to((log) => log.limits)
   return {
     desiredState: async (processor) =>

@@ -4,7 +4,7 @@ import type { FanOut } from './fan-out.ts'
 import { readMerged } from './lists.ts'
 import { added, labelled, largestCounts, mergeBy } from './merge.ts'
 import { refuseSharedIds } from './shared-ids.ts'
-import type { CompleteWork } from '../complete-storage.ts'
+import type { OperationsStorage } from '../storage.ts'
 
 const newestFirst = ({ at }: { readonly at: Date }): number => -at.getTime()
 
@@ -19,8 +19,11 @@ function labelItem<T extends WorkItem>(item: T, partition: string): T {
 }
 
 /** The lists, changes and history of partitions as one. */
-export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkStore {
-  const targetsOf = ({ action }: MessageChange | ServiceChange): FanOut<CompleteWork> => {
+export function combineWork(
+  stores: FanOut<WorkStore>,
+  home: string,
+): OperationsStorage['operations']['work'] {
+  const targetsOf = ({ action }: MessageChange | ServiceChange): FanOut<WorkStore> => {
     if (action === 'runSchedule') return stores.within(home)
     return action === 'unsubscribe' ? stores.within(undefined) : stores
   }
@@ -33,17 +36,13 @@ export function combineWork(stores: FanOut<CompleteWork>, home: string): WorkSto
         label: labelItem,
       }),
     scanPayloads: (axis, filter, text, range) =>
-      readMerged(
-        stores.to((store) => store.scanPayloads?.bind(store)),
-        range,
-        {
-          read: (scan, part) => scan(axis, filter, text, part),
-          rank: ({ at }) => (filter.state === 'succeeded' ? -1 : 1) * at.getTime(),
-        },
-      ),
+      readMerged(stores, range, {
+        read: (store, part) => store.scanPayloads(axis, filter, text, part),
+        rank: ({ at }) => (filter.state === 'succeeded' ? -1 : 1) * at.getTime(),
+      }),
     count: async (...given) => largestCounts(await stores.read((store) => store.count(...given)), 100),
     countRetryingSteps: async () =>
-      (await stores.read(async (store) => store.countRetryingSteps?.() ?? 0)).reduce((a, b) => a + b, 0),
+      (await stores.read((store) => store.countRetryingSteps())).reduce((a, b) => a + b, 0),
     loads: async (axis) =>
       mergeBy(
         await stores.read((store) => store.loads(axis)),

@@ -1,7 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
 import { isUuid, type Axis, type BoundedCount } from '@litebus/core/adapter'
 import { readRequest } from '../arguments.ts'
-import { completeWork } from '../complete-storage.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'
 import { withPartitionFanOut } from '../partitions/coverage.ts'
@@ -58,9 +57,7 @@ function queriesOf(context: Context): ListQueries {
     async count(selection = {}) {
       const { axis, ...criteria } = readRequest('selection', selection)
       const counts = await inEachStore(context, async (one) => {
-        const { work } = one.store
-        if (work === undefined) return { count: 0, isExact: false }
-        return countSome({ ...one, work: completeWork(work), contracts: [] }, axis, criteria, maxCount + 1)
+        return countSome({ ...one, contracts: [] }, axis, criteria, maxCount + 1)
       })
       const sum = counts.reduce((total, { count }) => total + count, 0)
       return {
@@ -91,7 +88,7 @@ async function readStarts(
   axis: Axis,
   ids: readonly string[],
 ): Promise<readonly { readonly id: string; readonly body: Uint8Array }[]> {
-  if (store.work?.bodyStarts !== undefined) return store.work.bodyStarts(axis, ids, startBytes)
+  if (store.work.bodyStarts !== undefined) return store.work.bodyStarts(axis, ids, startBytes)
   const starts = []
   for (const id of ids.filter(isUuid)) {
     const record = await storage[axis].get(id)

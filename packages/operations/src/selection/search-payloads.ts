@@ -37,10 +37,6 @@ export async function searchPayloads(
     throw new InvalidOperationError(
       'expected the permission for payloads to search them, found hideErrorTexts: select by key or id instead',
     )
-  if (work.scanPayloads === undefined)
-    throw new InvalidOperationError(
-      'expected a storage that can search payloads, found one that does not: use a storage that has this feature',
-    )
   const deadline = clock.monotonic() + budgetMs
   const coverage: { -readonly [Name in keyof PayloadCoverage]: PayloadCoverage[Name] } = {
     examined: 0,

@@ -1,4 +1,4 @@
-/* A store knows neither reasons nor encrypted error texts, and an older one ignores newer fields. Those criteria are applied here. */
+/* A store knows neither reasons nor encrypted error texts, and may ignore some fields of a filter. Those criteria are applied here. */
 import { InvalidOperationError } from '@litebus/core'
 import type {
   Axis,
@@ -18,7 +18,6 @@ import {
   statesOfOutcomes,
   type Situation,
 } from '@litebus/core/internal'
-import { completeWork } from '../complete-storage.ts'
 import { noteOnOmitted } from '../families/notes.ts'
 import type { Context, ServiceContext } from '../options.ts'
 import { explain } from '../overviews.ts'
@@ -131,7 +130,6 @@ async function listItems(
   request: PageRequest & { readonly limit: number },
   situation: Situation,
 ): Promise<Page<WorkItem>> {
-  if (criteria.outcome !== undefined) await requireOutcomes(context)
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     ((criteria.activity === undefined || isRetryingStep(item.message)) &&
@@ -148,15 +146,6 @@ async function listItems(
   return { ...found, items: found.items.filter((_, index) => verdicts[index]) }
 }
 
-/** An older store reports no outcomes, so that nothing would match. */
-async function requireOutcomes(context: Context): Promise<void> {
-  const answers = await inEachStore(context, ({ store }) => Promise.resolve(store.listsByOutcome === true))
-  if (answers.includes(false))
-    throw new InvalidOperationError(
-      'expected a storage that selects by outcome, found one that does not: use a storage that has this feature',
-    )
-}
-
 /** Leaves out what is stored after its start, so that it cannot follow a flood for ever. */
 async function* scan(
   context: ServiceContext,
@@ -164,7 +153,7 @@ async function* scan(
   criteria: MessageSelection,
 ): AsyncIterable<Page<MessageSummary>> {
   let after: string | undefined
-  const end = ((await context.timers?.state())?.now ?? context.clock.now()) + 1
+  const end = (await context.timers.state()).now + 1
   const before = new Date(Math.min(criteria.before?.getTime() ?? end, end))
   do {
     const page = await listItems(
@@ -190,7 +179,7 @@ export async function countMessages(
     if (by !== 'step') return context.work.count(axis, criteria, by)
     const counts =
       axis === 'inbox'
-        ? await inEachStore(context, async ({ store }) => store.work?.countBySteps?.(criteria))
+        ? await inEachStore(context, async ({ store }) => store.work.countBySteps?.(criteria))
         : []
     if (counts.every((one) => one !== undefined)) return largestCounts(counts, 100)
   }
@@ -281,18 +270,9 @@ export async function select(
   { axis = 'inbox', ...criteria }: MessageSelection,
   accepts: (message: MessageSummary) => boolean = () => true,
 ): Promise<Selected> {
-  const { work } = context.store
-  if (work === undefined)
-    throw new InvalidOperationError(
-      'expected a storage that lists messages, found one that does not: use a storage that has this feature',
-    )
   const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }
   let count = 0
-  for await (const { items, coverage } of scan(
-    { ...context, work: completeWork(work), contracts: [] },
-    axis,
-    criteria,
-  )) {
+  for await (const { items, coverage } of scan({ ...context, contracts: [] }, axis, criteria)) {
     // A script that cancels or purges by an error must not begin to reach workflows that are still trying.
     const wanted = items.filter(
       ({ failures }) => criteria.activity === 'retry' || hasError(criteria.error, failures.at(-1)),

@@ -18,6 +18,7 @@ import {
 import { cipherOf, copyForGroup, sagaPrefix, sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import type { SendableContract, SendsOptions } from './types.ts'
+import { onlyStoreOf } from '../partitions/each-store.ts'
 
 /** A contract, and how its rows are built. */
 export interface Source extends SendableContract {
@@ -195,6 +196,6 @@ function textOf(lineages: Readonly<Record<string, string>>): string {
   return JSON.stringify(Object.entries(lineages).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-function homeInboxOf({ storage, partitioned }: Context): InboxStore {
-  return (partitioned?.each.ports[0]?.storage ?? storage).inbox as InboxStore
+function homeInboxOf(context: Context): InboxStore {
+  return (context.partitioned?.each.ports[0] ?? onlyStoreOf(context)).storage.inbox
 }

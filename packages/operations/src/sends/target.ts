@@ -3,6 +3,7 @@ import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import type { MessageAppender, NewMessage, Partitions } from '@litebus/core/adapter'
 import type { Context } from '../options.ts'
 import type { OperationsStorage } from '../storage.ts'
+import { onlyStoreOf } from '../partitions/each-store.ts'
 
 /** One store, or the partition of a tenant. */
 export interface Target {
@@ -17,7 +18,12 @@ export interface Target {
 export async function targetOf(context: Context, tenant: string | undefined): Promise<Target> {
   const { partitioned } = context
   if (partitioned === undefined)
-    return { context, partition: undefined, holds: () => true, append: (rows) => append(context, rows) }
+    return {
+      context,
+      partition: undefined,
+      holds: () => true,
+      append: (rows) => onlyStoreOf(context).storage.inbox.append(rows),
+    }
   const { partitions, only } = partitioned.reach
   const partition = partitionOf(partitions, tenant)
   if (partition === undefined)
@@ -36,7 +42,7 @@ export async function targetOf(context: Context, tenant: string | undefined): Pr
       )
     return name === partition ? [one] : []
   })
-  const [own = context] = stores.flat()
+  const [own = onlyStoreOf(context)] = stores.flat()
   const holds: Target['holds'] = (one) => partitionOf(partitions, one) === partition
   return {
     context: own,
@@ -45,7 +51,7 @@ export async function targetOf(context: Context, tenant: string | undefined): Pr
     append(rows) {
       // The store then records the tenant, and refuses the write if its database is not this partition.
       own.storage.inbox.partition?.bind(partition, holds)
-      return append(own, rows)
+      return own.storage.inbox.append(rows)
     },
   }
 }
@@ -61,12 +67,4 @@ function partitionOf(
   } catch {
     return undefined
   }
-}
-
-function append({ storage }: Context, rows: readonly NewMessage[]): ReturnType<Target['append']> {
-  const inbox: typeof storage.inbox & Partial<MessageAppender<never>> = storage.inbox
-  if (inbox.append !== undefined) return inbox.append(rows)
-  throw new InvalidOperationError(
-    'expected a storage with inbox.append, found one without: pass the whole storage',
-  )
 }

@@ -13,7 +13,7 @@ export async function heldByChange(context: Context, ids: readonly string[]): Pr
   if (ids.length === 0) return held
   // A pause, which often precedes a repair, would be given as the reason instead.
   const situation = { ...(await readSituation(context)), pauses: [] }
-  for (const { item } of (await context.store.work?.browse('inbox', { ids }, { limit: ids.length })) ?? [])
+  for (const { item } of await context.store.work.browse('inbox', { ids }, { limit: ids.length }))
     if ((await reasonOf(item, situation))?.hold === 'changedWorkflow') held.add(item.message.id)
   return held
 }

@@ -37,8 +37,8 @@ export async function readChildren(
   )
   const ids = families.flatMap(({ first }) => first.map(({ id }) => id)).slice(-maxListed.inAll)
   const items =
-    ids.length === 0 ? [] : await context.store.work?.browse('inbox', { ids }, { limit: ids.length })
-  const messages = new Map(items?.map(({ item: { message } }) => [message.id, message]))
+    ids.length === 0 ? [] : await context.store.work.browse('inbox', { ids }, { limit: ids.length })
+  const messages = new Map(items.map(({ item: { message } }) => [message.id, message]))
   return new Map(
     families.map(({ step, all, first }) => [
       step,

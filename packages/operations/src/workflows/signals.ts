@@ -5,7 +5,7 @@ import { readRequest } from '../arguments.ts'
 import { checkPayload } from '../correction.ts'
 import { noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
 import { createGuardedAction } from '../guarded-action.ts'
-import type { Context } from '../options.ts'
+import type { Context, StoreContext } from '../options.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 import { describeUnselected, select } from '../selection/select-messages.ts'
 import type {
@@ -67,7 +67,7 @@ interface Target {
   readonly isEncrypted: boolean
   readonly isDead: boolean
   readonly wait: { readonly name: string; readonly startedAt: number | undefined }
-  readonly work: WorkStore | undefined
+  readonly work: WorkStore
 }
 
 interface Targets {
@@ -95,7 +95,7 @@ function signalsOf(
   const prepare = async (given: SignalRequest | SignalSelection, storedBy?: Date) => {
     const request = 'id' in given ? readRequest('signal', given) : readRequest('signals', given)
     const { signal: name } = request
-    const countedAt = storedBy ?? new Date((await context.timers?.state())?.now ?? context.clock.now())
+    const countedAt = storedBy ?? new Date((await context.timers.state()).now)
     const { targets, notes: omissions } = await ('id' in request
       ? onlyTarget(context, request)
       : selectedTargets(context, request, countedAt))
@@ -147,15 +147,15 @@ function signalsOf(
         const subject = subjectOf(
           'id' in request ? { signal: request.signal, step: target.wait.name } : request,
         )
-        const outcome = await target.work?.signal?.(await signalFor(target), {
+        const outcome = await target.work.signal(await signalFor(target), {
           actor,
           reason,
           subject,
           actionId,
         })
-        if (outcome === undefined || (outcome === 'full' && 'id' in request))
+        if (outcome === 'full' && 'id' in request)
           throw new InvalidOperationError(
-            `expected to store the signal, found ${outcome ? 'that the job has too many: cancel it, and send a new one' : 'a storage that cannot store it: use a storage that has this feature'}. Nothing was changed`,
+            'expected to store the signal, found that the job has too many: cancel it, and send a new one. Nothing was changed',
           )
         count += Number(outcome === 'sent')
         full += Number(outcome === 'full')
@@ -211,14 +211,14 @@ async function selectedTargets(
 }
 
 async function findWait(
-  { storage: { inbox }, store: { work }, reads }: Context,
+  { storage: { inbox }, work }: StoreContext,
   { id, signal, step, keepIfFailed }: Omit<SignalRequest, 'body'>,
 ): Promise<Target | undefined> {
   const [job] = (await readJobs(inbox.jobs, [id.toLowerCase()])).values()
   const isDead = keepIfFailed === true && job?.state === 'parked'
   if (job === undefined || !(isDead || isUnfinished(job))) return undefined
   const wait =
-    (await reads.steps('inbox', job.id)).find(
+    (await inbox.steps.read(job.id)).find(
       ({ name, endedAt, signals }) =>
         endedAt === undefined && name === (step ?? name) && signals?.includes(signal),
     ) ?? (isDead && !step ? { name: '', startedAt: job.failure?.at.getTime() } : undefined)

@@ -5,6 +5,7 @@ import { isDenial } from '../families/notes.ts'
 import type { Context } from '../options.ts'
 import type { ExplainedMessage } from '../service-types.ts'
 import type { MessageDetails, StepSummary } from '../types.ts'
+import { readStepRecords } from '../inbox-reads.ts'
 
 interface Sources {
   readonly records: readonly StepRecord[]
@@ -39,7 +40,7 @@ export async function currentStepIdOf(
   const { axis, id, step } = message
   if (step === undefined) return {}
   try {
-    const records = await context.reads.steps(axis, id)
+    const records = await readStepRecords(context, axis, id)
     // A step that does work has no record during its first attempt.
     const { kind = 'step' } = records.find(({ name }) => name === step.name) ?? {}
     const ids = kind === 'step' ? await stepIdsOf(context, message, { records, instances }) : undefined

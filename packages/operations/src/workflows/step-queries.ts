@@ -8,7 +8,6 @@ import { withPartitionFanOut } from '../partitions/coverage.ts'
 import { countMessages } from '../selection/select-messages.ts'
 import type { MessageSelection } from '../service-types.ts'
 import { parseStored } from './stored-value.ts'
-import { completeWork } from '../complete-storage.ts'
 
 /** Queries about the steps of workflows. */
 export interface StepQueries {
@@ -36,18 +35,11 @@ export function createStepQueries(options: OperationsOptions): StepQueries {
 }
 
 function queriesOf(context: Context): StepQueries {
-  const {
-    reads,
-    store: { work },
-    cipher,
-    hideErrorTexts,
-  } = context
+  const { cipher, hideErrorTexts } = context
   return {
     async counts(selection = {}) {
       const { axis, ...filter } = readRequest('selection', selection)
-      return work
-        ? countMessages({ ...context, work: completeWork(work), contracts: [] }, axis, filter, 'step')
-        : []
+      return countMessages({ ...context, contracts: [] }, axis, filter, 'step')
     },
     async values(given) {
       if (hideErrorTexts === true)
@@ -55,7 +47,7 @@ function queriesOf(context: Context): StepQueries {
           'expected the permission for payloads to read the values of steps, found hideErrorTexts',
         )
       const id = readRequest('message', { axis: 'inbox', id: given }).id.toLowerCase()
-      const steps = isUuid(id) ? await reads.steps('inbox', id) : []
+      const steps = isUuid(id) ? await context.storage.inbox.steps.read(id) : []
       const textOf = (step: StepRecord, value: string): Promise<string> =>
         cipher.decryptText('step', value, 'brief').then(
           (text) => unwrap(step, text),

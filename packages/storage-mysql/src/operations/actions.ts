@@ -76,7 +76,7 @@ export async function pruneActions(context: Context): Promise<boolean> {
   return old.length === limit
 }
 
-export function createActionLists(context: Context): Required<Pick<WorkStore, 'actions' | 'wholeActions'>> {
+export function createActionLists(context: Context): Pick<WorkStore, 'actions' | 'wholeActions'> {
   const { action, subject } = context.t
   const read = operatorsReader(context)
   const batches = (conditions: readonly (string | undefined)[], limit: number): Promise<readonly Row[]> =>

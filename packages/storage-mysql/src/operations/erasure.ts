@@ -43,7 +43,7 @@ import { cancelTimeouts } from './change-service.ts'
 import { changeTimer, scanTimers } from './pending-timers.ts'
 import { hasIds, pathsToIds, trailOf } from './trail.ts'
 
-export type Erasing = Required<Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'>>
+export type Erasing = Pick<WorkStore, 'countErasable' | 'erase' | 'trailOf' | 'sagasChangedBy'>
 
 type Counts = { -readonly [Kind in ErasureKind]?: number }
 

@@ -15,7 +15,7 @@ import { dateOf, integer, rowsOf, text, type Read, type Row } from '../sql/rows.
 import { pruneActions } from './actions.ts'
 import { readLoads } from './browse.ts'
 
-export type History = Required<Pick<WorkStore, 'record' | 'history' | 'throughput' | 'timings'>>
+export type History = Pick<WorkStore, 'record' | 'history' | 'throughput' | 'timings'>
 
 const minute = micros(60_000)
 /** The mark stays this far behind the clock, so that the transactions of the counted rows have committed. */

@@ -35,8 +35,6 @@ export function createOperationsStore(installation: Installation): OperationsSto
   const read = operatorsReader(inbox)
   return {
     system: 'mysql',
-    listsByEncryptionKey: true,
-    listsByOutcome: true,
     awaitStandby: () => awaitReplicaAlone(inbox),
     schemaName: () => installation.names.database,
     work: createWorkStore(installation),

@@ -79,8 +79,6 @@ export function createOperationsStore(
     },
     reruns: createReruns(read, write, names),
     families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
-    listsByEncryptionKey: true,
-    listsByOutcome: true,
     awaitStandby: () => awaitStandbyAlone(database),
     schemaName: () => names.schemaName,
     find: (axis, search, range) => findMessages(read, names, axis, { ...search, ...range }),

@@ -9,7 +9,7 @@ import { milliseconds } from '../sql/time-sql.ts'
 const stretch = { rows: '20000', bytes: String(16 * 2 ** 20) }
 
 /** Creates the scan behind a payload search. The server passes over the JSON bodies that cannot contain the text. */
-export function createPayloadScan(read: Run, names: Names): NonNullable<WorkStore['scanPayloads']> {
+export function createPayloadScan(read: Run, names: Names): WorkStore['scanPayloads'] {
   return async (axis, filter, text, { limit, after }) => {
     if (
       filter.state === 'succeeded' &&

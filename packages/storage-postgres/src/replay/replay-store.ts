@@ -37,7 +37,6 @@ export function createReplayStore(
     return group === undefined || newestOnly === undefined || writersHaveEnded(read, names.inbox)
   }
   return {
-    hasFullFilter: true,
     async survey(filter) {
       await migrated()
       return survey(withPlannerSettings(database, 'plan a replay', {}, watch), names, filter)

@@ -88,10 +88,7 @@ export const redriveAuditCases: readonly BusCase[] = [
         aRecord(2),
       ]
       await audit.append([aRecord(1), ...others])
-      await having(audit, 'setOutcome').setOutcome(
-        { redriveId: 'r1', place, messageIds: ['m1'] },
-        'COMPLETED',
-      )
+      await audit.setOutcome({ redriveId: 'r1', place, messageIds: ['m1'] }, 'COMPLETED')
       deepStrictEqual(await read(audit), [aRecord(1, { outcome: 'COMPLETED' }), ...others])
     },
   },

@@ -19,9 +19,7 @@ export async function findProblems(
   try {
     const situation = await readSituation(source)
     if (!skipsLive)
-      findings.push(
-        ...(await liveProblems(source, situation, store.work ? await findStalls(store.work, situation) : [])),
-      )
+      findings.push(...(await liveProblems(source, situation, await findStalls(store.work, situation))))
     findings.push(
       ...(await heldKeyProblems(store.work)),
       ...(await storedProblems(source, situation.instances)),

@@ -7,8 +7,8 @@ export const onWaitRemedy =
   "Set onWait: 'releaseKey' on the workflow to let the later messages of its key run while it waits, or onWait: 'holdKey' to keep their order."
 
 /** Names a message that waits behind each workflow that has not chosen `onWait`. */
-export async function heldKeyProblems(work: WorkStore | undefined): Promise<Finding[]> {
-  return ((await work?.behindWorkflows?.()) ?? []).flatMap(({ message, predecessor: job }): Finding[] =>
+export async function heldKeyProblems(work: WorkStore): Promise<Finding[]> {
+  return (await work.behindWorkflows()).flatMap(({ message, predecessor: job }): Finding[] =>
     job === undefined
       ? []
       : [

@@ -48,7 +48,6 @@ async function checkSagas({ storage }: ProblemSource): Promise<readonly Finding[
 }
 
 async function checkReplays({ store: { replays } }: ProblemSource): Promise<readonly Finding[]> {
-  if (replays?.blockerOf === undefined) return []
   const findings: Finding[] = []
   for (const { item } of await replays.list({ limit: 100 })) {
     const letter = item.isFinished ? undefined : await replays.blockerOf(item.id)
@@ -75,7 +74,7 @@ async function checkWorkers(
       axis === 'inbox' && instances.every(({ groups = [] }) => groups.length === 0)
         ? await storage.subscriptions.list()
         : []
-    const pauses = axis === 'inbox' ? ((await control?.pauses()) ?? []) : []
+    const pauses = axis === 'inbox' ? await control.pauses() : []
     // A paused processor neither leases nor waits for work, so its backlog says nothing about it.
     const waiting = backlogs.filter(({ group, due }) => due > 0 && pauseOf(pauses, group) === undefined)
     const needed = [...subscriptions, ...waiting].map(({ group }) => group)
@@ -139,7 +138,7 @@ async function checkRetention(
 
 async function checkUnplaced({ store }: ProblemSource): Promise<readonly Finding[]> {
   const { group } = unplacedMessages
-  const tenants = (await store.work?.count('inbox', { group }, 'tenant')) ?? []
+  const tenants = await store.work.count('inbox', { group }, 'tenant')
   if (tenants.length === 0) return []
   const largest = tenants.slice(0, 5).map(({ name, count }) => `${JSON.stringify(name)} (${String(count)})`)
   return [

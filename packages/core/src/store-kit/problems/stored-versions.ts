@@ -65,7 +65,7 @@ export async function checkVersions(
 /** Counts the stored versions, in up to `maxRows` rows of each table. */
 export async function versionUsesOf({ store }: ProblemSource, maxRows?: number): Promise<VersionUse[]> {
   const sums = new Map<string, VersionUse>()
-  for await (const use of store.work?.versionUses?.(maxRows) ?? []) {
+  for await (const use of store.work.versionUses(maxRows)) {
     const key = JSON.stringify([use.contractName, use.contractVersion, use.place, use.group])
     sums.set(key, { ...use, count: use.count + (sums.get(key)?.count ?? 0) })
   }

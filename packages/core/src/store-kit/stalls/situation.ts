@@ -1,6 +1,5 @@
 import { describeScope } from '../stores/control-log.ts'
 import type { Axis } from '../../api/messages/message-state.ts'
-import type { Clock } from '../../ports/clock.ts'
 import type { ControlChange, ControlLog } from '../../ports/control-store.ts'
 import type { ServiceInstance } from '../../ports/instance-registry.ts'
 import type { LiveInstance, OperationsStore } from '../../ports/operations-store.ts'
@@ -15,13 +14,11 @@ export const standstillMs = 300_000
 /** The parts of a storage that say why work waits. */
 export interface SituationSource {
   /** Its queries. */
-  readonly store: OperationsStore
+  readonly store: Pick<OperationsStore, 'system' | 'instances' | 'backlogs'>
   /** Its pauses. */
-  readonly control?: ControlLog | undefined
+  readonly control: Pick<ControlLog, 'pauses'>
   /** Its timers, which also tell the time of the store. */
-  readonly timers?: Pick<TimerStore, 'state'> | undefined
-  /** The time of a storage without timers. */
-  readonly clock: Clock
+  readonly timers: Pick<TimerStore, 'state'>
 }
 
 /** The state of a service, apart from its messages. */
@@ -37,13 +34,13 @@ export interface Situation extends TimerState {
 }
 
 /** Reads the situation. */
-export async function readSituation({ store, control, timers, clock }: SituationSource): Promise<Situation> {
+export async function readSituation({ store, control, timers }: SituationSource): Promise<Situation> {
   const backlogs: Partial<Record<Axis, ReturnType<OperationsStore['backlogs']>>> = {}
   return {
     system: store.system,
     instances: await store.instances(),
-    pauses: (await control?.pauses()) ?? [],
-    ...((await timers?.state()) ?? { now: clock.now(), nextTimerAt: undefined, schedules: [] }),
+    pauses: await control.pauses(),
+    ...(await timers.state()),
     hasProcessor: async (axis, group) =>
       (await (backlogs[axis] ??= store.backlogs(axis))).some(
         (one) => one.group === group && one.hasProcessor,

@@ -1,5 +1,5 @@
 import type { Axis } from '../../api/messages/message-state.ts'
-import type { ControlChange, ControlLog, ControlStore } from '../../ports/control-store.ts'
+import type { ControlChange, ControlLog } from '../../ports/control-store.ts'
 import { coalesce } from '../../util/time/shared-polling.ts'
 
 /** How long a store keeps a pause or resume that a later one has replaced. */
@@ -47,8 +47,10 @@ export function describeScope(scope: string | undefined): string {
   return scope === undefined ? 'the service' : `the handler group ${scope}`
 }
 
-/** Implements the methods of a `ControlStore` on a log of changes. */
-export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): ControlLog {
+/** Implements the pauses of a `ControlStore` on a log of changes. */
+export function completeControlLog(
+  log: Pick<ControlLog, 'record' | 'pauses' | 'history'>,
+): Omit<ControlLog, 'limits' | 'desiredLimits'> {
   const pauses = coalesce(() => log.pauses())
   return {
     ...log,
@@ -63,9 +65,9 @@ export function completeControlLog(log: Omit<ControlLog, keyof ControlStore>): C
  * Serializes the current pauses and limits, for comparison: two stores with the same pauses and limits give the
  * same text.
  */
-export async function controlsOf(control: ControlLog): Promise<string> {
+export async function controlsOf(control: Pick<ControlLog, 'pauses' | 'limits'>): Promise<string> {
   const pauses = (await control.pauses()).map(({ group, publishing = 'pause' }) => [group, publishing])
-  const limits = ((await control.limits?.current()) ?? []).map(({ group, override }) => [group, override])
+  const limits = (await control.limits.current()).map(({ group, override }) => [group, override])
   return [...pauses, ...limits]
     .map((one) => JSON.stringify(one))
     .sort()

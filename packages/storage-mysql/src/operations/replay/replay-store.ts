@@ -52,7 +52,6 @@ export function createReplayStore({ inbox, outbox }: Axes): ReplayStore {
     return row && progressOf(row)
   }
   return {
-    hasFullFilter: true,
     survey: async (filter) => survey(await sourceFor(filter)),
     async begin({ id, actor, reason, filter }) {
       const to = await lastOf(await sourceFor(filter))
