@@ -50,14 +50,6 @@ export interface BusStorageCapabilities {
   readonly transaction?: boolean
   /** The inbox has `partition`. @defaultValue false */
   readonly partitions?: boolean
-  /** It has `forService`. */
-  readonly forService: boolean
-  /** It has `instances`. */
-  readonly instances: boolean
-  /** It has `subscriptions`. */
-  readonly subscriptions: boolean
-  /** It has `timers`. */
-  readonly timers: boolean
   /** It has `advanceTime`. @defaultValue false */
   readonly advanceTime?: boolean
   /** It has `redriveAudit`. @defaultValue false */

@@ -30,6 +30,21 @@ export const renewalCases: readonly StoreCase[] = [
   },
   {
     concern,
+    title: 'a check says of each lease whether it is still held',
+    async run({ inbox }) {
+      await inbox.append(messages(3))
+      const leased = await leaseAll(inbox)
+      await inbox.settle(succeeded([at(leased, 1)]))
+      const foreign = { ...at(leased, 2).lease, owner: 'worker-2' }
+      deepStrictEqual(await inbox.checkLeases([at(leased, 0).lease, at(leased, 1).lease, foreign]), [
+        true,
+        false,
+        false,
+      ])
+    },
+  },
+  {
+    concern,
     title: 'answers slot by slot what was lost',
     async run({ inbox }) {
       await inbox.append(messages(3))
