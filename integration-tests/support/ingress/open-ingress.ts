@@ -52,7 +52,10 @@ export async function openIngress(
   const opened = await openSource(path, source)
   const log = keepLog()
   const counted = new Map<string, number>()
-  const store: Pick<MessageStore<never>, 'axis' | 'append'> = inboxStore
+  const store: Pick<
+    MessageStore<never>,
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction'
+  > = inboxStore
   const inbox = createInbox({ store, contracts: [orderPlaced] })
   let probes = 0
   const ingress = createIngress({

@@ -120,7 +120,7 @@ function steppedClock(): DatabaseClock & { readonly micros: () => number } {
 
 /** The storage has no option `clock`, so this ends the waits of idle processors by the clock of the model. */
 function waitingOn(clock: Clock, storage: BusStorage<unknown>): BusStorage<unknown> {
-  const onClock = (store: MessageStore): MessageStore => ({
+  const onClock = <T extends MessageStore>(store: T): T => ({
     ...store,
     async waitForWork(signal, maxWaitMs, group) {
       const over = new AbortController()
@@ -129,11 +129,10 @@ function waitingOn(clock: Clock, storage: BusStorage<unknown>): BusStorage<unkno
       timer.cancel()
     },
   })
-  const forService = storage.forService?.bind(storage)
   return {
     ...storage,
     inbox: onClock(storage.inbox),
     outbox: onClock(storage.outbox),
-    ...(forService && { forService: (profile) => waitingOn(clock, forService(profile)) }),
+    forService: (profile) => waitingOn(clock, storage.forService(profile)),
   }
 }

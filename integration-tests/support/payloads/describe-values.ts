@@ -5,7 +5,7 @@ import {
   defineHandler,
   silentLogger,
   type MessageContract,
-  type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
 import { createInbox, createInboxProcessor, type InboxOptions } from '@litebus/inbox'
 
@@ -43,7 +43,7 @@ const tenMegabytes = 'ž'.repeat(5 * 1024 * 1024)
 
 /** Writes a message, and returns what its handler gets and what was logged over it. */
 async function carry<TTransaction>(
-  store: MessageStore<TTransaction>,
+  store: InboxStore<TTransaction>,
   { contract, message }: { readonly contract: MessageContract<unknown>; readonly message: unknown },
   options: Pick<InboxOptions<never>, 'strictPayloads' | 'maxMessageBytes'> = {},
 ) {
@@ -60,7 +60,7 @@ async function carry<TTransaction>(
 }
 
 /** What every store has to do with the values that messages have. */
-export function describeValues<TTransaction>(open: () => MessageStore<TTransaction>): void {
+export function describeValues<TTransaction>(open: () => InboxStore<TTransaction>): void {
   const plain = [
     ['emoji and letters', '👩‍👩‍👧 ž 漢'],
     ['a lone surrogate', { text: 'a\ud83d' }],

@@ -20,7 +20,7 @@ import {
   reject,
   retry,
   silentLogger,
-  type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
 import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
 import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
@@ -238,7 +238,7 @@ async function attemptStep(
 
 /** A crash takes the lease away and uses an attempt, so that nothing more of its run is stored. */
 function injectFaults(
-  inbox: MessageStore,
+  inbox: InboxStore,
   worldOf: (id: string) => World,
   afterWrite?: (id: string) => Promise<void>,
 ): void {

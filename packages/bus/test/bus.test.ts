@@ -137,8 +137,8 @@ describe('a bus', () => {
   })
 
   it('is up, and says that its storage is degraded, while notifications do not arrive', async () => {
-    const { inbox, outbox } = memoryStorage()
-    const storage = { outbox, inbox: { ...inbox, isWorkSignalDegraded: () => true } }
+    const base = memoryStorage()
+    const storage = { ...base, inbox: { ...base.inbox, isWorkSignalDegraded: () => true } }
     await using bus = createBus({ storage, handlers: [firstOrder().handler], logger })
     await bus.start()
     const { status, parts } = await bus.health()

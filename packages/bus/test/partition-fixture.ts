@@ -36,6 +36,7 @@ const withoutIo = new Set([
   'ownsTransaction',
   'isWorkSignalDegraded',
   'recordedBy',
+  'explainError',
   'bind',
   'savepoint',
   'waitForWork',

@@ -25,7 +25,7 @@ describe('a schedule', () => {
     const run = async (ms: number, instances: readonly Schedule[][], handler = recorder(seen)) => {
       const buses = instances.map((schedules) =>
         createBus({
-          storage: { inbox: storage.another().inbox, outbox: storage.outbox, timers: storage.timers },
+          storage: { ...storage, inbox: storage.another().inbox },
           handlers: [handler],
           schedules,
           clock,

@@ -89,13 +89,4 @@ describe('the pass over messages without a handler', () => {
     await (mode === 'drain' ? subject.drain() : clock.advance(1000))
     expect(await storage.inbox.statusCounts()).toMatchObject({ awaiting: 0, leased: 0 })
   })
-
-  it('is replaced by a delayed release on a store that cannot filter', async () => {
-    const { clock, processor, row, storage, store } = bench()
-    const id = await store({}, refund)
-    await store({}, { contractName: 'retired' })
-    const subject = processor(handlers, { ...options, store: { ...storage.inbox, leaseFeatures: {} } })
-    expect(await subject.processPending()).toMatchObject({ released: 1, succeeded: 1 })
-    expect((await row(id))?.dueAt?.getTime()).toBeGreaterThan(clock.now())
-  })
 })

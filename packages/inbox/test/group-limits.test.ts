@@ -61,13 +61,3 @@ it.each([{ rateLimit }, { globalConcurrency: 2 }, { concurrency: 2 }])(
     expect(series.flatMap((read) => read())).toEqual([])
   },
 )
-
-it.each([{ group: 'mail' }, { rateLimit }, { globalConcurrency: 1 }, { fairTenants: true }])(
-  'rejects %j on a store that would ignore it',
-  (options) => {
-    const { processor, storage } = bench()
-    const store = { ...storage.inbox, leaseFeatures: {} }
-    expect(() => processor([idle], { ...options, store })).toThrow(`supports ${Object.keys(options).join()}`)
-    expect(() => processor([idle], { group: 'default', fairTenants: false, store })).not.toThrow()
-  },
-)

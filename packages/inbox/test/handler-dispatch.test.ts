@@ -222,7 +222,7 @@ describe('construction', () => {
   it('refuses an outbox store and invalid tuning options', () => {
     const { processor, storage } = bench()
     const handlers = [handler(() => undefined)]
-    expect(() => createInboxProcessor({ store: storage.outbox, handlers })).toThrow(/inbox face/)
+    expect(() => createInboxProcessor({ store: storage.outbox as never, handlers })).toThrow(/inbox face/)
     expect(() => processor(handlers, { leaseMs: 1000, heartbeatMs: 600 })).toThrow(/heartbeatMs/)
     expect(() => processor(handlers, { contracts: ['order-place'] })).toThrow(
       /those of the handlers \(order-placed\), found order-place/,

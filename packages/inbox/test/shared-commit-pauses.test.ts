@@ -3,11 +3,12 @@ import { defineContract, silentLogger } from '@litebus/core'
 import { createSharedCommitPauses } from '../src/shared-commit-pauses.ts'
 
 const handler = { contract: defineContract({ name: 'job', version: 1 }) }
-const deadlock = { severity: 'ERROR', code: '40P01' }
+const deadlock = { condition: 'deadlock', code: 'DEADLOCK' } as const
+const store = { explainError: (error: unknown) => (error === deadlock ? deadlock : undefined) }
 
 it('doubles the pause of shared commits while deadlocks recur, and starts again after a quiet time', () => {
   let seconds = 0
-  const pauses = createSharedCommitPauses({ monotonic: () => seconds * 1000 }, silentLogger, {})
+  const pauses = createSharedCommitPauses({ monotonic: () => seconds * 1000 }, silentLogger, store)
   const pauseAfter = (quietSeconds: number) => {
     const start = (seconds += quietSeconds)
     // Concurrent transactions fail together.
@@ -19,16 +20,10 @@ it('doubles the pause of shared commits while deadlocks recur, and starts again 
   expect([0, 1, 1, 1, 1, 1, 1, 1, 600].map(pauseAfter)).toEqual([10, 20, 40, 80, 160, 320, 600, 600, 10])
 })
 
-it('recognizes a deadlock inside the error of an ORM', () => {
-  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger, {})
-  pauses.failed(handler, Object.assign(new Error('query failed'), { original: deadlock }))
-  expect(pauses.isPaused(handler)).toBe(true)
-})
-
 it('does not pause for other errors, other handlers or batch handlers', () => {
-  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger, {})
+  const pauses = createSharedCommitPauses({ monotonic: () => 0 }, silentLogger, store)
   const batchHandler = { ...handler, batch: {} }
-  for (const error of [null, 'text', { ...deadlock, code: '23505' }]) pauses.failed(handler, error)
+  for (const error of [null, 'text', new Error('duplicate')]) pauses.failed(handler, error)
   for (const other of [{ ...handler }, batchHandler]) pauses.failed(other, deadlock)
   expect([pauses.isPaused(handler), pauses.isPaused(batchHandler)]).toEqual([false, false])
 })

@@ -8,7 +8,7 @@ import {
   silentLogger,
 } from '@litebus/core'
 import { createGivenUpLog, createHandlerRegistry } from '@litebus/core/adapter'
-import { cipherOf, completeStore } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/core/internal'
 import { effectful, effects } from './effects.ts'
 import { createDispatcher } from '../src/dispatch.ts'
 import { createInbox, defineTransactionalHandler } from '../src/index.ts'
@@ -212,7 +212,7 @@ describe('the signal of a handler', () => {
       onUnknownContract: () => ({ kind: 'unavailable', delayMs: 0 }),
       registry,
       cipher: cipherOf(),
-      store: completeStore(storage.inbox),
+      store: storage.inbox,
       telemetry: noTelemetry,
       clock,
       givenUp,

@@ -1,4 +1,5 @@
 import { expect, it, jest } from '@jest/globals'
+import type { BusStorage } from '@litebus/bus'
 import { memoryStorage } from '@litebus/storage-memory'
 import { asyncApiOfApp, OnMessage } from '../src/index.ts'
 import { builderOf, placed } from './fixture.ts'
@@ -11,9 +12,8 @@ class Billing {
 }
 
 it('describes the decorated methods before the application is initialized, without using the storage', async () => {
-  const { inbox, outbox, subscriptions } = memoryStorage()
   const migrate = jest.fn(() => Promise.resolve())
-  const storage = { inbox, outbox, subscriptions, schema: { migrate } }
+  const storage: BusStorage<unknown> = { ...memoryStorage(), schema: { migrate }, forService: () => storage }
   const app = await builderOf({ providers: [Billing] }, { service: 'billing', storage }).compile()
   const document = await asyncApiOfApp(app)
   expect(Object.keys(document.operations)).toContain('receive.local.placed.v1.invoices')

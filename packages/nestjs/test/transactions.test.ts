@@ -167,6 +167,7 @@ it.each([
   ['starts when the database has just returned', jest.fn(() => false).mockReturnValueOnce(true), /started/],
 ])('%s', async (_, fails, outcome) => {
   const timers = {
+    ...memoryStorage().timers,
     cancel: (_timer: unknown, transaction: unknown) =>
       fails(transaction)
         ? Promise.reject(new StoreUnavailableError('no table'))

@@ -1,7 +1,7 @@
 import { metrics } from '@opentelemetry/api'
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { defineContract, defineHandler, StoreUnavailableError, type MessageStore } from '@litebus/core'
+import { defineContract, defineHandler, StoreUnavailableError, type InboxStore } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { openTelemetry } from '../src/index.ts'
@@ -17,11 +17,11 @@ beforeEach(() => {
 afterEach(() => sdk.close())
 
 /** An inbox whose store can be changed. */
-function inboxWith(change: (store: MessageStore) => Partial<MessageStore> = () => ({})) {
+function inboxWith(change: (store: InboxStore) => Partial<InboxStore> = () => ({})) {
   const clock = manualClock()
   const storage = memoryStorage({ clock })
   const inbox = createInbox({ store: storage.inbox, contracts: [orderPlaced] })
-  const given = storage.inbox as MessageStore
+  const given = storage.inbox as InboxStore
   const handled: number[] = []
   const worker = createInboxProcessor({
     store: { ...given, ...change(given) },
@@ -115,7 +115,8 @@ describe('the gauges of a queue', () => {
   it('outlive an outage of the store, which is counted, and are up to date again after it', async () => {
     let isGone = false
     const { clock, inbox, worker } = inboxWith((store) => ({
-      statusCounts: () => (isGone ? Promise.reject(new StoreUnavailableError('gone')) : store.statusCounts()),
+      queueStatistics: () =>
+        isGone ? Promise.reject(new StoreUnavailableError('gone')) : store.statusCounts(),
     }))
     for (const id of [1, 2, 3])
       await inbox.accept(orderPlaced, { id }, { visibility: { afterMs: 3_600_000 } })

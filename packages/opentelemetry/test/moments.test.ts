@@ -7,6 +7,7 @@ import {
   silentLogger,
   StoreUnavailableError,
   type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
 import { allInstruments } from '@litebus/core/adapter'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
@@ -160,7 +161,7 @@ describe('of all counters and histograms', () => {
 
   it('those of trouble move for a store that cannot be asked, and for a message that fails for good', async () => {
     const { clock, storage, common } = bench()
-    const store = storage.inbox as MessageStore
+    const store = storage.inbox as InboxStore
     let isGone = false
     const inbox = createInbox({ store, contracts: [orderPlaced] })
     const handler = defineHandler({
@@ -201,7 +202,7 @@ describe('an acknowledgement that the broker does not get', () => {
     const { clock, storage, transport, common, outbox, relay } = bench()
     let isGone = true
     let refusals = 1
-    const store = storage.inbox as MessageStore
+    const store = storage.inbox as InboxStore
     const ingress = createIngress({
       ...common,
       transport: withDeliveries(transport, (delivery) => ({
@@ -276,7 +277,7 @@ describe('of an outbox', () => {
     const gone = () => Promise.reject(new StoreUnavailableError('gone'))
     const { clock, broker, outbox, relay } = relayWith((store) => ({
       lease: (request) => (isGone ? gone() : store.lease(request)),
-      statusCounts: () => (isGone ? gone() : store.statusCounts()),
+      queueStatistics: () => (isGone ? gone() : store.statusCounts()),
       isWorkSignalDegraded: () => isGone,
     }))
     const shown = async () => {
@@ -310,7 +311,7 @@ describe('of an outbox', () => {
 describe('of the gauges', () => {
   it('those of a processor show its state, its blocked keys and its work signal', async () => {
     const { clock, storage, common } = bench()
-    const store = storage.inbox as MessageStore
+    const store = storage.inbox as InboxStore
     let isDegraded = false
     const inbox = createInbox({ store, contracts: [orderPlaced] })
     const worker = createInboxProcessor({

@@ -26,7 +26,7 @@ it('reads only some jobs of a large tenant, and advises cancelling their parent'
     },
   }
   const storage = memoryStorage()
-  Object.assign(storage.operations, { families })
+  Object.assign(storage.operations.families, families)
   const plan = await createServiceOperations({ storage }).previewErasure({ tenant: 'acme' })
   expect(read.size).toBe(1501)
   expect(plan.workflowsToCancel).toEqual([parent])

@@ -39,7 +39,7 @@ describe('a handler that outlives its lease while the store is unreachable', () 
     const down = <T>(work: () => Promise<T>): Promise<T> =>
       isDown ? Promise.reject(new StoreUnavailableError('down')) : work()
     const store: MessageStore<never> = {
-      ...(storage.inbox as MessageStore<never>),
+      ...(storage.inbox as unknown as MessageStore<never>),
       renew: (...given) => down(() => storage.inbox.renew(...given)),
       lease: (request) => down(() => storage.inbox.lease(request)),
     }
@@ -77,7 +77,7 @@ describe('a message leased again by the process that still runs it', () => {
     const [end, answer] = [gate(), gate()]
     let calls = 0
     const store: MessageStore<never> = {
-      ...(storage.inbox as MessageStore<never>),
+      ...(storage.inbox as unknown as MessageStore<never>),
       async lease(request) {
         calls += 1
         // The lease expires in the store during a stall that the process has not noticed.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { noTelemetry, StoreUnavailableError, type MessageStore, type Telemetry } from '@litebus/core'
+import { noTelemetry, StoreUnavailableError, type InboxStore, type Telemetry } from '@litebus/core'
 import { bench, gate, succeed, type Bench } from './arrange.ts'
 
 const prefix = 'litebus.inbox.processor.'
@@ -21,9 +21,9 @@ function counting(): { readonly telemetry: Telemetry; readonly counted: Record<s
   }
 }
 
-type Change = (store: MessageStore<never>) => Partial<MessageStore<never>>
+type Change = (store: InboxStore<never>) => Partial<InboxStore<never>>
 const changed = ({ storage }: Bench, change: Change): Bench['storage']['inbox'] => {
-  const store = storage.inbox as unknown as MessageStore<never>
+  const store = storage.inbox as unknown as InboxStore<never>
   return { ...store, ...change(store) }
 }
 

@@ -37,7 +37,7 @@ describe('leases', () => {
     const store = storage.inbox
     let renewable = true
     const flaky: MessageStore<never> = {
-      ...(store as MessageStore<never>),
+      ...(store as unknown as MessageStore<never>),
       renew: (leases, leaseMs) =>
         renewable ? store.renew(leases, leaseMs) : Promise.reject(new StoreUnavailableError('down')),
     }

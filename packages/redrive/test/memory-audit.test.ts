@@ -7,7 +7,7 @@ const unused = (): Promise<never> => Promise.reject(new Error('expected the case
 
 const suite = busStorageConformance({
   adapter: 'memory audit',
-  capabilities: { redriveAudit: true, redriveOutcomes: true },
+  capabilities: { redriveAudit: true },
   open: () =>
     Promise.resolve({
       storage: { ...memoryStorage(), redriveAudit: memoryAudit() },
@@ -17,4 +17,7 @@ const suite = busStorageConformance({
       pass: unused,
     }),
 })
-registerSuite(suite, { describe, it })
+registerSuite(
+  { ...suite, cases: suite.cases.filter(({ title }) => title.startsWith('redrive audit:')) },
+  { describe, it },
+)

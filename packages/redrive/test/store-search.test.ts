@@ -1,32 +1,24 @@
 import { expect, it } from '@jest/globals'
-import { storePlace, type StorePlaceOptions } from '../src/index.ts'
+import { storePlace } from '../src/index.ts'
 import { bench } from './arrange.ts'
 
-it('a store that can search loads no bodies, and gives the results of one that cannot', async () => {
+it('selects, groups and plans the dead letters of a store without loading their bodies', async () => {
   const { inbox, parkRows, redrive } = bench()
   await parkRows(3, 'A')
   const messageIds = await parkRows(2, 'B')
-  const { groups } = await redrive().groups({ places: ['inbox'] })
-  const resultsOf = (store: StorePlaceOptions['store']) => {
-    const tool = redrive({ places: [storePlace({ store })] })
-    const filters = [
-      {},
-      { messageIds },
-      { groups: [groups[1]?.groupId ?? ''] },
-      { groups: ['unknown'] },
-      { offsets: [] },
-    ]
-    return Promise.all(
-      filters.flatMap((filter) => [
-        tool.list(filter),
-        tool.groups(filter),
-        tool.plan({ ...filter, redriveId: 'r' }),
-      ]),
+  const store = { ...inbox, query: () => Promise.reject(new Error('loads bodies')) }
+  const tool = redrive({ places: [storePlace({ store })] })
+  const ofB = (await tool.groups({})).groups.find(({ failure }) => failure.code === 'B')?.groupId ?? ''
+  for (const [filter, count] of [
+    [{}, 5],
+    [{ messageIds }, 2],
+    [{ groups: [ofB] }, 2],
+    [{ groups: ['unknown'] }, 0],
+    [{ offsets: [] }, 0],
+  ] as const) {
+    const counts = [await tool.groups(filter), await tool.plan({ ...filter, redriveId: 'r' })].map(
+      ({ groups }) => groups.reduce((sum, group) => sum + group.count, 0),
     )
+    expect([(await tool.list(filter)).length, ...counts]).toEqual([count, count, count])
   }
-  const basic = { ...inbox }
-  delete basic.deadLetters
-  expect(await resultsOf({ ...inbox, query: () => Promise.reject(new Error('loads bodies')) })).toEqual(
-    await resultsOf(basic),
-  )
 })

@@ -44,16 +44,8 @@ export const memoryBinding: StoreBinding = {
   capabilities: {
     ...capabilities,
     byteLimit: true,
-    groups: true,
-    batchCompletion: true,
-    groupLimits: true,
-    priority: true,
-    tenantLimits: true,
-    fairTenants: true,
-    handles: true,
     oldestFirst: true,
     unblockedAge: true,
-    deadLetterSearch: true,
   },
   open() {
     const clock = manualClock()
@@ -88,7 +80,7 @@ export const memoryDedupBinding: DedupBinding = {
 /** Its queries and pauses, likewise. */
 export const memoryOperationsBinding: OperationsBinding = {
   adapter: 'memory',
-  capabilities: { replays: true },
+  capabilities: {},
   open() {
     const clock = manualClock()
     return Promise.resolve({ ...memoryStorage({ clock }), pass: (ms: number) => clock.advance(ms) })
@@ -101,32 +93,7 @@ export const memoryBusBinding: BusStorageBinding = {
   capabilities: {
     callersTransactions: true,
     transaction: true,
-    savepoint: true,
-    completeIn: true,
-    ownsTransaction: true,
-    batchCompletion: true,
-    forward: true,
-    groupRetention: true,
-    forService: true,
-    instances: true,
-    subscriptions: true,
-    lineages: true,
-    jobs: true,
-    steps: true,
-    workflows: true,
-    workflowLifetime: true,
-    workflowPeek: true,
-    sagas: true,
-    streamNotes: true,
-    chores: true,
     partitions: true,
-    timers: true,
-    startTimers: true,
-    timerCalls: true,
-    countTimers: true,
-    pruneTimers: true,
-    timerRules: true,
-    timerTriggers: true,
   },
   open() {
     const clock = manualClock()

@@ -13,44 +13,19 @@ import type { MysqlService, TestDatabase } from '../../../integration-tests/supp
 import { openFixture } from './mysql-fixture.ts'
 
 const ofStore: StoreCapabilities = {
-  ...{
-    callersTransactions: true,
-    separateClock: true,
-    earlyTakeover: true,
-    unblockedAge: true,
-    byteLimit: true,
-  },
-  ...{
-    groups: true,
-    groupLimits: true,
-    priority: true,
-    handles: true,
-    oldestFirst: true,
-    batchCompletion: true,
-  },
-  ...{ fairTenants: true, tenantLimits: true, deadLetterSearch: true },
+  callersTransactions: true,
+  separateClock: true,
+  earlyTakeover: true,
+  unblockedAge: true,
+  byteLimit: true,
+  oldestFirst: true,
 }
 
 const ofBus: BusStorageCapabilities = {
-  ...{
-    callersTransactions: true,
-    transaction: true,
-    savepoint: true,
-    completeIn: true,
-    ownsTransaction: true,
-  },
-  ...{
-    batchCompletion: true,
-    forward: true,
-    groupRetention: true,
-    chores: true,
-    forService: true,
-    instances: true,
-  },
-  ...{ subscriptions: true, lineages: true, streamNotes: true },
-  ...{ jobs: true, steps: true, workflows: true, workflowLifetime: true, sagas: true, advanceTime: true },
-  ...{ timers: true, startTimers: true, timerCalls: true, countTimers: true, pruneTimers: true },
-  ...{ workflowPeek: true, timerRules: true, timerTriggers: true, redriveAudit: true, redriveOutcomes: true },
+  callersTransactions: true,
+  transaction: true,
+  advanceTime: true,
+  redriveAudit: true,
 }
 
 /** Registers the suites of the conformance kit for one server. */
@@ -79,7 +54,7 @@ export function registerKit(
   for (const suite of [
     storeConformance({ adapter: 'mysql', capabilities: ofStore, open }, options),
     busStorageConformance({ adapter: 'mysql', capabilities: ofBus, open }),
-    operationsConformance({ adapter: 'mysql', capabilities: { replays: true }, open: openOperations }),
+    operationsConformance({ adapter: 'mysql', capabilities: {}, open: openOperations }),
     dedupConformance({ adapter: 'mysql', capabilities: ofStore, open: openDedup }),
   ])
     registerSuite(suite, { describe, it })

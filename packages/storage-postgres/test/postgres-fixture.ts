@@ -47,7 +47,7 @@ export async function dropSchema(schema: string): Promise<void> {
 
 /** What both suites need from a storage besides its stores. */
 interface Opened {
-  readonly storage: Required<PostgresStorage>
+  readonly storage: PostgresStorage
   /** Another storage on the same schema, by the clock of another machine if one is given. */
   readonly open: (clock?: Clock) => PostgresStorage
   readonly begin: () => Promise<CallersTransaction<PostgresTransaction>>
@@ -105,7 +105,7 @@ function openStorage(scope: Scope, { owner, worker = owner }: Access, time = rea
   scope.defer(() => {
     if (repairs > 0) throw new Error(`expected no repaired wake-up, found ${String(repairs)}`)
   })
-  const open = (clock = time.clock): Required<PostgresStorage> =>
+  const open = (clock = time.clock): PostgresStorage =>
     scope.use(
       postgresStorage({ connection: worker, listen: owner, schema: migratedSchema, clock, telemetry }),
     )
@@ -155,16 +155,8 @@ export const postgresBinding = (
     ...capabilities,
     earlyTakeover: true,
     byteLimit: true,
-    groups: true,
-    batchCompletion: true,
-    groupLimits: true,
-    priority: true,
-    tenantLimits: true,
-    fairTenants: true,
-    handles: true,
     oldestFirst: true,
     unblockedAge: true,
-    deadLetterSearch: true,
   },
   async open(scope) {
     const access = await openDatabase(scope)
@@ -221,7 +213,7 @@ export const postgresDedupBinding = (openDatabase = ownDatabase): DedupBinding =
 /** Its queries and pauses, likewise. */
 export const postgresOperationsBinding: OperationsBinding = {
   adapter: 'postgres',
-  capabilities: { replays: true },
+  capabilities: {},
   async open(scope) {
     const { storage, pass } = openStorage(scope, await ownDatabase(scope))
     return { ...storage, pass }
@@ -234,35 +226,9 @@ export const postgresBusBinding: BusStorageBinding = {
   capabilities: {
     callersTransactions: true,
     transaction: true,
-    savepoint: true,
-    completeIn: true,
-    ownsTransaction: true,
-    batchCompletion: true,
-    forward: true,
-    groupRetention: true,
-    forService: true,
-    instances: true,
-    subscriptions: true,
-    lineages: true,
-    jobs: true,
-    steps: true,
-    workflows: true,
-    workflowLifetime: true,
-    workflowPeek: true,
-    sagas: true,
-    streamNotes: true,
-    chores: true,
     partitions: true,
-    timers: true,
-    startTimers: true,
-    timerCalls: true,
-    countTimers: true,
-    pruneTimers: true,
-    timerRules: true,
-    timerTriggers: true,
     advanceTime: true,
     redriveAudit: true,
-    redriveOutcomes: true,
   },
   async open(scope) {
     const { open, ...rest } = openStorage(scope, await ownDatabase(scope))
@@ -273,7 +239,7 @@ export const postgresBusBinding: BusStorageBinding = {
 /** Without an explicit schema, a second service gets its own instead of being refused. */
 export const postgresServicesBinding: BusStorageBinding = {
   adapter: 'postgres with a schema per service',
-  capabilities: { forService: true },
+  capabilities: {},
   async open(scope) {
     const { url } = scope.use(await migratedDatabase())
     const open = (): PostgresStorage => scope.use(postgresStorage({ connection: url }))

@@ -5,7 +5,7 @@
  */
 import { checkWorkflows, createBus, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { silentLogger as logger, systemClock, type MessageStore } from '@litebus/core'
+import { silentLogger as logger, systemClock, type InboxStore } from '@litebus/core'
 import type { StepStore } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { day, hour, positions, releaseOf, World } from './releases.ts'
@@ -94,7 +94,7 @@ async function play(
 
   // A held job asks again every few seconds, so time has to pass in larger steps than that.
   const leastMs = change.endsWith('onChange wait') ? 4 * day : 6 * hour
-  const lease: MessageStore['lease'] = async (request) => {
+  const lease: InboxStore['lease'] = async (request) => {
     const batch = await storage.inbox.lease(request)
     return { ...batch, nextDueInMs: Math.max(leastMs, batch.nextDueInMs ?? 2 * day) }
   }
@@ -141,7 +141,7 @@ function lastingStorage() {
 }
 
 /** Takes the lease of one job just before its charge is stored, and that of another just after. */
-function crashAtCharge(inbox: MessageStore, { charging }: World): void {
+function crashAtCharge(inbox: InboxStore, { charging }: World): void {
   const { steps = {} as StepStore } = inbox
   const plain = { ...steps }
   steps.save = async (lease, ...rest) => {

@@ -1,5 +1,5 @@
 /* Crashes and stops at the writes of a workflow. */
-import { retry, type HandlerResult, type MessageStore } from '@litebus/core'
+import { retry, type HandlerResult, type InboxStore } from '@litebus/core'
 import type { SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
 import type { Faults } from '../programs.ts'
 import type { LostAttempt } from './programs.ts'
@@ -89,7 +89,7 @@ class Run {
 export const newRun = (job: Faulty) => (job.run = new Run(job))
 
 /** Passes the writes of steps, the cancellation of children and the end as cancelled through the run of their job. */
-export function injectFaults(inbox: MessageStore, jobOf: (id: string) => Faulty | undefined): void {
+export function injectFaults(inbox: InboxStore, jobOf: (id: string) => Faulty | undefined): void {
   const { steps = {} as StepStore } = inbox
   const { workflows } = steps
   const lifetime = workflows?.lifetime

@@ -50,7 +50,7 @@ await describeWithServices(
         await send()
         const down = (): Promise<never> => Promise.reject(new StoreUnavailableError('down'))
         const contracts = [orderPlaced]
-        const inbox = createInbox({ contracts, store: { axis: 'inbox', append: down } })
+        const inbox = createInbox({ contracts, store: { ...memoryStorage().inbox, append: down } })
         const dedup = { store: { ...memoryStorage().dedup, probe: down, claim: down } }
         const common = { transport: open(), source, logger }
         for (let start = 0; start < 23; start += 1) {

@@ -57,7 +57,7 @@ await describeWithServices(
           inbox: createInbox({
             contracts: [orderPlaced],
             store: {
-              axis: 'inbox',
+              ...inbox,
               async append(messages, options) {
                 const ids = messages.map(({ sourceId = '' }) => sourceId)
                 // A failed batch is repeated one by one; only the failure of a single write requeues.

@@ -45,7 +45,7 @@ await describeWithServices(
               inbox: createInbox({
                 contracts: [orderPlaced],
                 store: {
-                  axis: 'inbox',
+                  ...inbox,
                   async append(messages, options) {
                     await usable()
                     const results = await inbox.append(messages, options)

@@ -9,7 +9,7 @@ import {
   postpone,
   reject,
   silentLogger as logger,
-  type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { by, hour } from '../../../support/storages/workflow-service.ts'
@@ -62,7 +62,7 @@ const move = fc.record({
 })
 type Move = typeof move extends fc.Arbitrary<infer T> ? T : never
 
-async function snapshot(inbox: MessageStore) {
+async function snapshot(inbox: InboxStore) {
   const { records } = await inbox.query({ limit: 1000 })
   const jobs = (await inbox.jobs?.read(records.map(({ message }) => message.id))) ?? []
   const rows = records.map(async ({ message: { id, body, contractName }, state, payload }) => ({

@@ -263,11 +263,3 @@ it.each(storageKinds)(
     )
   },
 )
-
-it('refuses to select by outcome in a storage that reports none', async () => {
-  const storage = memoryStorage()
-  const older = { ...storage, operations: { ...storage.operations, listsByOutcome: false } } as typeof storage
-  await expect(
-    createServiceOperations({ storage: older }).messages({ outcome: 'cancelled' }),
-  ).rejects.toThrow('use a storage that has this feature')
-})

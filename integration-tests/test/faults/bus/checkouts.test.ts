@@ -54,7 +54,7 @@ await describeServiceBrokers(
         until(`the rows of ${from}`, async () => {
           expect((await pool.query(`select from ${from}`)).rowCount).toBe(length)
         })
-      const untilIdle = (store: LiteBus<PostgresTransaction>['storage']['inbox']) =>
+      const untilIdle = (store: LiteBus<PostgresTransaction>['storage']['outbox']) =>
         until(`an idle ${store.axis}`, async () => {
           expect(await store.statusCounts()).toMatchObject({
             awaiting: 0,

@@ -242,9 +242,7 @@ it.each([
 
 it('refuses set-ups that cannot work', () => {
   const storage = memoryStorage()
-  const older = { ...storage, inbox: { ...storage.inbox, jobs: undefined as never } }
   const batch = defineBatchHandler({ contract: double, handle: () => undefined })
-  expect(() => createBus({ storage: older, sends: [double] })).toThrow('use a storage that has this feature')
   expect(() => createBus({ storage, handlers: [batch] })).toThrow('use maxPerCommit')
   expect(() => jobOf(createBus({ storage, sends: [double] }), dated, uuidV7())).toThrow(
     'a job of this service',

@@ -112,19 +112,15 @@ it('explains the backlog of a limited tenant, which is no stall, and starts othe
   })
 })
 
-it('names an invalid priority or limit, and a store that lacks them', async () => {
+it('names an invalid priority or limit', async () => {
   const storage = memoryStorage()
   const options = {
-    storage: { ...storage, inbox: { ...storage.inbox, leaseFeatures: { group: true } } },
+    storage,
     handlers: [defineHandler({ contract: job, handle: () => undefined })],
   }
   await using bus = createBus(options)
   await expect(bus.send(job, '', { priority: 1 as never })).rejects.toThrow(
     "expected priority to be 'high', 'normal' or 'low', found number",
-  )
-  await expect(bus.send(job, '', { priority: 'high' })).rejects.toThrow('use a storage that has this feature')
-  expect(() => createBus({ ...options, worker: { tenantLimits: hourly } })).toThrow(
-    'use a storage that has this feature',
   )
   expect(() =>
     createBus({ ...options, worker: { tenantLimits: { overrides: { a: { concurrency: 0 } } } } }),

@@ -36,14 +36,11 @@ async function startInstance() {
     if (request.claim && batch.envelopes.length > 0) claims.push(batch)
     return batch
   }
+  const watched = { ...storage, outbox: { ...storage.outbox, lease } }
   const bus = scope.use(
     createBus({
       service: 'shop',
-      storage: {
-        ...storage,
-        forService: undefined,
-        outbox: { ...storage.outbox, lease },
-      } as unknown as typeof storage,
+      storage: { ...storage, forService: () => watched },
       transport: memoryTransport({ broker: memoryBroker() }),
       publishes: [placed],
       handlers: [defineHandler({ contract: placed, handle: (n) => void handled.push(n) })],

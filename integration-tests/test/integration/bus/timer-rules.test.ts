@@ -12,7 +12,6 @@ import {
 } from '@litebus/core'
 import { classifyFailure } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
-import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -190,14 +189,4 @@ it.each([
   await expect(
     method === 'schedule' ? bus.schedule(job, '', given) : scheduleRecurring(bus, job, '', given),
   ).rejects.toThrow(text)
-})
-
-it('a storage that would ignore the rules refuses only them', async () => {
-  const base = memoryStorage()
-  const storage = { ...base, timers: { ...base.timers, appliesRules: false } }
-  await using bus = createBus({ storage, handlers: [recorder([])], logger })
-  await bus.schedule(job, '', { key, afterMs: 0, unique: false })
-  await expect(bus.schedule(job, '', { key, afterMs: 0, unique: true })).rejects.toThrow(
-    'use a storage that has this feature',
-  )
 })

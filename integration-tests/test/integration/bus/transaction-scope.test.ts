@@ -21,7 +21,7 @@ const [effect, single, batch] = [contractOf('effect'), contractOf('single'), con
 const fail = () => Promise.reject(new Error('failed'))
 const ended = { name: 'TransactionEndedError' }
 
-async function open(kind: StorageKind, { requireTransaction = false, without = {} } = {}) {
+async function open(kind: StorageKind, { requireTransaction = false } = {}) {
   const clock = manualClock()
   const storage: BusStorage<unknown> =
     kind === 'memory'
@@ -32,7 +32,7 @@ async function open(kind: StorageKind, { requireTransaction = false, without = {
   const warn = jest.fn()
   let act: () => HandlerReturn
   const bus = await createTestBus({
-    storage: { advanceTime: () => Promise.resolve(), ...storage, ...without },
+    storage: { advanceTime: () => Promise.resolve(), ...storage },
     requireTransaction,
     logger: { ...silentLogger, warn },
     handlers: [
@@ -223,13 +223,6 @@ it('a write that begins during the commit shares its outcome', async () => {
   await bus.transaction(work('committed', 2))
   await Promise.all(late)
   expect(await bus.effects()).toEqual(['committed'])
-})
-
-it('a storage without savepoints commits a nested transaction on its own, with a warning', async () => {
-  await using bus = await open('memory', { without: { savepoint: undefined } })
-  await bus.transaction(() => Promise.all([bus.failing('x'), bus.transaction(() => bus.emit('a'))]))
-  expect(await bus.effects()).toEqual(['a'])
-  expect(bus.warn.mock.calls.map(([text]) => text)).toEqual([expect.stringContaining('no savepoints')])
 })
 
 it('a misspelt option of a transaction is refused', async () => {

@@ -327,17 +327,4 @@ describe('uniqueKey is refused', () => {
     await expect(bus.send(remote, '', { uniqueKey: key })).rejects.toThrow('goes to the broker')
     await expect(bus.sendBatch(job, [...entriesOf([key]), { message: '' }])).rejects.toThrow('or for none')
   })
-
-  it('by an older storage, whose unique timers still work', async () => {
-    const base = memoryStorage()
-    const timers = { ...base.timers }
-    delete timers.trigger
-    await using bus = createBus({ storage: { ...base, timers }, handlers: [recorder()], logger })
-    const schedule = () => bus.schedule(job, '', { key, afterMs: 0, unique: true })
-    expect((await schedule()).id).toBe((await schedule()).id)
-    await expect(bus.send(job, '', { uniqueKey: key })).rejects.toThrow('use a storage that has this feature')
-    await expect(bus.scheduleRecurring(job, '', { key, everyMs: hour, overlap: 'skip' })).rejects.toThrow(
-      'use a storage that has this feature',
-    )
-  })
 })

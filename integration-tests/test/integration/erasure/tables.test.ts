@@ -131,7 +131,7 @@ it('cancels a backlog behind a running message in batches, and lets none of it s
   expect((await service.sql('select max(cardinality(message_ids)) from action')).rows).toEqual([{ max: 500 }])
 }, 600_000)
 
-it('finds the triggers of a timer that are not merged yet, and refuses a storage that cannot', async () => {
+it('finds the triggers of a timer that are not merged yet', async () => {
   await using service = await openInstallation()
   const bus = await service.start({ sendOnly: true })
   await bus.send(job, secret, { uniqueKey: 'k', afterMs: 3_600_000 })
@@ -141,10 +141,4 @@ it('finds the triggers of a timer that are not merged yet, and refuses a storage
   expect(await operations.erase(erasure, by)).toMatchObject({ followUps: { timers: 1 } })
   await operations.erase({ ...erasure, followUps: true }, by)
   expect(await columnsContaining(service.url, secret)).toEqual([])
-
-  Object.assign(service.storage.operations.work ?? {}, { trailOf: undefined })
-  await expect(operations.erase({ encryptionKey: 'k1' }, by)).rejects.toThrow(
-    'use a storage that has this feature',
-  )
-  expect((await operations.erase(erasure, by)).warnings).toEqual([expect.stringContaining('not searched')])
 })

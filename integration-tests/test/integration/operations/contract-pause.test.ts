@@ -4,7 +4,6 @@ import { defineContract, defineHandler, silentLogger, StoreUnavailableError } fr
 import type { ControlStore } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
-import { postgresStorage } from '@litebus/storage-postgres'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { partitionFixture, storeOf } from '../../../../packages/bus/test/partition-fixture.ts'
 import { by } from '../../../support/operations/in-memory.ts'
@@ -107,21 +106,6 @@ it('a relay runs under a role that may not read the pauses, and doctor says that
   expect(await bus.storage.outbox.get(id)).toMatchObject({ state: 'succeeded' })
   await billing.storage.control.setDesiredState('contract:held', 'paused')
   await until(async () => (await billing.cli('doctor')).out.includes('held is paused, but may keep running'))
-})
-
-it.each([true, false])('an instance confirms a pause only if its store declares it: %s', async (paused) => {
-  await using billing = await openInstallation()
-  const storage = postgresStorage({ connection: billing.url, schema: 'litebus_billing' })
-  const inbox = { ...storage.inbox, leaseFeatures: { ...storage.inbox.leaseFeatures, paused } }
-  await storage.control.setDesiredState(`contract:${job.name}`, 'paused')
-  const bus = await billing.start({ storage: { ...storage, forService: () => ({ ...storage, inbox }) } })
-  const { id } = await bus.send(job, 'held')
-  await bus.drain()
-  // As in version 1.1, this store applies the filter even if it does not declare it.
-  expect(await storage.inbox.get(id)).toMatchObject({ state: 'awaiting' })
-  const operations = createServiceOperations({ storage })
-  await until(async () => (await operations.workers()).groups[0]?.pausedInstances === Number(paused))
-  expect((await billing.cli('doctor')).out.includes('job is paused, but may keep running')).toBe(!paused)
 })
 
 it('an instance confirms a pause as soon as it holds the contract in all partitions', async () => {

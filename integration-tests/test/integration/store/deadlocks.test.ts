@@ -52,7 +52,7 @@ await describeWithServices('heartbeats and settles of the same rows', ['postgres
       const pool = new pg.Pool({ connectionString: database.url, max: 8 })
       scope.defer(() => pool.end())
       const storage = scope.use(postgresStorage({ pool, schema: 'locks', listen: false }))
-      const store: MessageStore<never> = storage.inbox as MessageStore<never>
+      const store = storage.inbox as unknown as MessageStore<never>
       const held = new Held()
       const counts = { renewals: 0, settles: 0, releases: 0, applied: 0 }
       const endsAtMs = performance.now() + durationMs

@@ -353,14 +353,10 @@ describe('pending timers', () => {
       })
   })
 
-  it('are read in pages, and are unchecked without failing if an older storage returns no payloads', async () => {
+  it('are read in pages', async () => {
     await using bus = await createTestBus(options)
     for (let n = 0; n < 251; n++)
       await bus.schedule(renewal, { customer: 'a' }, { key: String(n), afterMs: hour })
     expect(await checkWorkflows(bus)).toMatchObject({ ...passed, jobs: 251 })
-    const { operations } = bus.storage
-    const timers = operations?.timers.bind(operations)
-    Object.assign(operations ?? {}, { timers: (key: undefined, range: never) => timers?.(key, range, true) })
-    expect(await checkWorkflows(bus, { strict: true })).toMatchObject({ hasPassed: true, unchecked: 251 })
   })
 })

@@ -373,14 +373,12 @@ describe('checkWorkflows', () => {
     expect(onProgress.mock.calls).toEqual([[250], [260]])
   })
 
-  it('refuses a storage without peek, and does not pass jobs that peek has left out', async () => {
+  it('does not pass jobs that peek has left out', async () => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
     const lifetime = service.bus.storage.inbox.steps?.workflows?.lifetime ?? {}
     Object.assign(lifetime, { peek: () => Promise.resolve(new Map()) })
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({ hasPassed: false, unchecked: 1 })
-    Object.assign(lifetime, { peek: undefined })
-    await expect(check(service.bus, workflow(checkout()))).rejects.toThrow('lifetime.peek')
   })
 
   it('refuses a value that is no bus, and an unknown option', async () => {

@@ -2,8 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineWorkflow, isStepError, partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, defineJob, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
+import { defineJob, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
 import {
   child,
   hour,
@@ -347,21 +346,6 @@ it.each([
   [{ errors: { Declined: 'Declined' } }, 'errors'],
 ])('a workflow refuses %j', (options, name) => {
   expect(() => workflow(() => Promise.resolve(), options as object)).toThrow(`handler.${name}`)
-})
-
-it('a storage of release 1.2 runs workflows, and refuses the options that it cannot record', async () => {
-  const other = defineJob<number>({ name: 'other', version: 1 })
-  const storage = memoryStorage()
-  Reflect.deleteProperty(storage.inbox.steps?.workflows ?? {}, 'lifetime')
-  const handlers = [
-    workflow(({ step }) => step('one', () => 1)),
-    defineWorkflow({ contract: other, maxAttempts: 1, ...cleansUp, handle: () => undefined }),
-    defineHandler({ contract: note, handle: () => undefined }),
-  ]
-  await using bus = await createTestBus({ storage, handlers, logger })
-  expect(await bus.jobOf(job, (await bus.deliver(job, 1)).id).status()).toEqual(succeeded(1))
-  await bus.deliver(other, 1)
-  expect(String(bus.handlerErrors()[0]?.error)).toContain('use a storage that has this feature')
 })
 
 describe('the log', () => {

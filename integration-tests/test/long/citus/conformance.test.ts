@@ -61,7 +61,7 @@ await describeWithServices('a partition that Citus has moved', ['startCitus'], (
     await admin.query(emptySql, [], node)
     const another = async (changes: Partial<CitusStorageOptions> = {}) => {
       const { stores } = scope.use(citusStorage({ ...options, ...changes })).partitions
-      const store = stores.get('p0') as Required<PostgresStorage>
+      const store = stores.get('p0') as PostgresStorage
       await store.inbox.schemaInfo()
       return store
     }

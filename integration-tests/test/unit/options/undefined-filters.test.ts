@@ -22,7 +22,8 @@ describe('filters that are undefined', () => {
     'let the %s take all messages, with one warning',
     async (subject) => {
       const { logger, warnings } = recording()
-      const store = memoryStorage()[subject === 'inbox processor' ? 'inbox' : 'outbox']
+      const storage = memoryStorage()
+      const store = storage[subject === 'inbox processor' ? 'inbox' : 'outbox']
       await store.append([
         { id: uuidV7(), contractName: 'a', contractVersion: 1, tenantId: 't', body: Buffer.from('{}') },
       ])
@@ -30,7 +31,7 @@ describe('filters that are undefined', () => {
       const create = subject === 'processor' ? createProcessor : createOutboxProcessor
       await using processor =
         store.axis === 'inbox'
-          ? createInboxProcessor({ ...options, handlers })
+          ? createInboxProcessor({ ...options, store: storage.inbox, handlers })
           : create({ ...options, dispatcher })
       expect(await processor.processPending()).toMatchObject({ succeeded: 1 })
       expect(warnings).toEqual([{ subject, filters: 'tenants, contracts' }])

@@ -11,7 +11,7 @@ const contract = defineContract<{ readonly id: string }>({ name: 'order-placed',
 const terms = { leaseMs: 1000, heartbeatMs: 400, backoff: { jitter: 'none' } } as const
 
 /** A store whose next settle comes after another owner has taken the lease, and let it run out. */
-function losingOneLease<T>(store: MessageStore<T>, clock: ReturnType<typeof manualClock>): MessageStore<T> {
+function losingOneLease<T extends MessageStore>(store: T, clock: ReturnType<typeof manualClock>): T {
   let isFirst = true
   return {
     ...store,

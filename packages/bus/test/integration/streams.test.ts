@@ -241,7 +241,8 @@ describe('a subscriber', () => {
     ['keeps its deliveries while its database answers and only refuses writes', false, []],
   ])('%s', async (_title, failsProbe, during) => {
     await using world = arrange()
-    const { inbox, outbox, subscriptions } = world.storage.forService({ service: 'billing' })
+    const storage = world.storage.forService({ service: 'billing' })
+    const { inbox } = storage
     let isCut = false
     const refuse = () => Promise.reject(new StoreUnavailableError('cut off'))
     const cut: typeof inbox = {
@@ -249,7 +250,8 @@ describe('a subscriber', () => {
       append: (...given) => (isCut ? refuse() : inbox.append(...given)),
       probe: () => (isCut && failsProbe ? refuse() : inbox.probe()),
     }
-    const first = await world.subscriber('billing', { storage: { inbox: cut, outbox, subscriptions } })
+    const own: typeof storage = { ...storage, inbox: cut, forService: () => own }
+    const first = await world.subscriber('billing', { storage: own })
     await world.subscriber('billing')
     isCut = true
     await world.publish(await world.publisher(), 1, 2, 3)

@@ -29,15 +29,6 @@ describe('pages', () => {
     expect(open).not.toHaveBeenCalled()
   })
 
-  it('offer only what a storage without operations.work supports', async () => {
-    await using service = await startService(storageKind)
-    const [id = ''] = await service.park(1, { orderingKey: 'k' })
-    const operations = { ...service.storage.operations, work: undefined } as never
-    const { crawl, get } = openConsole({ storage: { ...service.storage, operations } })
-    expect([...(await crawl('?page=overview')).keys()]).toContain(`?page=payload&axis=inbox&id=${id}`)
-    expect((await get('?page=messages')).status).toBe(501)
-  })
-
   it('show the charts when the counts time out', async () => {
     // Only memory answers the other calls before the timers of this clock.
     await using service = await startService('memory')

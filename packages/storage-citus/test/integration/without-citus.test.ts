@@ -25,7 +25,10 @@ it('opens a store at its first call, again after a failure, and with the setting
     ++opens === 1 ? Promise.reject(new Error('down')) : Promise.resolve(real),
   )
   storage.inbox.partition?.bind('p0', () => true)
-  expect(storage.inbox.ownsTransaction?.({})).toBe(false)
+  expect(storage.inbox.ownsTransaction({})).toBe(false)
+  expect(storage.inbox.explainError({ severity: 'ERROR', code: '40P01' })).toMatchObject({
+    condition: 'deadlock',
+  })
   await expect(real.transaction((transaction) => storage.inbox.append([], { transaction }))).rejects.toThrow(
     'use bus.transaction',
   )

@@ -28,7 +28,7 @@ export interface BrokenStore {
 /** Wraps every store of a fixture. */
 export function damaged(fixture: StoreFixture, broken: BrokenStore): StoreFixture {
   const shared: Shared = { notes: new Map(), leased: new Map(), another: () => fixture.another() }
-  const wrap = (store: Store): Store => ({ ...store, ...broken.damage(store, shared) })
+  const wrap = <T extends Store>(store: T): T => ({ ...store, ...broken.damage(store, shared) })
   const pair = ({ inbox, outbox }: StorePair): StorePair => ({ inbox: wrap(inbox), outbox: wrap(outbox) })
   return { ...fixture, ...pair(fixture), another: async () => pair(await fixture.another()) }
 }

@@ -3,4 +3,9 @@ import { busStorageConformance, registerSuite } from '@litebus/conformance'
 import { postgresBusBinding, postgresServicesBinding } from '../postgres-fixture.ts'
 
 registerSuite(busStorageConformance(postgresBusBinding), { describe, it })
-registerSuite(busStorageConformance(postgresServicesBinding), { describe, it })
+
+const services = busStorageConformance(postgresServicesBinding)
+registerSuite(
+  { ...services, cases: services.cases.filter(({ title }) => title.includes('never with another service')) },
+  { describe, it },
+)

@@ -19,7 +19,7 @@ let url: string
 /** One session, so that its statistics can be flushed. */
 let pool: pg.Pool
 let clock: ReturnType<typeof manualClock>
-let storage: Required<PostgresStorage>
+let storage: PostgresStorage
 
 beforeEach(async () => {
   scope = new AsyncDisposableStack()

@@ -20,7 +20,7 @@ it('waits for held leases, and blocks other leases for at most suspectPatienceMs
     clock,
   })
   const { inbox, outbox } = storage
-  const look = async (store: typeof inbox): Promise<number> => (await store.lease(request)).envelopes.length
+  const look = async (store: typeof outbox): Promise<number> => (await store.lease(request)).envelopes.length
   await outbox.append([aMessage()])
   expect(await look(outbox)).toBe(1)
   await inbox.append([aMessage()])
