@@ -80,7 +80,7 @@ export function inScope(text: string, program: Command): string {
     ...one.commands.map((child) => `${one.name()} ${child.name()}`),
     one.name(),
   ])
-  // Instances, also released ones, can recommend a command for other services.
+  // Instances can recommend a command for other services.
   const mention = new RegExp(
     String.raw`(?<=[ =])'[^']*'(?:\\'|\$?'[^']*')*|(?<![\w/@-])litebus (?:${names.join('|')})(?![\w-]| for the services)`,
     'gu',

@@ -112,7 +112,7 @@ async function useRedriveGroups(transport: Transport, topics: readonly string[])
   if (transport.useGroup === undefined) {
     await transport.close()
     throw new UsageError(
-      'expected a transport that can read in a separate consumer group, found one without useGroup: update @litebus/transport-kafka',
+      'expected a transport that can read in a separate consumer group, found one without useGroup: use @litebus/transport-kafka',
     )
   }
   for (const topic of topics) transport.useGroup(topic, groupId(topic))

@@ -31,7 +31,7 @@ export interface LimitStatus {
   readonly configuredLimits?: ProcessorLimits | undefined
   /** The change with which an operator has overridden them. */
   readonly limitChange?: LimitChange | undefined
-  /** The number of running instances that do not apply the last change yet. Those of earlier releases never do. */
+  /** The number of running instances that do not apply the last change yet. */
   readonly pendingInstances?: number
 }
 

@@ -135,7 +135,7 @@ export interface MessageDetails {
     readonly sends: readonly string[]
     readonly withheld: readonly { readonly name: string; readonly count: number }[]
   }
-  /** The steps of a workflow or resumable handler, in the order of their start. */
+  /** The steps of a workflow, in the order of their start. */
   readonly steps?: readonly StepSummary[]
   /** Present if it has the rules of a workflow. */
   readonly isWorkflow?: boolean

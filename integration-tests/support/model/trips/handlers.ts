@@ -1,5 +1,5 @@
-/* The resumable job of a service with `trips`. Each deployment changes its steps. */
-import { defineResumableHandler, type ResumableContext } from '@litebus/bus'
+/* The workflow of a service with `trips`. Each deployment changes its steps. */
+import { defineWorkflow, type WorkflowContext } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, postpone, StoreUnavailableError } from '@litebus/core'
 import { sleep } from '@litebus/core/adapter'
 import type { Environment, Instance } from '../application.ts'
@@ -37,7 +37,7 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
     name: string,
     label: string,
     failures: number,
-    context: ResumableContext,
+    context: WorkflowContext,
   ): Promise<unknown> => {
     if (bookings.includes(name))
       return context.transactionalStep(name, async ({ transaction, send }) => {
@@ -61,19 +61,18 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
     nap.untilMs ??= world.clock.now()
     return undefined
   }
-  const getVisa = (label: string, { step, attempt, stopping }: ResumableContext): Promise<unknown> =>
-    step('visa', async () => {
+  const getVisa = (label: string, { step }: WorkflowContext): Promise<unknown> =>
+    step('visa', async ({ attempt, stopping }) => {
       await sleep(world.clock, napMs, stopping)
       const wasLost = visas.some((one) => one.label === label && one.end === 'lost')
       const end = stopping.aborted ? 'stopped' : wasLost ? 'granted' : 'lost'
       visas.push({ label, attempt, end })
       if (end !== 'granted')
         throw end === 'lost' ? new StoreUnavailableError('scripted') : new Error('scripted')
-    }).catch(() => visas.push({ label, attempt, end: 'caught' }))
+    }).catch(() => visas.push({ label, attempt: 0, end: 'caught' }))
   const common = { group: tripGroup, transactional: true }
   return [
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-    defineResumableHandler({
+    defineWorkflow({
       contract: trip,
       group: tripGroup,
       maxAttempts: 2,

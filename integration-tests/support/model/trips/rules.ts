@@ -1,4 +1,4 @@
-/* What docs/upgrading/earlier-builds.md promises for resumable handlers. This file must import nothing from the packages. */
+/* What the manual promises for the steps of workflows. This file must import nothing from the packages. */
 import type { Journal } from '../journal.ts'
 import { bookings, legs, napMs } from './journal.ts'
 

@@ -7,8 +7,8 @@ import {
   child as euros,
   hour,
   parent,
-  resumable,
   succeeded,
+  workflow,
 } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -29,7 +29,7 @@ it.each(storageKinds)(
         storage: data.open(),
         handlers: [
           defineHandler({ contract, handle: () => result }),
-          resumable(async ({ run, sleep }) => {
+          workflow(async ({ run, sleep }) => {
             const early = await run('early', contract, 0)
             if (contract === euros) await sleep('until the next release', hour)
             return [early, await run('late', contract, 0)]

@@ -211,10 +211,4 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
       expect([writes.slice(3), notes.join().includes('after a newer message')]).toEqual([order, skips])
     },
   )
-
-  it('is refused while an instance would ignore the choice', async () => {
-    await using bus = await operatedBus(kind, { handlers: recording([]) })
-    await bus.announce()
-    await expect(bus.rerun(nothing)).rejects.toThrow('an earlier release of LiteBus on old')
-  })
 })

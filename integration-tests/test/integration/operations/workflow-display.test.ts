@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { defineResumableHandler, defineWorkflow } from '@litebus/bus'
+import { defineWorkflow } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
 import { createServiceOperations, createSignals, createStepQueries } from '@litebus/operations'
 import { by } from '../../../support/operations/in-memory.ts'
@@ -112,21 +112,6 @@ describe.each(storageKinds)('in %s', (kind) => {
       text: 'finished; 1 of 2 child jobs failed',
       children: [{ state: 'parked' }, { state: 'succeeded' }],
     })
-  })
-
-  it('shows the step whose error has left a resumable handler', async () => {
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- only such a handler ends with an unstored error
-    const handler = defineResumableHandler({
-      contract: order,
-      maxAttempts: 1,
-      handle: (_, { step }) => step('ship', fail),
-    })
-    await using bus = await operatedBus(kind, { handlers: [handler] })
-    const { id } = await bus.send(order, '')
-    await bus.runUntilIdle()
-    expect((await bus.operations.message('inbox', id))?.steps).toMatchObject([
-      { name: 'ship', state: 'failed' },
-    ])
   })
 
   it("delivers an operator's signal once, and audits it without its payload", async () => {

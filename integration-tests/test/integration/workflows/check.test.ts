@@ -26,7 +26,6 @@ import {
   note,
   open,
   parent,
-  resumable,
   workflow,
   type Flow,
   type Options,
@@ -207,18 +206,6 @@ describe('checkWorkflows', () => {
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({ hasPassed: true, findings: [] })
     const changed = workflow(({ step }) => step('bill', () => 1))
     expect(await check(service.bus, changed)).toMatchObject({ hasPassed: false, conflicts: 2 })
-  })
-
-  it('does not pass the steps of a resumable handler, whose order the engine does not check', async () => {
-    await using service = await open(
-      'memory',
-      resumable(({ sleep }) => sleep('packing', hour)),
-    )
-    await service.start()
-    expect(await check(service.bus, workflow(checkout()))).toMatchObject({
-      hasPassed: false,
-      findings: [{ severity: 'unchecked', problem: expect.stringContaining('resumable') }],
-    })
   })
 
   it('gives up a function that hangs outside a step', async () => {

@@ -13,10 +13,8 @@ import {
   note,
   open,
   parent,
-  resumable,
   succeeded,
   workflow,
-  type Handle,
   type Options,
 } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -90,22 +88,6 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect([await service.outcome(), await service.signal()]).toEqual([
       succeeded([1, 'received']),
       'alreadyEnded',
-    ])
-  })
-
-  it('a resumable job continues as a workflow, with its values, failures and children', async () => {
-    const calls: string[] = []
-    const handle: Handle = async ({ step, run }) => [
-      await step('charge', () => calls.push('charge')),
-      await step('ship', () => Promise.reject(new Error(String(calls.push('ship'))))).catch(String),
-      await run('refund', child, 2),
-    ]
-    await using service = await deployments(kind)
-    await service.deploy({ handlers: [resumable(handle)], sends: [child] })
-    await service.deploy({ handlers: [workflow(handle as never), doubling] })
-    expect([await service.outcome(), calls]).toMatchObject([
-      succeeded([1, 'Error: 2', succeeded(4)]),
-      ['charge', 'ship'],
     ])
   })
 
@@ -184,19 +166,13 @@ it('a batch runs without the messages that have steps', async () => {
   expect(handled.sort()).toEqual(['a', 'b'])
 })
 
-it.each([
-  [resumable, 'succeeded'],
-  [workflow, 'failed'],
-])(
-  'a wrapper that drops the options of its handler is never kept from its own messages (%#)',
-  async (define, state) => {
-    const { handle } = (define as typeof resumable)(({ sleep }) => sleep('nap', 1000))
-    await using service = await open('memory', defineHandler({ contract: parent, maxAttempts: 1, handle }))
-    const job = await service.start()
-    await service.bus.advance(hour)
-    expect(await job.status()).toMatchObject({ state })
-  },
-)
+it('a wrapper that drops the options of a workflow fails its messages, instead of being kept from them', async () => {
+  const { handle } = workflow(({ sleep }) => sleep('nap', 1000))
+  await using service = await open('memory', defineHandler({ contract: parent, maxAttempts: 1, handle }))
+  const job = await service.start()
+  await service.bus.advance(hour)
+  expect(await job.status()).toMatchObject({ state: 'failed' })
+})
 
 it.each([
   [{}, [1, 2], [3, 1, 2]],

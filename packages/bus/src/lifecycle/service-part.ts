@@ -73,17 +73,6 @@ export function createServicePart<TTransaction>(
       )
     }
   }
-  const warnOfOldPeers = (): void => {
-    const hasMoved = [...subscriptions.views.values()].some((view) =>
-      view.own.some(({ group, lineage }) => group !== lineage),
-    )
-    const old = others.find((other) => other.subscriptions === undefined)
-    if (hasMoved && old !== undefined && throttle(' old peer') > 0)
-      logger.warn(
-        'an instance on an earlier LiteBus version derives other ids for a moved handler, so a duplicate can run twice: upgrade it',
-        { host: old.host ?? 'unknown' },
-      )
-  }
   const check = async (): Promise<number> => {
     try {
       own = current()
@@ -102,7 +91,6 @@ export function createServicePart<TTransaction>(
       // The subscriptions are recorded even if the bus has no option `service`, because another process may need them
       // to publish events to the handlers of this bus.
       await subscriptions.reconcile(findPeers)
-      warnOfOldPeers()
       const until = clock.monotonic() + renewMs
       while (await forwardStranded(plan, subscriptions, [own, ...others]))
         if (stopping.signal.aborted || clock.monotonic() > until) return 0

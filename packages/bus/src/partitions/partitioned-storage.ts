@@ -160,7 +160,7 @@ export function storageOf<TTransaction>(
     Object.defineProperty(storage, member, {
       get() {
         throw new InvalidOperationError(
-          `expected a single storage to read its ${member}, found a partitioned one; update the @litebus package that reads it, or use one of storage.partitions.stores`,
+          `expected a single storage to read its ${member}, found a partitioned one; use one of storage.partitions.stores`,
         )
       },
     })

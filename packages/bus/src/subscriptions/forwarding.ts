@@ -8,7 +8,7 @@ import type { BusPlan } from '../plan/plan.ts'
 import type { ContractView, Subscription } from './subscription-view.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
-/** The contract versions that some instances handle in a group. Earlier releases of LiteBus register only names. */
+/** The contract versions that some instances handle in a group. */
 export function handledIn(group: string, instances: readonly ServiceInstance[]): ContractSelector[] {
   return instances.flatMap(
     ({ leases, groups = [defaultGroup], handles }): ContractSelector[] =>

@@ -91,7 +91,7 @@ async function confirm(invocation: Invocation<ControlOptions>): Promise<boolean>
       ? toJson({ group, ...status })
       : table([status], [{ title: 'group', value: () => group }, ...limitColumns], terminal),
   )
-  if (!isConfirmed) terminal.err('Instances of earlier releases keep the limits in their code.')
+  if (!isConfirmed) terminal.err('Some instances have not confirmed the change yet.')
   else if (status.limits === undefined)
     terminal.err('No running instance has this group. The change applies when one starts.')
   return isConfirmed

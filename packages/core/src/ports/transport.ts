@@ -258,7 +258,7 @@ export interface Transport extends AsyncDisposable {
   depthOf?(queue: string): Promise<{ readonly ready: number; readonly consumers: number } | undefined>
   /** For redrive, without `depthOf`: the approximate number of unacked messages. Undefined if unknown; never rejects. */
   estimateDepth?(source: string): Promise<number | undefined>
-  /** Attributes that replace or extend those of the span of a send. Older callers pass no message. */
+  /** Attributes that replace or extend those of the span of a send. */
   sendAttributesOf?(destination: string, message?: OutboundMessage): Readonly<Record<string, string | number>>
   /** Attributes that the semantic conventions of this broker add to the span of a delivery. */
   spanAttributesOf?(source: string, delivery: Delivery): Readonly<Record<string, string | number>>

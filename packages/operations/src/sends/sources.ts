@@ -107,7 +107,7 @@ function byReports(
     return refused(
       isNotLocal(name, instances)
         ? notLocal(name)
-        : `expected a running instance that reports how it sends ${name}, found none, or only earlier releases: ${passBus}`,
+        : `expected a running instance that reports how it sends ${name}, found none: ${passBus}`,
     )
   const groups = Object.entries(first.lineages)
   const isSaga = (group: string): boolean =>

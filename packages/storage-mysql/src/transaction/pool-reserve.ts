@@ -35,7 +35,7 @@ interface Counts {
 
 /** The workers of one bus, until `signal` aborts. See `BusStorage.checkTransactions`. */
 export interface Workers extends Counts {
-  /** Absent for a bus of release 1.6, whose groups count only while they hold or await a connection. */
+  /** If absent, groups count only while they hold or await a connection. */
   readonly groups?: Counts
   readonly signal: AbortSignal
 }

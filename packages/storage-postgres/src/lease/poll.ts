@@ -198,9 +198,7 @@ async function scan(
     tenantStarts: turns?.map(({ start }) => start) ?? null,
     runsPerTurn: request.runsPerTurn ?? 1,
     passesSuspects: request.passesSuspects === true,
-    // Makes the SQL function append the number of aborted runs to the column `o_attempts`. This is opt-in
-    // because earlier versions of this package call the same function, and expect only the number of attempts
-    // there.
+    // Makes the SQL function append the number of aborted runs to the column `o_attempts`.
     reportsAbortedRuns: true,
     wakeUpsStart: tickets.wakeUps,
     lookAheadMs: request.lookAheadMs ?? null,

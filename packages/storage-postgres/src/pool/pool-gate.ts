@@ -102,9 +102,6 @@ export class PoolGate {
 
   /**
    * The error of the last login if that login has failed, and otherwise undefined.
-   *
-   * All copies of this package in a process share one gate per pool. If an earlier version has created the
-   * gate, this getter is missing, and callers always read undefined.
    */
   get loginFailure(): Error | undefined {
     return this.#logins.failure

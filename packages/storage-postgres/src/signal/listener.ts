@@ -81,10 +81,7 @@ const echoPrefix = 'echo:'
 /**
  * Payload prefix of announcements. A process announces one of two things: that it will lease a group's new rows, so
  * that other processes need not poll; or that it no longer leases them on their behalf (`wake-state.ts`).
- *
- * The prefix begins with `echoPrefix` for the sake of older versions of this package, which do not know
- * announcements. They take such a payload for the test notification of another listener, and ignore it. With any
- * other prefix, those older versions (schema version 2) would poll after every announcement.
+ * Instances of the previous release use the same prefix.
  */
 export const announcementPrefix: string = `${echoPrefix}lead:`
 

@@ -100,7 +100,7 @@ describe('a database of the first version', () => {
   it('refuses packages of the first version', async () => {
     // They accept the schema only if its highest version is their own.
     const { rows } = await pool.query(`select max(version)::int as version from "${schema}".migration`)
-    expect(rows).toEqual([{ version: 8 }])
+    expect(rows).toEqual([{ version: 9 }])
   })
 
   it('grants the new objects, except enqueue, to the roles that had the old ones', async () => {

@@ -78,11 +78,8 @@ describe.each(releasedVersions)('version %i', (version) => {
           'leased',
           'succeeded',
         ])
-      // Packages of version 1 accept no other.
       const shared = way === 'migrate' ? upgraded : fresh
-      expect(
-        JSON.parse(await withReleasedStorage(Math.max(version, 2), { pool: shared.pool }, work)),
-      ).toEqual(valid)
+      expect(JSON.parse(await withReleasedStorage('previous', { pool: shared.pool }, work))).toEqual(valid)
     },
   )
 
@@ -94,7 +91,9 @@ describe.each(releasedVersions)('version %i', (version) => {
     const { schema } = scope.use(postgresStorage({ pool, tablePrefix: 'p_', listen: false }))
     await (version % 2 === 0 ? pool.query(await schema.sql()) : schema.migrate())
     expect(await schema.version()).toMatchObject({ installed: expectedVersion })
-    expect(JSON.parse(await withReleasedStorage(5, { pool, tablePrefix: 'p_' }, work))).toEqual(valid)
+    expect(JSON.parse(await withReleasedStorage('previous', { pool, tablePrefix: 'p_' }, work))).toEqual(
+      valid,
+    )
   })
 })
 
@@ -206,7 +205,6 @@ it('a role that may only append gets the new functions for that, and none for le
   )
   expect(rows.map(({ proname }) => proname)).toEqual([
     'inbox_append_one',
-    'inbox_append_one',
     'inbox_check_server',
     'inbox_json_members',
     'outbox_json_members',
@@ -236,7 +234,14 @@ it('upgrades again after the previous release has recorded a restore without row
   await expect(pool.query(storage.schema.installationSql())).rejects.toThrow(
     'print the script for this database',
   )
-  await migrateToRelease(5, { pool })
+  await migrateToRelease('previous', { pool })
   await storage.schema.migrate()
   expect(await storage.schema.validate()).toEqual(valid)
+})
+
+it('the packages of version 7 refuse the schema, which lacks functions that earlier ones call', async () => {
+  await using scope = new AsyncDisposableStack()
+  const { pool, storage } = await open(scope)
+  await storage.schema.migrate()
+  await expect(migrateToRelease(7, { pool })).rejects.toThrow('found the newer 8')
 })

@@ -34,7 +34,7 @@ export interface Waiters {
 
 /**
  * One loop reads the state of all awaited jobs. Unlike a notification, a state cannot be missed, costs the completion
- * nothing, and also shows what released packages and operators have done.
+ * nothing, and also shows what other instances and operators have done.
  */
 export function createWaiters(store: JobStore, clock: Clock): Waiters {
   const waiters = new Set<Waiter>()

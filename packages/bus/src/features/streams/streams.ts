@@ -19,7 +19,7 @@ export function createStreams<TTransaction>(
   }
 }
 
-/** Reports the commands for other services on a bus without a transport. Released programs may rely on their staying here. */
+/** Reports the commands for other services on a bus without a transport. */
 function reportStrandedCommands<TTransaction>(
   { options: { service, transport, sends }, handled, storage }: BusPlan<TTransaction>,
   logger: Logger,

@@ -14,7 +14,7 @@ export interface SendDrafts {
   readonly service: string | undefined
   /** The option of the bus. */
   readonly encryption: EncryptionOptions | undefined
-  /** The limit on a payload. Absent if send middleware or a serializer may shrink it first, and in earlier releases. */
+  /** The limit on a payload. Absent if send middleware or a serializer may shrink it first. */
   readonly maxMessageBytes?: number
   /** The contracts that `send` writes to the inbox. */
   readonly contracts: readonly Pick<MessageContract<unknown>, 'name' | 'version' | 'schema'>[]

@@ -51,11 +51,8 @@ export interface StepAttempts {
   /**
    * Records that a step has succeeded, which refills the step's `timeoutBudget`. That budget limits how often the step
    * may fail for good during an outage.
-   *
-   * Optional, because older processors lack this method. Those processors share one budget among all handlers and
-   * steps, and do not refill it when a step succeeds.
    */
-  succeeded?(step: string): void
+  succeeded(step: string): void
   /** With true, starts the handler's timeout again from zero. With false, suspends that timeout. */
   setTimed(isTimed: boolean): void
   /**
@@ -68,7 +65,7 @@ export interface StepAttempts {
 
 /** What an inbox processor offers to a handler with steps. */
 export interface StepHost {
-  /** Absent with an older `@litebus/processing`. */
+  /** Absent if the processor does not count the attempts of steps. */
   readonly attempts: StepAttempts | undefined
   /**
    * The handler's option `acceptsSteps`, which allows the handler to run messages that have stored steps.
@@ -77,8 +74,7 @@ export interface StepHost {
    */
   readonly acceptsSteps: boolean
   /**
-   * Whether an earlier run of a workflow or resumable handler has stored anything for this message, such as a
-   * step.
+   * Whether an earlier run of a workflow has stored anything for this message, such as a step.
    */
   readonly hasBegun: boolean
   /** The payload of the message, with its contract and the result of decoding it. */

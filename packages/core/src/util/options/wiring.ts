@@ -67,8 +67,7 @@ export interface ProcessorWiring {
    * calls and `revision`. Without the flag, a store that several processes share gives this processor no jobs that
    * use those features.
    *
-   * The bus sets the flag, because the bus package runs the workflows. The processor cannot infer the support from
-   * its own version, since the installed bus package may be older.
+   * The bus sets the flag, because a standalone processor cannot run workflows.
    */
   readonly keepsWorkflowLifetime?: true
 }

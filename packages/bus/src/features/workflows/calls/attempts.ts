@@ -123,7 +123,7 @@ async function judge<TTransaction>(
   try {
     const outcome = await (span.run === undefined ? attempt() : span.run(attempt))
     if ('position' in outcome) {
-      attempts.succeeded?.(terms.step)
+      attempts.succeeded(terms.step)
       return outcome
     }
     if (isAborted(call)) {

@@ -24,8 +24,7 @@ export interface WriteListener {
 }
 
 const dryRuns = processWide('dryRuns', () => ({
-  // The dry runs of release 1.5 have no listener.
-  context: new AsyncLocalStorage<{ isOver: boolean } & Partial<WriteListener>>(),
+  context: new AsyncLocalStorage<{ isOver: boolean } & WriteListener>(),
   isServing: false,
 }))
 
@@ -59,7 +58,7 @@ export function refusal(text: string): Promise<never> {
 }
 
 function guess<T>(value: T): T {
-  dryRuns.context.getStore()?.onGuess?.()
+  dryRuns.context.getStore()?.onGuess()
   return value
 }
 
@@ -120,7 +119,7 @@ export function drySender<TTransaction>(sendMiddleware: readonly object[]): Mess
     const [, resultOf] = sendMethods[name]
     if (!joinsTransaction(name, given, sendMiddleware))
       return Promise.resolve().then(() => resultOf(given[1]))
-    dryRuns.context.getStore()?.onNeed?.()
+    dryRuns.context.getStore()?.onNeed()
     return refusal(
       'expected no write in a transaction while a workflow is checked, found one; move that work into a step',
     )

@@ -1,6 +1,7 @@
 import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import type { ChildEnds } from '@litebus/core/internal'
+import { keepsWorkflowWaiting } from '@litebus/core/internal'
 import { isAborted, rejectionOf, type Call } from '../calls/call.ts'
 import { ChildBatch } from './child-batch.ts'
 import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
@@ -227,11 +228,11 @@ async function watch<TTransaction>(parts: Parts<TTransaction>, children: readonl
  * the last child tends to end last.
  */
 async function mayHaveEnded<TTransaction>(
-  { rules, jobs, reach }: Parts<TTransaction>,
+  { jobs, reach }: Parts<TTransaction>,
   children: readonly string[],
 ): Promise<boolean> {
   const [last] = (await reach(jobs.read(children.slice(-1)))).values()
-  return last === undefined || !rules.waitsFor(last)
+  return last === undefined || !keepsWorkflowWaiting(last)
 }
 
 /**
@@ -258,7 +259,7 @@ async function warnOfSkippedCleanup<TTransaction>(
  * ended.
  */
 async function readEnds<TTransaction>(
-  { rules, jobs, cipher, log, workflows }: Parts<TTransaction>,
+  { jobs, cipher, log, workflows }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   { name, hasFailures, children = [] }: StepRecord,
   ends: ChildEnds['ends'],
@@ -283,7 +284,7 @@ async function readEnds<TTransaction>(
       const record = records.get(id)
       if (hasResult(ends[index]) && record?.result === undefined) continue
       if (record === undefined) ends[index] ??= { state: 'unknown' }
-      else if (rules.waitsFor(record)) {
+      else if (keepsWorkflowWaiting(record)) {
         ends[index] = null
         unfinished.push(record.id)
       } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
@@ -309,7 +310,7 @@ async function readEnds<TTransaction>(
 
 /** Decodes the outcomes of a step's children, all of which have ended. */
 async function outcomesOf<TTransaction>(
-  { rules, needsVersion }: Parts<TTransaction>,
+  { needsVersion }: Parts<TTransaction>,
   contract: MessageContract<unknown>,
   ids: readonly string[],
   ends: ChildEnds['ends'],
@@ -319,7 +320,7 @@ async function outcomesOf<TTransaction>(
     const end = ends[index]
     if (hasResult(end)) {
       const { version = contract.version } = end
-      if (version > contract.version && !rules.readsNewerResults) throw needsVersion(contract.name, version)
+      if (version > contract.version) throw needsVersion(contract.name, version)
       outcomes.push({ id, state: 'succeeded', result: await resultOf(contract, end) })
     } else outcomes.push({ id, ...end } as ChildOutcome<unknown>)
   }

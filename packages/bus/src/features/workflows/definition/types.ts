@@ -41,7 +41,7 @@ export type ChildOutcome<TResult> = { readonly id: string } & (
 )
 
 /**
- * The context of a resumable handler. Each step name can be used once per message. When the handler has to wait, its
+ * The base of a workflow's context. Each step name can be used once per message. When the handler has to wait, its
  * pending promises never settle, and it is later called again from its start.
  *
  * Minor versions of LiteBus may add members to this interface, which would break your own implementation of it.

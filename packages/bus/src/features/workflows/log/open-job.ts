@@ -35,9 +35,9 @@ interface Opening<TTransaction> {
   readonly context: HandlerContext
   /**
    * What is needed to open a workflow's job: its options (`terms`), and access to the payload (`host`, from the inbox
-   * worker). The whole field is undefined for a resumable handler, where `openJob` only reads the steps.
+   * worker).
    */
-  readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost } | undefined
+  readonly workflow: { readonly terms: WorkflowTerms; readonly host: StepHost }
 }
 
 /** Loads a job for one run. Returns `busy` if another transaction has locked the job. */
@@ -51,7 +51,7 @@ export async function openJob<TTransaction>({
   // The encryption key is fetched before any step runs. Otherwise a missing key could fail a step after its
   // work has had effects.
   const key = executionOf(context).key ?? (await cipher.keyFor(context.tenantId, 'brief'))
-  const payload = workflow?.host.payload.contract.schema && store.lifetime ? workflow.host.payload : undefined
+  const payload = workflow.host.payload.contract.schema && store.lifetime ? workflow.host.payload : undefined
   const acceptedOf = async ({ accepted }: OpenedJob): Promise<Accepted> =>
     JSON.parse(await cipher.decryptText('step', accepted?.value ?? '{}', 'brief')) as Accepted
   /**
@@ -61,8 +61,7 @@ export async function openJob<TTransaction>({
    * as a random id, are copied from it, so that they stay the same.
    */
   const open = async (former?: Accepted): ReturnType<typeof store.open> => {
-    if (workflow === undefined || payload === undefined || former === undefined)
-      return store.open(lease, workflow && { terms: workflow.terms })
+    if (payload === undefined || former === undefined) return store.open(lease, { terms: workflow.terms })
     const { contract, encoded, message } = payload
     const text = await recordAccepted(contract, encoded, message, former)
       .then((recorded) => JSON.stringify(recorded))
@@ -74,7 +73,7 @@ export async function openJob<TTransaction>({
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }
-  let job = await open(workflow?.host.hasBegun === false ? {} : undefined)
+  let job = await open(workflow.host.hasBegun === false ? {} : undefined)
   // A job stores its validated payload together with the contract version. Store it now if it is missing or outdated.
   // That happens if the job began under a release that did not store it, if an operator has corrected the payload, or
   // if the contract has a new version.

@@ -4,7 +4,7 @@ import { createReruns } from '@litebus/operations'
 import { by, child, note, open, parent } from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
-describe.each(storageKinds)('a resumable job in %s', (kind) => {
+describe.each(storageKinds)('a job with steps in %s', (kind) => {
   it('keeps the ids of its corrected run in each rerun', async () => {
     const ids: string[] = []
     await using service = await open(kind, async ({ step }, n) =>
@@ -21,25 +21,6 @@ describe.each(storageKinds)('a resumable job in %s', (kind) => {
       await service.bus.runUntilIdle()
     }
     expect([ids.length, new Set(ids).size, service.notes]).toEqual([3, 1, ['receipt']])
-  })
-
-  it('has its finished steps counted in the plan of a correction', async () => {
-    await using service = await open(kind, ({ step }) =>
-      step('charge', () => 1).then(() => reject({ code: 'BAD' })),
-    )
-    const { id } = await service.start()
-    const { notes } = await service.operations.preview({ action: 'correct', id, body: '2' })
-    expect(notes.join()).toContain('Finished steps that run again: 1.')
-  })
-
-  it('has its compensation named in the plan of a redrive', async () => {
-    await using service = await open(kind, ({ step }) =>
-      step('ship', () => Promise.reject(new Error('503'))).finally(() => step('refund', () => 1)),
-    )
-    await service.start()
-    expect((await service.operations.deadLetters.plan()).notes.join()).toMatch(
-      /"refund".*can run again even if/u,
-    )
   })
 
   it.each([1, 4])('takes its descendants along in a purge of %i messages', async (count) => {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
-import { createBus, defineResumableHandler, partitionedStorage } from '@litebus/bus'
+import { createBus, defineWorkflow, partitionedStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
 import { createReruns, createServiceOperations } from '@litebus/operations'
@@ -12,14 +12,14 @@ import {
   note,
   open,
   parent,
-  resumable,
   succeeded,
-  type Handle,
+  workflow,
+  type Flow,
   type Options,
 } from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
-describe.each(storageKinds)('resumable handlers in %s', (kind) => {
+describe.each(storageKinds)('workflows in %s', (kind) => {
   it('keep finished steps through retries and a redrive, also one that ends after its sibling has failed', async () => {
     const charge = jest.fn(() => ({ at: new Date(0) }))
     const slow = jest.fn(() => new Promise((resolve) => setTimeout(resolve, 20)))
@@ -35,32 +35,33 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     })
     const job = await service.start()
     await service.bus.advance(hour)
-    expect(service.bus.handlerErrors().map((one) => one.error)).toEqual([error, error])
+    expect(service.bus.handlerErrors().map((one) => one.error)).toEqual([
+      error,
+      error,
+      expect.stringContaining('"mail" has failed'),
+    ])
     await service.redrive('parent')
     expect(await job.status()).toEqual(succeeded('1970'))
     expect([charge.mock.calls.length, slow.mock.calls.length, new Set(ids).size]).toEqual([1, 1, 1])
   })
 
   it('tell equal sends and timer calls apart by their step, and roll them back with it', async () => {
-    await using service = await open(
-      kind,
-      async ({ step, transactionalStep, sleep, attempt }): Promise<void> => {
-        await step('first', ({ send }) => send(note, 'same'))
-        await step('second', async () => {
-          await service.bus.send(note, 'same')
-          if (attempt === 1) throw new Error('again')
-        })
-        for (const name of 'ab') {
-          await step(name, ({ schedule }) => schedule(note, 'timer', { key: 'k', afterMs: 1000 }))
-          await sleep(`after ${name}`, hour)
-        }
-        await transactionalStep('last', async ({ send }) => {
-          await send(note, `own ${String(attempt)}`)
-          await service.bus.send(note, `bus ${String(attempt)}`)
-          if (attempt === 1) throw new Error('again')
-        })
-      },
-    )
+    await using service = await open(kind, async ({ step, transactionalStep, sleep }) => {
+      await step('first', ({ send }) => send(note, 'same'))
+      await step('second', async ({ send, attempt }) => {
+        await send(note, 'same')
+        if (attempt === 1) throw new Error('again')
+      })
+      for (const name of 'ab') {
+        await step(name, ({ schedule }) => schedule(note, 'timer', { key: 'k', afterMs: 1000 }))
+        await sleep(`after ${name}`, hour)
+      }
+      await transactionalStep('last', async ({ send, attempt }): Promise<void> => {
+        await send(note, `own ${String(attempt)}`)
+        await service.bus.send(note, `bus ${String(attempt)}`)
+        if (attempt === 1) throw new Error('again')
+      })
+    })
     await service.start()
     await service.bus.advance(3 * hour)
     expect(service.notes.sort()).toEqual(['bus 2', 'own 2', 'same', 'same', 'timer', 'timer'])
@@ -118,21 +119,6 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     )
   })
 
-  it('see a repaired child only after their own redrive', async () => {
-    await using service = await open(kind, async ({ run, sleep }) => {
-      const outcome = await run('one', child, -1)
-      await sleep('nap', hour)
-      return outcome.state === 'succeeded' ? outcome.result : reject({ code: 'CHILD' })
-    })
-    const job = await service.start()
-    service.fails.clear()
-    await service.redrive('child')
-    await service.bus.advance(2 * hour)
-    expect(await job.status()).toMatchObject({ state: 'failed' })
-    await service.redrive('parent')
-    expect(await job.status()).toEqual(succeeded(-2))
-  })
-
   it('have the same winner of a race in each run', async () => {
     await using service = await open(kind, async ({ run, sleep }) => {
       const winner = await Promise.race([run('one', child, 0), sleep('limit', 5000).then(() => 'late')])
@@ -175,18 +161,6 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     expect(await service.bus.deadLetters()).toHaveLength(letters)
   })
 
-  it('start afresh after a correction, with new sends and children', async () => {
-    await using service = await open(kind, async ({ step, run }, n) => {
-      await step('note', ({ send }) => send(note, String(n), { sendKey: 'note' }))
-      return run('one', child, n)
-    })
-    const job = await service.start(0)
-    await service.act({ action: 'correct', id: job.id, body: '4' })
-    await service.bus.advance(10_000)
-    expect(await job.status()).toMatchObject(succeeded(succeeded(8)))
-    expect([service.notes, await service.unfinished()]).toEqual([['0', '4'], 0])
-  })
-
   it.each([false, true])('start afresh in a rerun, with asNew: %s', async (asNew) => {
     let count = 0
     await using service = await open(kind, async ({ step, run }) =>
@@ -206,7 +180,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
       identityKey: 'k1',
       keys: { k1: randomBytes(32).toString('base64') },
     }
-    const handle: Handle = async ({ step, run }, n) => [
+    const handle: Flow = async ({ step, run }, n) => [
       await step('one', () => 'secret'),
       await run('two', child, n),
     ]
@@ -237,7 +211,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
       await bus.start()
       return bus
     }
-    const handle: Handle = async ({ step }) => [
+    const handle: Flow = async ({ step }) => [
       await step('one', async ({ stopping }) => {
         ran.push('one')
         await new Promise((resolve) => {
@@ -254,7 +228,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
         },
         { expectation },
       )
-    await using first = await release({ handlers: [resumable(handle)] })
+    await using first = await release({ handlers: [workflow(handle)] })
     const { id } = await first.send(parent, 1)
     await until('one')
     await first.stop()
@@ -267,7 +241,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
     await until('plain')
     await second.stop()
     await using third = await release({
-      handlers: [resumable(handle, 'moved')],
+      handlers: [workflow(handle, { group: 'moved' })],
       groups: { moved: { movedFrom: 'default' } },
     })
     expect(await third.jobOf(parent, id).wait({ timeoutMs: 20_000 })).toEqual(succeeded([1, ran.length]))
@@ -283,10 +257,10 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
         home: 'home',
         partitionOf: () => 'east',
       })
-      const handler = resumable(({ transactionalStep, run, partition }, n): Promise<unknown> =>
+      const handler = workflow(({ transactionalStep, run, partition }, n): Promise<unknown> =>
         n === 0
           ? Promise.resolve(partition)
-          : transactionalStep('one', () => bus.send(parent, 0)).then(() => run('two', parent, 0)),
+          : transactionalStep('one', ({ send }) => send(parent, 0)).then(() => run('two', parent, 0)),
       )
       await using bus = await createTestBus({ storage, handlers: [handler] })
       const { id } = await bus.deliver(parent, 1, { tenantId: 'acme' })
@@ -301,7 +275,7 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
 
   it('finish with their children in one runOnce', async () => {
     await using data = await testStorage(kind)
-    const handler = resumable(async ({ run }, n) =>
+    const handler = workflow(async ({ run }, n) =>
       n === 0 ? 'end' : (await run('next', parent, n - 1)).state,
     )
     await using bus = createBus({ storage: data.open(), logger, handlers: [handler] })
@@ -321,11 +295,11 @@ describe.each(storageKinds)('resumable handlers in %s', (kind) => {
 })
 
 const many =
-  (length: number, value: unknown): Handle =>
+  (length: number, value: unknown): Flow =>
   ({ step }) =>
     Promise.all(Array.from({ length }, (_, index) => step(String(index), () => value)))
 
-it.each<[string, string, Handle]>([
+it.each<[string, string, Flow]>([
   ['STEP_REPEATED', '"a" again', ({ step }) => step('a', Date.now).then(() => step('a', Date.now))],
   ['STEP_VALUE_INVALID', 'at most 4194304 bytes', many(1, 'x'.repeat(2 ** 22))],
   ['STEP_VALUE_INVALID', 'bigint', many(1, 1n)],
@@ -346,7 +320,7 @@ it.each<[string, string, Handle]>([
   ])
 })
 
-it.each<Handle>([({ sleep }) => sleep('a', 1), ({ run }) => run('a', parent, 1)])(
+it.each<Flow>([({ sleep }) => sleep('a', 1), ({ run }) => run('a', parent, 1)])(
   'a stored name cannot change its meaning (%#)',
   async (changed) => {
     let runs = 0
@@ -358,21 +332,10 @@ it.each<Handle>([({ sleep }) => sleep('a', 1), ({ run }) => run('a', parent, 1)]
   },
 )
 
-it('a handler can repeat a failed step, but not succeed by forgetting to await it', async () => {
-  const fail = () => Promise.reject(new Error('down'))
-  await using service = await open('memory', async ({ step }, n) => {
-    const first = step('a', fail)
-    return n === 0 ? 'forgotten' : first.catch(() => step('a', () => 'repeated'))
-  })
-  expect(await (await service.start(0)).status()).toEqual({ state: 'waiting' })
-  expect(await (await service.start(1)).status()).toEqual(succeeded('repeated'))
-})
-
 it('a transaction that cannot open uses no attempt, and one whose answer is lost is neither caught nor repeated', async () => {
   const work = jest.fn(({ attempt }: { attempt: number }) => attempt)
   let calls = 0
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-  const handler = defineResumableHandler({
+  const handler = defineWorkflow({
     contract: parent,
     async transaction(run): Promise<void> {
       if (++calls > 3) await bus.transaction(run)
@@ -387,10 +350,9 @@ it('a transaction that cannot open uses no attempt, and one whose answer is lost
   expect(work).toHaveBeenCalledTimes(1)
 })
 
-it('a resumable handler cannot be transactional', () => {
+it('a workflow cannot be transactional', () => {
   const options = { contract: note, transactional: true, handle: () => undefined }
-  // eslint-disable-next-line @typescript-eslint/no-deprecated -- it must keep working
-  expect(() => defineResumableHandler(options)).toThrow('use context.transactionalStep')
+  expect(() => defineWorkflow(options)).toThrow('use context.transactionalStep')
 })
 
 it.each([

@@ -17,8 +17,8 @@ import {
   note,
   open,
   parent,
-  resumable,
   succeeded,
+  workflow,
 } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
@@ -31,81 +31,6 @@ function failing(times: number) {
 }
 
 describe.each(storageKinds)('a failed step in %s', (kind) => {
-  it.each(['step', 'transactionalStep'] as const)(
-    'stays failed after its compensation (%s)',
-    async (method) => {
-      const [charge, release, mail] = [failing(1), failing(1), failing(1)]
-      const seen = new Set<string>()
-      await using service = await open(kind, ({ [method]: first, step, sleep }) =>
-        first('charge', charge).catch(async (error: unknown) => {
-          seen.add([String(error), (error as { code: string }).code, error instanceof RangeError].join())
-          await step('release', release)
-          await sleep('nap', hour)
-          await step('mail', mail)
-          return 'released'
-        }),
-      )
-      const job = await service.start()
-      await service.bus.advance(2 * hour)
-      expect(await job.status()).toEqual(succeeded('released'))
-      expect([...seen]).toEqual(['RangeError: no,DECLINED,false'])
-      expect((await service.operations.message('inbox', job.id))?.steps).toContainEqual(
-        expect.objectContaining({ name: 'charge', text: 'failed' }),
-      )
-    },
-  )
-
-  it.each(['rethrow', 'new error', 'retry'])(
-    'that was caught runs again with its siblings only on request, after a %s',
-    async (how) => {
-      const [a, b] = [failing(1), failing(1)]
-      await using service = await open(kind, ({ step, sleep }) =>
-        Promise.all([step('a', a), step('b', b)]).catch(async (error: unknown) => {
-          await step('log', () => 1)
-          await sleep('nap', 1000)
-          if (how === 'retry') return retry({ code: 'AGAIN' })
-          throw how === 'rethrow' ? error : new Error('other')
-        }),
-      )
-      const job = await service.start()
-      await service.bus.advance(hour)
-      const codes = (await service.bus.deadLetters()).map(({ code }) => code)
-      expect([codes, a.mock.calls.length]).toEqual(how === 'retry' ? [[], 2] : [['STEP_FAILED'], 1])
-      await service.bus.storage.inbox.requeue({ ids: [job.id] })
-      await service.bus.advance(hour)
-      expect(await job.status()).toEqual(succeeded(['done', 'done']))
-    },
-  )
-
-  it('neither runs after its fallback nor uses attempts, however often the handler postpones', async () => {
-    const [charge, warn] = [failing(1), jest.fn()]
-    const attempts: number[] = []
-    await using service = await open(
-      kind,
-      async ({ step, attempt }) => {
-        const paid = await step('charge', charge).catch(() => step('invoice', () => 'invoiced'))
-        return attempts.push(attempt) < 4 ? postpone({ afterMs: hour / 6 }) : paid
-      },
-      { logger: { ...logger, warn } },
-    )
-    const job = await service.start()
-    await service.bus.advance(hour)
-    expect(await job.status()).toMatchObject(succeeded('invoiced'))
-    expect(attempts).toEqual([1, 1, 1, 1])
-    expect(charge).toHaveBeenCalledTimes(1)
-    expect(warn).toHaveBeenCalledWith(expect.stringContaining('return retry'), { contractName: 'parent' })
-  })
-
-  it('runs once in each round of a loop that sleeps', async () => {
-    const call = failing(9)
-    await using service = await open(kind, async ({ step, sleep }) => {
-      for (const round of 'abc') await step('call', call).catch(() => sleep(round, 1000))
-    })
-    await service.start()
-    await service.bus.advance(hour)
-    expect(call).toHaveBeenCalledTimes(3)
-  })
-
   it('with a child keeps its place in a race after a redrive', async () => {
     const mail = failing(2)
     await using service = await open(kind, async ({ step, sleep, run }) => {
@@ -151,20 +76,6 @@ describe.each(storageKinds)('a failed step in %s', (kind) => {
     },
   )
 
-  it('moves its timer in the run after a postpone', async () => {
-    const poll = failing(3)
-    await using service = await open(kind, ({ step }) =>
-      step('poll', async ({ schedule, cancel }) => {
-        await schedule(note, 'alarm', { key: 'k', afterMs: hour })
-        poll()
-        return cancel(note, { key: 'k' })
-      }).catch(() => postpone({ afterMs: hour / 2 })),
-    )
-    const job = await service.start()
-    await service.bus.advance(2 * hour)
-    expect([await job.status(), service.notes]).toEqual([succeeded('cancelled'), []])
-  })
-
   it.each([
     [reject({ code: 'DECLINED' }), 'failed', []],
     [retry({ code: 'AGAIN' }), 'succeeded', ['attempt 2']],
@@ -180,22 +91,11 @@ describe.each(storageKinds)('a failed step in %s', (kind) => {
     await service.bus.advance(hour)
     expect([(await job.status()).state, service.notes]).toEqual([state, notes])
   })
-
-  it('does not reset the attempts', async () => {
-    const [a, b] = [failing(1), failing(9)]
-    await using service = await open(kind, async ({ step }) => {
-      await step('a', a)
-      return step('b', b).catch(() => step('close', () => 1).then(() => retry({ code: 'AGAIN' })))
-    })
-    const job = await service.start()
-    await service.bus.advance(hour)
-    expect([(await job.status()).state, b.mock.calls.length]).toEqual(['failed', 1])
-  })
 })
 
 it('a short outage after the work of a step does not repeat it', async () => {
   await using data = await testStorage('memory')
-  const handlers = [resumable(({ step }) => step('charge', ({ attempt }) => attempt))]
+  const handlers = [workflow(({ step }) => step('charge', ({ attempt }) => attempt))]
   await using bus = createBus({ storage: data.open(), logger, handlers })
   const { steps = {} as StepStore } = bus.storage.inbox
   const save = jest.spyOn(steps, 'save').mockRejectedValueOnce(new StoreUnavailableError('down'))
@@ -203,22 +103,6 @@ it('a short outage after the work of a step does not repeat it', async () => {
   const { id } = await bus.send(parent, 1)
   expect(await bus.jobOf(parent, id).wait({ timeoutMs: 20_000 })).toEqual(succeeded(1))
   expect(save).toHaveBeenCalledTimes(2)
-})
-
-it.each([
-  ['its own storage', true, 'live price'],
-  ['another database', false, 'list price'],
-])('an outage of %s in a step is the fault of the storage: %s', async (_, isOwn, price) => {
-  let calls = 0
-  const outage = Object.assign(new Error('too many connections'), { code: '53300', severity: 'FATAL' })
-  await using service = await open('memory', ({ step }) =>
-    step('price', () => (++calls === 1 ? Promise.reject(outage) : 'live price')).catch(() => 'list price'),
-  )
-  if (isOwn)
-    jest.spyOn(service.bus.storage.inbox, 'probe').mockRejectedValueOnce(new StoreUnavailableError('down'))
-  const job = await service.start()
-  await service.bus.advance(hour)
-  expect(await job.status()).toEqual(succeeded(price))
 })
 
 it.each([
@@ -257,7 +141,7 @@ it.each([
   const started = Promise.withResolvers<undefined>()
   let calls = 0
   const handlers = [
-    resumable(async ({ step, attempt }) => {
+    workflow(async ({ step, attempt }) => {
       const work = step('a', async ({ stopping }) => {
         started.resolve(undefined)
         if (++calls === 1) await once(stopping, 'abort')
@@ -275,22 +159,6 @@ it.each([
   await using second = createBus({ storage: data.open(), logger, handlers })
   await second.start()
   expect(await second.jobOf(parent, id).wait({ timeoutMs: 20_000 })).toEqual(succeeded(1))
-})
-
-it.each([
-  ['select pg_terminate_backend(pg_backend_pid())', 'done'],
-  ['do $$ begin raise serialization_failure; end $$', 'done'],
-  ['select 1 / 0', 'compensated'],
-])('a transactional step that fails once in "%s" is %s', async (text, result) => {
-  await using service = await open('PostgreSQL', ({ transactionalStep }) =>
-    transactionalStep('a', async ({ transaction, attempt }) => {
-      if (attempt === 1) await (transaction as PostgresTransaction).query(text)
-      return 'done'
-    }).catch(() => 'compensated'),
-  )
-  const job = await service.start()
-  await service.bus.advance(hour)
-  expect(await job.status()).toEqual(succeeded(result))
 })
 
 it('a deadline that is not awaited yet does not suspend the handler', async () => {
@@ -317,31 +185,6 @@ it('a step that comes after the suspension of its handler logs a warning', async
 })
 
 const terminate = 'select pg_terminate_backend(pg_backend_pid())'
-it.each([
-  [terminate, 'as it is', 'shipped'],
-  [terminate, 'replaced', 'shipped'],
-  ['select 1 / 0', 'as it is', 'cancelled'],
-  ["do $$ begin raise exception using errcode = '57P01'; end $$", 'as it is', 'cancelled'],
-])(
-  'a step whose bus.transaction fails once in "%s", with the error %s, is %s',
-  async (text, error, result) => {
-    await using service = await open('PostgreSQL', ({ step }) =>
-      step('charge', async ({ attempt }): Promise<string> => {
-        const recording = service.bus.transaction(async (transaction) => {
-          if (attempt === 1) await (transaction as PostgresTransaction).query(text)
-        })
-        await (error === 'replaced'
-          ? recording.catch(() => Promise.reject(new Error('not recorded')))
-          : recording)
-        return 'shipped'
-      }).catch(() => 'cancelled'),
-    )
-    const job = await service.start()
-    await service.bus.advance(hour)
-    expect(await job.status()).toEqual(succeeded(result))
-  },
-)
-
 it('a step that loses a transaction of another bus reaches its catch', async () => {
   await using data = await testStorage('PostgreSQL')
   await using other = createBus({ storage: data.open(), logger, sends: [note] })
