@@ -45,7 +45,6 @@ jobs:
           [
             compatibility,
             packages,
-            versions,
             docs,
             transports,
             delivery,

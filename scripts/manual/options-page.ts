@@ -67,7 +67,6 @@ export function optionsPage(): string {
 
   /** The label under which a type only names a member. */
   function labelOf(member: ts.Symbol): string | undefined {
-    if (member.getJsDocTags(checker).some(({ name }) => name === 'deprecated')) return 'Deprecated'
     if (main.has(declarationOf(member))) return '[Main options](#main-options)'
     return sharedOptions.includes(member.name) ? '[Shared options](#shared-options)' : undefined
   }

@@ -9,7 +9,7 @@ export const gateFiles: readonly string[] = [
   'integration-tests/test/extended/mysql/cli.test.ts',
   'integration-tests/test/faults/bus/three-services.test.ts',
   'integration-tests/test/faults/store/dying-workers.test.ts',
-  'integration-tests/test/packaging/compatibility/last-release.test.ts',
+  'integration-tests/test/packaging/compatibility/documented-types.test.ts',
   'integration-tests/test/packaging/compatibility/result-shapes.test.ts',
   'integration-tests/test/packaging/compatibility/stored-data.test.ts',
   'integration-tests/test/packaging/packages/installs.test.ts',
@@ -27,7 +27,6 @@ const tiers = '{extended,brokers,faults}'
 const folders = {
   compatibility: ['integration-tests/test/packaging/compatibility'],
   packages: ['packages/*/test/packaging', 'integration-tests/test/packaging/packages'],
-  versions: ['integration-tests/test/packaging/versions'],
   docs: ['integration-tests/test/packaging/{docs,console}'],
   transports: [
     `packages/transport-*/test/${tiers}`,

@@ -7,7 +7,7 @@ import { sharedFolder } from '../services/run-folder.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** The commits whose API and stored data must keep working. */
+/** The commits whose stored data must open. */
 export const releases = {
   first: '2c1a59f5ccfb539a32a2bf8da2495b541cea1eaf',
   second: '5d27c64a403cd293511a1ab2a75c9b532118b755',
@@ -20,7 +20,11 @@ export const releases = {
   ninth: '4bc524fed5c83167663cc2ed9b6414c67b9ea9d6',
   tenth: '60891a78a7e8a34680f6dd64b694d6070bb1da02',
   eleventh: '53b8a56ccd7b00116083dd30e0a8c1a083fce503',
+  twelfth: '0d01da1fa9d6b4a775d16303fd368f41634b87db',
 } as const
+
+/** Release 1.7. The programs of its manual must keep working, and only its instances may run beside current ones. */
+export const previousRelease: string = releases.twelfth
 
 /** The packages, examples and documentation of a release, in a folder that tests share and must not change. */
 export interface ReleaseCheckout {

@@ -25,7 +25,7 @@ await Promise.all([relay.stop(), ingress.stop(), worker.stop()])
 process.exit()
 `
 
-/** The program that assembles the components itself. Earlier releases have it in their README. */
+/** The program that assembles the components itself. */
 export async function readQuickStart(
   readme: string = fileURLToPath(new URL('../../../docs/guides/components.md', import.meta.url)),
 ): Promise<string> {

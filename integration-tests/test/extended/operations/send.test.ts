@@ -340,7 +340,7 @@ describe('createSends', () => {
   })
 
   test.each([
-    ['an earlier release', [{}], 'only earlier releases'],
+    ['an instance without a report', [{}], 'found none'],
     ['a handler of an event', [{ localSends: { ...report, contracts: [] } }], "service's own handlers"],
     ['a moving handler', [reporting(1, { a: 'a' }), reporting(1, { b: 'a' })], 'agree on the handler groups'],
     ['two versions', [reporting(1, { a: 'a' }), reporting(2, { a: 'a' })], 'expected version 2 or 1'],

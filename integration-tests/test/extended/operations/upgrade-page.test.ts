@@ -9,7 +9,7 @@ import { eventually } from '../../../support/services/index.ts'
 const month = 30 * 86_400_000
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
 const approved = defineContract<null>({ name: 'approved', version: 1 })
-const [listSteps = '', adopt = '', giveBack = '', ...others] = commandsOf('docs/upgrading/earlier-builds.md')
+const [listSteps = '', adopt = '', ...others] = commandsOf('docs/upgrading/earlier-builds.md')
 const patiently = { expectation: 'the jobs have reached their waits', timeoutMs: 60_000 }
 
 /** A service whose jobs have begun without `onCancel`, and are in each state that `run-now` can reach. */
@@ -115,10 +115,6 @@ test('the commands of the upgrade and of its rollback start no delayed job and e
   await runForEachWait(adopt)
   expect(await shop.adopted()).toEqual(['today', 'failed once', 'unapproved'])
   expect((await shop.run(doctor)).code).toBe(0)
-
-  await shop.deploy({})
-  await runForEachWait(giveBack)
-  expect(await shop.adopted()).toEqual([])
   expect(shop.effects).toEqual(before)
 }, 240_000)
 

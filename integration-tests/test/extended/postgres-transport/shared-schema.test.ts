@@ -8,8 +8,12 @@ import { readPage } from '../../../support/readmes/pages.ts'
 import { until } from '../../../support/services/index.ts'
 import { openServices, placed } from '../../../support/transports/postgres-services.ts'
 
-it('has only additive migrations, since no service can make the others upgrade', () => {
-  expect(migrations.filter(({ version, isAdditive }) => version > 4 && isAdditive !== true)).toEqual([])
+it('has no migration that the previous release refuses, since no service can make the others upgrade', () => {
+  expect(
+    migrations.filter(
+      ({ version, isAdditive, oldest = version }) => version > 4 && isAdditive !== true && oldest === version,
+    ),
+  ).toEqual([])
 })
 
 it('serves different roles and releases: a member of the owner upgrades it, and earlier releases continue', async () => {
@@ -40,7 +44,7 @@ it('serves different roles and releases: a member of the owner upgrades it, and 
 
   await runGrantsOf('docs/brokers/postgresql.md')
   const asOwner = new pg.Pool({ connectionString: url, options: `-c role=${prefix}litebus_transport` })
-  await migrateToRelease(expectedVersion - 1, {
+  await migrateToRelease('previous', {
     pool: asOwner,
     schema: 'litebus-transport',
     tablePrefix: 'transport_',

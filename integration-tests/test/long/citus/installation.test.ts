@@ -4,7 +4,11 @@ import { defineContract, defineHandler, defineJob, silentLogger as logger } from
 import { citusStorage, type CitusStorageOptions } from '@litebus/storage-citus'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { ClusterAdmin } from '../../../support/citus/cluster-admin.ts'
-import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import {
+  checkOutRelease,
+  previousRelease,
+  releases,
+} from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually, until } from '../../../support/services/eventually.ts'
@@ -67,8 +71,8 @@ await describeWithServices(
       await expectToWork(options)
     })
 
-    it.each(['fifth', 'sixth', 'seventh'] as const)(
-      'upgrades the partitions of the %s release, which keeps working',
+    it.each(['fifth', 'sixth', 'seventh', 'twelfth'] as const)(
+      'upgrades the partitions of the %s release, and the previous release keeps working',
       async (name) => {
         const options = admin.options(2)
         const workers = await admin.workers()
@@ -109,7 +113,9 @@ await describeWithServices(
           )
         await admin.move(`${options.schema}_p1`)
         await expectToWork(options)
-        expect(await project.run('old')).toContain('6 true')
+        await using previous = await createExampleProject((await checkOutRelease(previousRelease)).folder)
+        await previous.add({ name: 'old', code })
+        expect(await previous.run('old')).toContain('6 true')
       },
     )
 

@@ -1,21 +1,21 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
 
 const code = await readFile(
-  new URL('../../../fixtures/released-programs/sixth-service.ts', import.meta.url),
+  new URL('../../../fixtures/released-programs/two-services.ts', import.meta.url),
   'utf8',
 )
 const timeoutMs = 400_000
 
 await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) => {
-  it.each(['sixth', 'seventh', 'eighth', 'ninth', 'tenth', 'eleventh'] as const)(
-    'of the %s release handle each message and step once and in order through a rolling upgrade and its rollback',
-    async (release) => {
+  it(
+    'of the previous release handle each message and step once and in order through a rolling upgrade and its rollback',
+    async () => {
       await using scope = new AsyncDisposableStack()
       const { url } = scope.use(await services.postgres.createDatabase())
       const vhost = scope.use(await services.rabbitmq.createVhost())
@@ -23,9 +23,7 @@ await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) 
       await pool.query(`create table effects (instance text, service text, n int, at serial);
       create table steps (instance text, name text, n int, at serial);
       create table running (instance text); create table counter as select 0 as n, true as is_open`)
-      const released = scope.use(
-        await createExampleProject((await checkOutRelease(releases[release])).folder),
-      )
+      const released = scope.use(await createExampleProject((await checkOutRelease(previousRelease)).folder))
       const current = scope.use(await createExampleProject())
       for (const project of [released, current]) await project.add({ name: 'service', code })
 
@@ -104,7 +102,7 @@ await describeWithServices('two services', ['postgres', 'rabbitmq'], (services) 
           await numbersOf('select n from effects where service = $1 order by n % 5, at', service),
         ).toEqual(expected)
         expect(await numbersOf(`select version as n from litebus_${service}.migration`)).toEqual(
-          expect.arrayContaining([6, 7]),
+          expect.arrayContaining([8, 9]),
         )
       }
     },

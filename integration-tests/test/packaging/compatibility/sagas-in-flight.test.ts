@@ -1,5 +1,9 @@
 import { expect, it } from '@jest/globals'
-import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import {
+  checkOutRelease,
+  previousRelease,
+  releases,
+} from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { postgres } from '../../../support/services/index.ts'
 
@@ -63,30 +67,26 @@ if (begins) {
 await bus.stop()
 `
 
-it.each([
-  // That release itself lets a message without its business key overtake.
-  ['fifth', expect.any(String)],
-  ['sixth', 'unkeyed paid'],
-  ['seventh', 'unkeyed paid'],
-  ['eighth', 'unkeyed paid'],
-  ['ninth', 'unkeyed paid'],
-  ['tenth', 'unkeyed paid'],
-  ['eleventh', 'unkeyed paid'],
-] as const)(
-  'sagas in flight finish after an upgrade from the %s release, and after a rollback to it',
-  async (name, unkeyed) => {
-    const release = await checkOutRelease(releases[name])
-    await using released = await createExampleProject(release.folder)
+const upgrades = Object.entries(releases)
+  .slice(4)
+  .map(([name, commit]) => ({ title: `an upgrade from the ${name}`, commit, isRollback: false }))
+
+it.each([...upgrades, { title: 'a rollback to the previous', commit: previousRelease, isRollback: true }])(
+  'sagas in flight finish after $title release',
+  async ({ commit, isRollback }) => {
+    await using released = await createExampleProject((await checkOutRelease(commit)).folder)
     await using current = await createExampleProject()
     for (const project of [released, current]) await project.add({ name: 'service', code })
-    const handOver = async (from: typeof current, to: typeof current): Promise<string[]> => {
-      await using database = await server.createDatabase()
-      await from.run('service', { DATABASE_URL: database.url, BEGINS: 'yes' })
-      return (await to.run('service', { DATABASE_URL: database.url })).trim().split('\n')
-    }
-    const finished = ['command failed,noted', 'failure failed,noted', 'timeout due']
-    expect(await handOver(released, current)).toEqual([...finished, 'unkeyed paid', 'kept noted'])
-    expect(await handOver(current, released)).toEqual([...finished, unkeyed, 'kept noted'])
+    const [before, after] = isRollback ? [current, released] : [released, current]
+    await using database = await server.createDatabase()
+    await before.run('service', { DATABASE_URL: database.url, BEGINS: 'yes' })
+    expect((await after.run('service', { DATABASE_URL: database.url })).trim().split('\n')).toEqual([
+      'command failed,noted',
+      'failure failed,noted',
+      'timeout due',
+      'unkeyed paid',
+      'kept noted',
+    ])
   },
   120_000,
 )

@@ -1,17 +1,20 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { checkOutRelease, releases } from '../../../support/compatibility/release-checkout.ts'
+import {
+  checkOutRelease,
+  previousRelease,
+  releases,
+} from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
-const casesOf = (storage: keyof typeof servers, skipped: number) =>
-  Object.entries(releases)
+const casesOf = (storage: keyof typeof servers, skipped: number) => [
+  ...Object.entries(releases)
     .slice(skipped)
-    .flatMap(([name, commit]) => [
-      { title: `an upgrade from the ${name}`, commit, storage, isRollback: false },
-      { title: `a rollback to the ${name}`, commit, storage, isRollback: true },
-    ])
+    .map(([name, commit]) => ({ title: `an upgrade from the ${name}`, commit, storage, isRollback: false })),
+  { title: 'a rollback to the previous', commit: previousRelease, storage, isRollback: true },
+]
 // The fourth release is the first with all of these features, and the tenth is the first with MySQL.
 const cases = [...casesOf('postgres', 3), ...casesOf('mysql', 9)]
 

@@ -40,7 +40,7 @@ test('a release runs every stage, the quick ones first', () => {
 })
 
 test.each([
-  ['integration-tests/test/packaging/versions/mixed-trains.test.ts', ['area:versions']],
+  ['integration-tests/test/packaging/compatibility/side-by-side.test.ts', ['area:compatibility']],
   ['integration-tests/support/packaging/size-budgets.ts', ['area:packages']],
   ['packages/transport-postgres/test/integration/leases.test.ts', ['features']],
   ['packages/transport-memory/test/conformance.test.ts', ['area:transports']],
