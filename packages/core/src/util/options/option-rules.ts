@@ -5,6 +5,7 @@ import { isStorableText } from '../../api/messages/storable.ts'
 
 /** Has `true` for each required member, or the required members of that member. */
 export interface MemberTree {
+  /** A member, by its name. */
   readonly [name: string]: true | MemberTree
 }
 
