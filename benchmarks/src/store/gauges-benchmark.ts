@@ -57,7 +57,7 @@ async function timeGauges(context: BenchmarkContext, rows: number): Promise<Timi
   for (let call = 0; call < context.rounds * callsPerRound; call += 1) {
     await admin.query('delete from litebus.sleeper') // forgets the answer that is kept for ten seconds
     const startedAt = performance.now()
-    answer = await inbox.queueStatistics?.()
+    answer = await inbox.queueStatistics()
     times.push(Math.round((performance.now() - startedAt) * 10) / 10)
   }
   return {

@@ -69,11 +69,11 @@ export function wholeOf(storage: BusStorage<unknown>) {
   return {
     inbox: axisOf('inbox'),
     outbox: axisOf('outbox'),
-    readJob: async (id: string) => (await inAll(async ({ inbox }) => inbox.jobs?.read([id]) ?? [])).flat()[0],
+    readJob: async (id: string) => (await inAll(async ({ inbox }) => inbox.jobs.read([id]))).flat()[0],
     hasTimer: async (contract: string) =>
-      (await inAll(async ({ timers }) => (await timers?.countPending?.())?.has(contract))).includes(true),
+      (await inAll(async ({ timers }) => (await timers.countPending()).has(contract))).includes(true),
     setDesiredState: (group: string, state: 'running' | 'paused') =>
-      inAll(async ({ control }) => control?.setDesiredState(group, state)),
+      inAll(async ({ control }) => control.setDesiredState(group, state)),
     close: async () => storage[Symbol.asyncDispose]?.(),
   }
 }

@@ -11,7 +11,6 @@ export function recordLeases(
   clock: Clock,
 ): BusStorage<unknown> {
   const { inbox } = storage
-  const forService = storage.forService?.bind(storage)
   const lease: typeof inbox.lease = async (request) => {
     const span = { ...journal.begin(), startMs: clock.monotonic() }
     if (request.group === 'mail') journal.leaseCalls += 1
@@ -40,7 +39,7 @@ export function recordLeases(
   return {
     ...storage,
     inbox: { ...inbox, lease },
-    ...(forService && { forService: (profile) => recordLeases(forService(profile), journal, clock) }),
+    forService: (profile) => recordLeases(storage.forService(profile), journal, clock),
   }
 }
 

@@ -39,7 +39,7 @@ export async function operatedBus(
         handles,
         sends: [],
       }
-      await bus.storage.instances?.announce(instance, 3_600_000)
+      await bus.storage.instances.announce(instance, 3_600_000)
     },
     async rerun(request: RerunRequest) {
       await reruns.act(request, by)

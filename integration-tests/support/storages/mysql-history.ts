@@ -59,7 +59,7 @@ export async function measureHistory(url: string, count: number): Promise<Record
   const operations = createServiceOperations({ storage })
   // A running bus does this every minute.
   await queryMysql(url, 'DELETE FROM litebus_cell; DELETE FROM litebus_history')
-  while (await storage.operations.work?.record('inbox'));
+  while (await storage.operations.work.record('inbox'));
   const at = (n: number): Date => new Date(start + n * intervalMs)
   const middle = count / 2
   const succeeded = (filter: MessageSelection) => async () =>

@@ -68,7 +68,7 @@ export async function open(
     },
     async start(n = 1, more = {}) {
       const { id } = await bus.deliver(parent, n, more)
-      return { id, ...bus.jobOf(parent, id), steps: async () => (await storage.inbox.steps?.read(id)) ?? [] }
+      return { id, ...bus.jobOf(parent, id), steps: async () => await storage.inbox.steps.read(id) }
     },
   })
 }

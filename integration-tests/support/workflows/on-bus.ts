@@ -22,7 +22,7 @@ import {
   silentLogger,
   type InboxStore,
 } from '@litebus/core'
-import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
+import type { Lease, SettleResult, StepRecord } from '@litebus/core/adapter'
 import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
 import { defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
 import { runPlain } from './reference.ts'
@@ -100,7 +100,7 @@ export async function checkAfterEachWrite(seed: number) {
     () => world,
     async (id) => {
       unchanged.push(await check())
-      const stored = ((await storage.inbox.steps?.read(id)) ?? []).filter(({ name }) => !name.includes('#'))
+      const stored = (await storage.inbox.steps.read(id)).filter(({ name }) => !name.includes('#'))
       const step = stored[(seed + world.writes) % stored.length]?.name
       if (step === undefined) return
       // The check reads the job at once, and may then wait for a second while the program goes on.
@@ -242,7 +242,7 @@ function injectFaults(
   worldOf: (id: string) => World,
   afterWrite?: (id: string) => Promise<void>,
 ): void {
-  const { steps = {} as StepStore } = inbox
+  const { steps } = inbox
   const plain = { ...steps }
   const write = async (
     lease: Lease,

@@ -8,7 +8,7 @@ const report = defineJob<null>({ name: 'report', version: 1 })
 it('a cancellation that changes nothing waits for the standby only before it answers "cancelled"', async () => {
   const storage = memoryStorage()
   const awaitStandby = jest.fn(() => Promise.resolve())
-  Object.assign(storage.inbox.jobs ?? {}, { awaitStandby })
+  Object.assign(storage.inbox.jobs, { awaitStandby })
   const handlers = [defineHandler({ contract: report, handle: () => undefined })]
   await using bus = createBus({ storage, handlers, logger })
   const ended = await bus.send(report, null)

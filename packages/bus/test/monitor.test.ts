@@ -97,7 +97,7 @@ it('counts a partition whose limits differ from those of home', async () => {
   const { telemetry, read } = meters()
   const bus = await f.start({ telemetry })
   for (const name of ['a', 'b'])
-    await storeOf(bus, name).control?.limits?.record(
+    await storeOf(bus, name).control.limits.record(
       { group: 'default', actor: 'on-call', reason: 'load' },
       { concurrency: 1 },
     )

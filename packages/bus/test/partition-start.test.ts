@@ -21,7 +21,7 @@ describe('a start', () => {
     await sender.send(task, 1, { tenantId: 'b1' })
     await f.clock.advance(10)
     await expect(f.start(change)).rejects.toThrow(fault)
-    expect(await storeOf(sender, 'a').operations?.instances()).toHaveLength(1)
+    expect(await storeOf(sender, 'a').operations.instances()).toHaveLength(1)
     await f.start()
     await f.clock.advance(1000)
     expect(f.handled).toEqual(['b b1 1'])
@@ -30,7 +30,7 @@ describe('a start', () => {
   it('adds a partition beside a running release, under the pauses of the service', async () => {
     await using f = partitionFixture()
     const old = await f.start({ databases: { a: 'a', b: 'b' } })
-    await storeOf(old, 'a').control?.record({ state: 'paused', actor: 'me', reason: 'test' })
+    await storeOf(old, 'a').control.record({ state: 'paused', actor: 'me', reason: 'test' })
     const bus = await f.start()
     await bus.send(task, 1, { tenantId: 'c1' })
     await f.clock.advance(10_000)

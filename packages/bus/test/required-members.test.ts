@@ -27,7 +27,7 @@ const minimalMembers = [
 function minimalStorage() {
   const { inbox, outbox } = memoryStorage()
   const minimal = (store: typeof outbox) =>
-    Object.fromEntries(minimalMembers.map((name) => [name, store[name]]))
+    Object.fromEntries(minimalMembers.map((name) => [name, Reflect.get(store, name)]))
   return { inbox: minimal(inbox), outbox: minimal(outbox) } as never
 }
 

@@ -87,7 +87,7 @@ describe('permissions', () => {
     await using service = await startService()
     const { storage } = service
     const group = 'contract:flood'
-    await storage.control?.setDesiredState(group, 'paused')
+    await storage.control.setDesiredState(group, 'paused')
     const { get, post, html } = openConsole({
       storage,
       authorize: () => ({ ...operator, mayPauseContracts: may }),
@@ -100,7 +100,7 @@ describe('permissions', () => {
         may ? [200, 303] : [403, 403],
       )
     }
-    expect(await storage.control?.pauses()).toHaveLength(may ? 0 : 1)
+    expect(await storage.control.pauses()).toHaveLength(may ? 0 : 1)
   })
 
   it('show a viewer neither payloads nor actions', async () => {

@@ -103,7 +103,7 @@ export async function startService(kind: StorageKind = 'memory') {
     asApplication: async () => ({
       storage,
       principal: 'billing',
-      credentials: { application: [(await storage.operations?.user?.()) ?? 'billing'] },
+      credentials: { application: [(await storage.operations.user?.()) ?? 'billing'] },
     }),
     fix: () => (isFixed = true),
     /** Adds dead letters, and returns their ids. */

@@ -80,7 +80,7 @@ export function operationsOf(context: Context): Operations {
       return found.items.length > 0 || key === key?.trim() ? found : search(key?.trim())
     },
     async schedules() {
-      const { schedules = [] } = await storage.timers.state()
+      const { schedules } = await storage.timers.state()
       return schedules
         .toSorted((a, b) => a.nextAt - b.nextAt)
         .map(({ name, expression, nextAt, lastAt }) => ({

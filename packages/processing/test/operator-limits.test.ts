@@ -22,7 +22,7 @@ async function startTwo(options: ProcessorTuning) {
   return {
     /** What happens in ten seconds, once the change is read and the earlier runs have ended. */
     async after(patch: LimitPatch) {
-      await control.limits?.record({ group: 'default', actor: 'on-call', reason: 'test' }, patch)
+      await control.limits.record({ group: 'default', actor: 'on-call', reason: 'test' }, patch)
       await clock.advance(3000)
       Object.assign(seen, { most: 0, starts: 0 })
       await clock.advance(10_000)

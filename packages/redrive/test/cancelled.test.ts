@@ -16,7 +16,7 @@ async function arrange() {
     tenantId: 't',
   }
   await inbox.append([...cancelled, uuidV7()].map((id) => ({ id, ...message })))
-  await operations.work?.changeMessages(
+  await operations.work.changeMessages(
     { action: 'cancel', axis: 'inbox', filter: { ids: cancelled } },
     { actor: 'ann', reason: 'unwanted', subject: '' },
     { limit: 9 },

@@ -102,30 +102,26 @@ const faults: [fault: string, foundBy: string, damage: Damage][] = [
     'ignores the case of step names',
     'exact texts: steps',
     ({ inbox, inbox: { steps } }) => ({
-      inbox: !steps
-        ? inbox
-        : {
-            ...inbox,
-            steps: {
-              ...steps,
-              save: (lease, step) => steps.save(lease, { ...step, name: step.name.toLowerCase() }),
-            },
-          },
+      inbox: {
+        ...inbox,
+        steps: {
+          ...steps,
+          save: (lease, step) => steps.save(lease, { ...step, name: step.name.toLowerCase() }),
+        },
+      },
     }),
   ],
   [
     'ignores the case of saga keys',
     'exact texts: similar keys',
     ({ inbox, inbox: { sagas } }) => ({
-      inbox: !sagas
-        ? inbox
-        : {
-            ...inbox,
-            sagas: {
-              ...sagas,
-              lock: (key, transaction) => sagas.lock({ ...key, key: key.key.toLowerCase() }, transaction),
-            },
-          },
+      inbox: {
+        ...inbox,
+        sagas: {
+          ...sagas,
+          lock: (key, transaction) => sagas.lock({ ...key, key: key.key.toLowerCase() }, transaction),
+        },
+      },
     }),
   ],
   [

@@ -6,7 +6,6 @@
 import { checkWorkflows, createBus, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { silentLogger as logger, systemClock, type InboxStore } from '@litebus/core'
-import type { StepStore } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { day, hour, positions, releaseOf, World } from './releases.ts'
 
@@ -142,7 +141,7 @@ function lastingStorage() {
 
 /** Takes the lease of one job just before its charge is stored, and that of another just after. */
 function crashAtCharge(inbox: InboxStore, { charging }: World): void {
-  const { steps = {} as StepStore } = inbox
+  const { steps } = inbox
   const plain = { ...steps }
   steps.save = async (lease, ...rest) => {
     const position = charging.get(lease.id)

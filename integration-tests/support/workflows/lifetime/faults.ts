@@ -1,6 +1,6 @@
 /* Crashes and stops at the writes of a workflow. */
 import { retry, type HandlerResult, type InboxStore } from '@litebus/core'
-import type { SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
+import type { SettleResult, StepRecord } from '@litebus/core/adapter'
 import type { Faults } from '../programs.ts'
 import type { LostAttempt } from './programs.ts'
 
@@ -90,10 +90,9 @@ export const newRun = (job: Faulty) => (job.run = new Run(job))
 
 /** Passes the writes of steps, the cancellation of children and the end as cancelled through the run of their job. */
 export function injectFaults(inbox: InboxStore, jobOf: (id: string) => Faulty | undefined): void {
-  const { steps = {} as StepStore } = inbox
+  const { steps } = inbox
   const { workflows } = steps
-  const lifetime = workflows?.lifetime
-  if (workflows === undefined || lifetime === undefined) throw new Error('expected a current store')
+  const lifetime = workflows.lifetime
   const plain = { ...steps, ...workflows, ...lifetime }
   const runOf = (id: string) => {
     const { run } = jobOf(id) ?? {}

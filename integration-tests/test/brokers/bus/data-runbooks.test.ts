@@ -149,9 +149,7 @@ await describeWithServices(
       await mailing.drain()
       await site.run('litebus run-now --service mailing --why delayed --reason tomorrow')
       await site.books([...booked, ...others.map((text) => `remind ${text}`)])
-      expect((await mailing.storage.operations?.timers(undefined, { limit: 1000 }))?.length).toBe(
-        others.length,
-      )
+      expect((await mailing.storage.operations.timers(undefined, { limit: 1000 })).length).toBe(others.length)
     }, 120_000)
 
     it('for a lost key removes what needs it, and lets the rest of its ordering keys run', async () => {

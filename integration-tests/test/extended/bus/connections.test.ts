@@ -82,7 +82,7 @@ it('requests wait on a full server, doctor reports it, and the pool grows when t
   await allow(3)
   const bus = await start({ sends: [job], sendOnly: true })
   await Promise.all(range(50).flatMap((n) => [bus.transaction(() => bus.send(job, n)), bus.send(job, n)]))
-  await bus.storage.instances?.announce(
+  await bus.storage.instances.announce(
     { id: crypto.randomUUID(), sources: [], handles: [], sends: [], findings: [] },
     60_000,
   )

@@ -71,7 +71,7 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
         await storage.inbox.append([own, ...lookalikes.map((one) => messageOf(one))])
         const { envelopes } = await storage.inbox.lease(lease)
         for (const one of envelopes.filter(({ message }) => message.id === id))
-          await storage.inbox.steps?.setCurrent?.(one.lease, { name: text, activity: 'running' })
+          await storage.inbox.steps.setCurrent(one.lease, { name: text, activity: 'running' })
         expect(await createStepQueries({ storage }).counts()).toEqual([{ name: text, count: 1 }])
         expect((await operations.messages({ step: text })).items).toMatchObject([{ message: { id } }])
         await storage.inbox.settle(

@@ -271,7 +271,7 @@ it.each([['purge'], ['dead-letters', 'purge', '--message']])(
       mysql: `SET @at = ${micros}; UPDATE ${table('inbox_queue')} SET ended_at = @at, place = @at;
         UPDATE ${table('inbox_failure')} SET at = @at; DELETE FROM ${table('cell')}`,
     })
-    await bus.storage.operations?.work?.record('inbox')
+    await bus.storage.operations.work.record('inbox')
     expect((await cli('history', '--last', '12h')).out).toMatch(/Z +1 +1 /)
     expect((await cli('failures')).out).toMatch(new RegExp(`${id} .*NO_ADDRESS`))
     expect((await cli('audit', '--ids')).out).toContain(`\n  ${id}`)

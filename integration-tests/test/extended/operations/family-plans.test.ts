@@ -64,12 +64,12 @@ type Move = typeof move extends fc.Arbitrary<infer T> ? T : never
 
 async function snapshot(inbox: InboxStore) {
   const { records } = await inbox.query({ limit: 1000 })
-  const jobs = (await inbox.jobs?.read(records.map(({ message }) => message.id))) ?? []
+  const jobs = await inbox.jobs.read(records.map(({ message }) => message.id))
   const rows = records.map(async ({ message: { id, body, contractName }, state, payload }) => ({
     ...{ id, contractName, state, payload },
     body: Buffer.from(body).toString(),
     job: jobs.find((one) => one.id === id),
-    steps: (await inbox.steps?.read(id)) ?? [],
+    steps: await inbox.steps.read(id),
   }))
   return Promise.all(rows)
 }

@@ -192,7 +192,7 @@ test('a payload search ends at the start of its period', async () => {
   await client.query("update litebus_shop.inbox_done set ended_at = now() - interval '3 h' where seq = 1")
   const filter = { state: 'succeeded', handledFrom: new Date(Date.now() - 3_600_000) } as const
   const after = async (seq: string) =>
-    bus.storage.operations?.work?.scanPayloads?.('inbox', filter, 'x', { limit: 1, after: [seq] })
+    bus.storage.operations.work.scanPayloads('inbox', filter, 'x', { limit: 1, after: [seq] })
   expect([await after('3'), await after('2')]).toMatchObject([[{}], []])
 })
 

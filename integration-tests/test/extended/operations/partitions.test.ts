@@ -35,7 +35,7 @@ async function openIncident() {
   const { hostname: host, port } = new URL(shop.urls.us)
   const proxy = shop.scope.use(await startTcpProxy({ host, port: Number(port || 5432) }))
   const open = (urls: Readonly<Record<string, string>>) =>
-    shop.scope.use(partitionsAt(urls).forService?.(profile) as OperationsStorage & AsyncDisposable)
+    shop.scope.use(partitionsAt(urls).forService(profile) as OperationsStorage & AsyncDisposable)
   shop.urls.us = proxy.through(shop.urls.us)
   const storage = open(shop.urls)
   const operations = operationsOf(storage)
@@ -214,7 +214,7 @@ it('pauses a healthy partition while another one is silent', async () => {
   const isHeard = Promise.withResolvers<void>()
   const storage = site.open(site.urls)
   for (const [name, { operations }] of storage.partitions?.stores ?? [])
-    if (name === 'us') Object.assign(operations ?? {}, { awaitStandby: () => isHeard.promise })
+    if (name === 'us') Object.assign(operations, { awaitStandby: () => isHeard.promise })
   const healthy = operationsOf(combinePartitions(storage, { only: 'eu' }))
   const pausing = operationsOf(storage).pause(note)
   await until(async () => (await healthy.overview()).pauses.length === 1).finally(isHeard.resolve)
@@ -283,7 +283,7 @@ it('replays all partitions under one id, also if only one has begun', async () =
     { expectation: 'the events to be published' },
   )
   const id = uuidV7()
-  await storage.partitions?.stores.get('eu')?.operations?.replays?.begin({ id, ...note, filter })
+  await storage.partitions?.stores.get('eu')?.operations.replays.begin({ id, ...note, filter })
   expect(await operations.resumeReplay(id)).toMatchObject({ queued: 3, isFinished: true })
   const confined = await operationsOf(combinePartitions(storage, { only: 'us' })).replay({
     ...note,
@@ -349,7 +349,7 @@ it('checks transactions and roles in each partition, with only the grants of the
   const as = (urls: Readonly<Record<string, string>>) =>
     createServiceOperations({
       storage: us.scope.use(
-        partitionsAt(urls).forService?.({ ...profile, service: 'billing' }) as OperationsStorage &
+        partitionsAt(urls).forService({ ...profile, service: 'billing' }) as OperationsStorage &
           AsyncDisposable,
       ),
     })

@@ -147,10 +147,10 @@ describe.each(storageKinds)('in %s', (kind) => {
     const resume = () => world.operations.resumeReplay(id, { idleTimeoutMs: 1 })
     expect([isFinished, await world.relay()]).toEqual([false, ['0b', '1b']])
     const earlier = { id: uuidV7(), sources: [], handles: [], sends: ['moved'] }
-    await world.storage.instances?.announce(earlier, 60_000)
+    await world.storage.instances.announce(earlier, 60_000)
     await expect(resume()).rejects.toThrow('finish the deployment')
     expect(await world.relay()).toEqual([])
-    await world.storage.instances?.withdraw(earlier.id)
+    await world.storage.instances.withdraw(earlier.id)
     await resume()
     expect(await world.relay()).toEqual(['0c', '1c'])
   })

@@ -73,8 +73,10 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
 
   it('cancels a message whose state changes during the action', async () => {
     await using bus = await open()
-    const { inbox, operations: { work: store } = {} } = bus.storage
-    if (store === undefined) throw new Error('expected a work store')
+    const {
+      inbox,
+      operations: { work: store },
+    } = bus.storage
     await bus.send(job, '', { tenantId: 'busy' })
     const { envelopes } = await inbox.lease({
       owner: 'w',
@@ -115,7 +117,7 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     )
     await operations.act({ action: 'cancel', tenant: 'acme' }, by)
     expect((await operations.overview()).inbox).toMatchObject({ parked: 1101, cancelled: 1100 })
-    expect((await bus.storage.inbox.queueStatistics?.())?.parked ?? 1).toBe(1)
+    expect((await bus.storage.inbox.queueStatistics())?.parked ?? 1).toBe(1)
     await operations.act({ action: 'purge', why: 'cancelled' }, by)
     expect((await operations.auditTrail()).items).toMatchObject([
       { action: 'purge', count: 1100 },

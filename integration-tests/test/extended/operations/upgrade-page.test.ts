@@ -76,11 +76,11 @@ async function openShop(orders: readonly string[]) {
     },
     /** The orders that release 1.2 would not lease. */
     async adopted() {
-      const found = await shop.storage.operations.work?.browse('inbox', {}, { limit: 100 })
+      const found = await shop.storage.operations.work.browse('inbox', {}, { limit: 100 })
       const marked = found
-        ?.filter(({ item }) => item.workflow?.needsLifetime)
+        .filter(({ item }) => item.workflow?.needsLifetime)
         .map(({ item }) => item.message.id)
-      return orders.filter((order) => marked?.includes(ids.get(order) ?? ''))
+      return orders.filter((order) => marked.includes(ids.get(order) ?? ''))
     },
   })
 }

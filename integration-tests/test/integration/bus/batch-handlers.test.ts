@@ -184,7 +184,7 @@ it('completes the rest of a batch after one lease is lost', async () => {
     ...memory.inbox,
     async completeBatchInTransaction(leases, work) {
       await memory.inbox.release(leases.slice(3), { delayMs: 3_600_000 })
-      return (await memory.inbox.completeBatchInTransaction?.(leases, work)) ?? 'leaseLost'
+      return await memory.inbox.completeBatchInTransaction(leases, work)
     },
   }
   const calls: number[] = []

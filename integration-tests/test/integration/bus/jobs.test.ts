@@ -12,7 +12,6 @@ import {
   StoreUnavailableError,
   uuidV7,
 } from '@litebus/core'
-import type { JobStore } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -156,7 +155,7 @@ describe.each(storageKinds)('jobs in %s', (kind) => {
     )
     await (await service.start({ handlers: [doubling] })).drain()
     const read = jest
-      .spyOn(client.storage.inbox.jobs as JobStore, 'read')
+      .spyOn(client.storage.inbox.jobs, 'read')
       .mockRejectedValueOnce(new StoreUnavailableError('down'))
     const outcomes = await Promise.all(receipts.map(({ id }) => jobOf(client, double, id).wait(patiently)))
     expect(outcomes).toEqual(numbers.map((n) => succeeded(2 * n)))

@@ -49,7 +49,7 @@ it('lets only a part of the pool wait for the locks of timers that start', async
     returns text language sql as 'select json_build_array(p_wait_ms)::text'`)
   const { inbox } = scope.use(postgresStorage({ pool }))
   const timeouts = await Promise.all(
-    Array.from({ length: 20 }, async () => Number(await inbox.startTimers?.([]))),
+    Array.from({ length: 20 }, async () => Number(await inbox.startTimers([]))),
   )
   expect(new Set(timeouts)).toEqual(new Set([250, 20]))
   expect(timeouts.filter((ms) => ms === 250).length).toBeLessThanOrEqual(5)

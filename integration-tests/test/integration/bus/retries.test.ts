@@ -89,17 +89,17 @@ describe.each(storageKinds)('in %s', (kind) => {
       return envelopes.map((envelope) => envelope.lease)
     }
     const stale = await lease(first)
-    expect(await first.countRefundedRuns?.(stale, 'extra')).toEqual([1])
+    expect(await first.countRefundedRuns(stale, 'extra')).toEqual([1])
     await first.release(stale)
     const leases = await lease(second)
-    expect(await first.countRefundedRuns?.(stale, 'extra')).toEqual([0])
-    expect(await second.countRefundedRuns?.(leases, 'extra')).toEqual([2])
-    expect(await second.countRefundedRuns?.(leases, 'aborted')).toEqual([1])
+    expect(await first.countRefundedRuns(stale, 'extra')).toEqual([0])
+    expect(await second.countRefundedRuns(leases, 'extra')).toEqual([2])
+    expect(await second.countRefundedRuns(leases, 'aborted')).toEqual([1])
     await second.settle(
       leases.map((held) => ({ kind: 'deadLettered', lease: held, category: 'TIMEOUT', code: 'X' })),
     )
     await second.requeue({ ids: [id] })
-    expect(await second.countRefundedRuns?.(await lease(second), 'extra')).toEqual([1])
+    expect(await second.countRefundedRuns(await lease(second), 'extra')).toEqual([1])
   })
 })
 

@@ -128,7 +128,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(await Promise.all([bus.runOnce(), bus.runOnce()])).toEqual(
         Array(2).fill({ ...nothingLeft, unfinished: [] }),
       )
-      expect([seen.length, await bus.storage.operations?.instances()]).toEqual([n, []])
+      expect([seen.length, await bus.storage.operations.instances()]).toEqual([n, []])
     }
     const sender = service.bus({ transport, sends: [job] })
     await sender.send(job, 3)

@@ -113,7 +113,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const bus = await testBus(scope, recorder(seen))
     const tickAt = Date.now() - 9.5 * hour
     for (const recurrence of ['* * * * * Mars/Olympus', 'every 3600000 ms'])
-      await bus.storage.timers?.set({
+      await bus.storage.timers.set({
         key: recurrence,
         message: { id: randomUUID(), contractName: 'job', contractVersion: 1, body: Buffer.from('"late"') },
         due: { at: new Date(tickAt) },
@@ -121,7 +121,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       })
     await bus.runUntilIdle()
     expect(seen).toEqual(['late'])
-    expect(await bus.storage.timers?.countPending?.()).toEqual(new Map([['job', 2]]))
+    expect(await bus.storage.timers.countPending()).toEqual(new Map([['job', 2]]))
   })
 
   it('a deadlock of two transactions that move timers is reported as one', async () => {
@@ -139,7 +139,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
     expect(String(error)).toContain('found a deadlock with another transaction')
-    expect(bus.storage.inbox.explainError?.(error) ?? classifyFailure(error)).toEqual(
+    expect(bus.storage.inbox.explainError(error) ?? classifyFailure(error)).toEqual(
       kind === 'MySQL' || kind === 'MariaDB'
         ? { condition: 'deadlock', code: 'MYSQL_1213' }
         : { category: 'CONFLICT', code: 'SQLSTATE_40P01' },

@@ -174,12 +174,12 @@ describe.each(storageKinds)('in %s', (kind) => {
     })
     const bus = await testBus(scope, { handlers: [batch, recorder(seen, 'mail')] })
     for (const key of ['cancelled', 'moved', 'kept']) await bus.schedule(remind, key, { key, afterMs: 0 })
-    await bus.storage.timers?.fire((message) => [message], { isCancellable: true })
+    await bus.storage.timers.fire((message) => [message], { isCancellable: true })
     expect(await bus.cancel(remind, { key: 'cancelled' })).toBe('cancelled')
     expect(await bus.schedule(remind, 'later', { key: 'moved', afterMs: hour })).toMatchObject({
       outcome: 'rescheduled',
     })
-    await bus.storage.timers?.prune?.()
+    await bus.storage.timers.prune()
     await bus.advance(day)
     expect(seen).toEqual(['kept', 'kept', 'later', 'later'])
     expect(await bus.drain()).toMatchObject({ unhandled: 0 })
@@ -197,7 +197,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     })
     const bus = await testBus(scope, { handlers: [handler] })
     await bus.schedule(remind, '', { key: 'k', afterMs: 0 })
-    await bus.storage.timers?.fire((message) => [message], { isCancellable: true })
+    await bus.storage.timers.fire((message) => [message], { isCancellable: true })
     const rolledBack = bus.transaction(async () => {
       const outcome = await bus.cancel(remind, { key: 'k' })
       await bus.runUntilIdle()
@@ -225,7 +225,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     await bus.cancel(remind, { key: 'cancelled' })
     for (const key of ['moved', 'set later'])
       await bus.schedule(remind, key, { key, afterMs: day, orderingKey: 'k' })
-    await bus.storage.timers?.prune?.()
+    await bus.storage.timers.prune()
     await bus.advance(2 * day)
     expect(seen).toEqual(['ran 1', 'moved', 'set later'])
     expect(receipts.slice(4)).toEqual(receipts.slice(0, 4).map((receipt) => ({ ...receipt, isRepeat: true })))
@@ -326,7 +326,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         (key) => async () => outcomes.set(key, await bus.cancel(remind, { key })),
       )
       racers.splice(round % 10, 0, () =>
-        bus.storage.timers?.fire((message) => [message], { isCancellable: round % 2 === 0 }),
+        bus.storage.timers.fire((message) => [message], { isCancellable: round % 2 === 0 }),
       )
       await Promise.all(
         [0, 1, 2].map(async () => {
@@ -402,8 +402,8 @@ it('the record of a cancelled timer expires only after its message has ended', a
   await bus.cancel(remind, { key: 'k' })
   await query("update litebus.timer_firing set fired_at = fired_at - interval '1 year'")
   await query("update litebus.inbox_message set created_at = created_at - interval '1 year'")
-  await storage.timers.prune?.()
+  await storage.timers.prune()
   await bus.runUntilIdle()
-  await storage.timers.prune?.()
+  await storage.timers.prune()
   expect([seen, (await query('select from litebus.timer_firing')).rows]).toEqual([[], []])
 })

@@ -101,11 +101,11 @@ describe.each([...storageKinds, 'Drizzle' as const])('with %s', (kind) => {
     const { instances } = await open(scope)
     const instance = () => ({ id: uuidV7(), sources: ["o'clock"], handles: ['a'], sends: [] })
     const [own, live] = [instance(), instance()]
-    await instances?.announce(live, 600_000)
-    await instances?.announce(instance(), 0)
-    expect(await instances?.announce(own, 600_000)).toEqual([live])
-    await instances?.withdraw(live.id)
-    expect(await instances?.announce(own, 600_000)).toEqual([])
+    await instances.announce(live, 600_000)
+    await instances.announce(instance(), 0)
+    expect(await instances.announce(own, 600_000)).toEqual([live])
+    await instances.withdraw(live.id)
+    expect(await instances.announce(own, 600_000)).toEqual([])
   })
 })
 

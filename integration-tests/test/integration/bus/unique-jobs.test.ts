@@ -202,7 +202,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       credentials: { application: ['app'] },
     })
     expect((await operations.timers()).items).toMatchObject([{ key: 'a' }, { key: 'b' }])
-    expect(await bus.storage.timers?.countPending?.()).toEqual(new Map([['job', 2]]))
+    expect(await bus.storage.timers.countPending()).toEqual(new Map([['job', 2]]))
     await operations.act({ action: 'cancelTimer', contract: 'job', key: 'a' }, note)
     await operations.erase({ correlationId: 'b', cancelUnfinished: true }, note)
     await bus.advance(hour)

@@ -162,7 +162,7 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
 
   it('is not complete if the trail is too long to search', async () => {
     await using bus = await open()
-    Object.assign(bus.storage.operations?.work ?? {}, { trailOf: () => Promise.resolve(undefined) })
+    Object.assign(bus.storage.operations.work, { trailOf: () => Promise.resolve(undefined) })
     expect(await bus.erase({ orderingKey: 'k' })).toMatchObject({ isComplete: false })
   })
 

@@ -116,7 +116,7 @@ it('an instance confirms a pause as soon as it holds the contract in all partiti
   await f.clock.advance(16_000)
   const confirmed = []
   for (const name of ['a', 'b', 'c']) {
-    await storeOf(bus, name).control?.setDesiredState('contract:task', 'paused')
+    await storeOf(bus, name).control.setDesiredState('contract:task', 'paused')
     await f.clock.advance(4000)
     confirmed.push((await operations.workers()).groups[0]?.pausedInstances)
   }

@@ -270,7 +270,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       const done = await bus.send(job, 'job')
       await bus.jobOf(job, (await bus.send(job, 'cancelled job')).id).cancel()
       for (const key of ['timer', 'cancelled timer']) await bus.schedule(task, key, { key, afterMs: 0 })
-      await bus.storage.timers?.fire((message) => [message], { isCancellable: true })
+      await bus.storage.timers.fire((message) => [message], { isCancellable: true })
       await bus.cancel(task, { key: 'cancelled timer' })
       await bus.runUntilIdle()
       expect(await bus.notes({ group: 'default' })).toContain('2 left out: they were cancelled')
@@ -303,7 +303,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await bus.storage.inbox.runRetention({ retentionMs: 0 })
       expect(await bus.notes({ ...tasks, orderingKey: 'k' })).toMatch(/^Up to 1 left out/u)
       await expect(bus.rerun({})).rejects.toThrow('expected ids, a group or a contract')
-      const application = [(await bus.storage.operations?.user?.()) ?? 'operator']
+      const application = [(await bus.storage.operations.user?.()) ?? 'operator']
       await expect(
         createReruns({ ...bus.options, credentials: { application } }).act(tasks, by),
       ).rejects.toThrow('role for operators')

@@ -310,7 +310,7 @@ it('validates a correction, and keeps the history after the message is gone', as
     await billing.sql(`update ${table} set ended_at = date_trunc('minute', now()) - interval '3 minutes'`)
   // A drain has already recorded that time.
   await billing.sql('delete from history_mark')
-  await Promise.all([1, 2].map(async () => bus.storage.operations?.work?.record('inbox')))
+  await Promise.all([1, 2].map(async () => bus.storage.operations.work.record('inbox')))
   await operations.act({ action: 'purge', ids: [id] }, by)
   expect((await operations.history()).filter(({ succeeded }) => succeeded > 0)).toMatchObject([
     { succeeded: 1, deadLettered: 1 },

@@ -92,7 +92,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const { inbox } = service.bus.storage
     await eventually(
       async () => {
-        const all = [await inbox.statusCounts(), await (inbox.queueStatistics?.() ?? inbox.statusCounts())]
+        const all = [await inbox.statusCounts(), await inbox.queueStatistics()]
         expect(all.map((counts) => counts && counts.oldestDueAgeMs !== undefined)).toEqual([hasAge, hasAge])
       },
       { expectation: 'the counts', timeoutMs: 30_000 },

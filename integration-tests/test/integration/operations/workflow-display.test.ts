@@ -99,7 +99,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     const needing = async (encryptionKey: string) => (await bus.operations.messages({ encryptionKey })).items
     expect([await needing('k1'), await needing('k2')]).toMatchObject([[{ message: { id } }], []])
     await bus.operations.erase({ encryptionKey: 'k1', cancelUnfinished: true }, by)
-    expect(await bus.storage.inbox.steps?.read(id)).toEqual([])
+    expect(await bus.storage.inbox.steps.read(id)).toEqual([])
   })
 
   it('shows the failed children of a finished step first', async () => {

@@ -86,7 +86,7 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     await service.bus.send(child, 0)
     const [leased] = (await inbox.lease({ owner: 'w', limit: 1, leaseMs: hour, maxAttempts: 3 })).envelopes
     if (leased === undefined) throw new Error('expected a lease')
-    await inbox.steps?.save(leased.lease, {
+    await inbox.steps.save(leased.lease, {
       name: 'a',
       kind: 'children',
       position: 1,
@@ -131,8 +131,8 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     await stepReruns.act({ ids: [partly.id], fromStep: 'a' }, by)
     await reruns.act({ ids: [wholly.id] }, by)
     const { envelopes } = await storage.inbox.lease({ owner: 'w', limit: 2, leaseMs: hour, maxAttempts: 3 })
-    const lifetime = storage.inbox.steps?.workflows?.lifetime
-    expect(await Promise.all(envelopes.map(async ({ lease }) => lifetime?.open(lease)))).toMatchObject([
+    const lifetime = storage.inbox.steps.workflows.lifetime
+    expect(await Promise.all(envelopes.map(async ({ lease }) => lifetime.open(lease)))).toMatchObject([
       { isWorkflow: true, revision: 2, isRepaired: true },
       { isWorkflow: false, revision: 1, isRepaired: false, steps: [] },
     ])
@@ -141,7 +141,7 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
   it('records a correction, which keeps the steps, and has the payload accepted anew', async () => {
     await using service = await open(kind, cleaning)
     const { inbox } = service.bus.storage
-    const lifetime = inbox.steps?.workflows?.lifetime
+    const lifetime = inbox.steps.workflows.lifetime
     const leaseOne = async () => {
       const [leased] = (await inbox.lease({ owner: 'w', limit: 1, leaseMs: hour, maxAttempts: 3 })).envelopes
       if (leased === undefined) throw new Error('expected a lease')
@@ -157,12 +157,12 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
       endedAt: 2,
       writer: 'resumable',
     } as const
-    await lifetime?.open(lease, { terms: { revision: 2 }, accepted: { version: 1, value: '2' } })
-    await inbox.steps?.save(lease, step)
+    await lifetime.open(lease, { terms: { revision: 2 }, accepted: { version: 1, value: '2' } })
+    await inbox.steps.save(lease, step)
     await inbox.release([lease])
     const { notes } = await service.act({ action: 'correct', id, body: '3' })
     expect(notes).toContainEqual(expect.stringContaining('Finished steps that stay as they are: 1'))
-    expect(await lifetime?.open(await leaseOne())).toMatchObject({
+    expect(await lifetime.open(await leaseOne())).toMatchObject({
       revision: 2,
       isRepaired: true,
       accepted: { version: 0 },

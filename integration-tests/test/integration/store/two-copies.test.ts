@@ -61,7 +61,7 @@ it('a write that a rollback overtakes ends alike with the ORM adapter of either 
   for (const adapt of [ownKnexStorage, knexStorage]) {
     const transaction = await orm.transaction()
     const rows = Promise.withResolvers<NewMessage[]>()
-    const written = adapt(storage).inbox.appendWhenReady?.(rows.promise, { transaction }).catch(String)
+    const written = adapt(storage).inbox.appendWhenReady(rows.promise, { transaction }).catch(String)
     await transaction.raw('select 1')
     await transaction.rollback()
     rows.resolve([

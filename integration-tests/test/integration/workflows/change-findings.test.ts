@@ -31,7 +31,7 @@ async function afterDeployment(first: Flow, second: Flow) {
       { expectation: 'the job to go on' },
     )
   await until(async () => {
-    expect(await storage.inbox.steps?.read(id)).toContainEqual(expect.objectContaining({ name: 'trial' }))
+    expect(await storage.inbox.steps.read(id)).toContainEqual(expect.objectContaining({ name: 'trial' }))
     expect((await bus.jobOf(parent, id).status()).state).toBe('waiting')
   })
   flow = second

@@ -326,8 +326,8 @@ describe('pending timers', () => {
     const checkOf = (...given: Parameters<typeof releaseOf>) =>
       checkWorkflows(createBus({ storage: bus.storage, ...releaseOf(...given).options }))
     expect(await checkOf(schema)).toMatchObject({ ...passed, jobs: 3 })
-    const read = await bus.storage.operations?.timers(undefined, { limit: 9 }, true, ['renewal'])
-    expect(read?.map(({ item }) => item.contractName)).toEqual(['renewal', 'renewal', 'renewal'])
+    const read = await bus.storage.operations.timers(undefined, { limit: 9 }, true, ['renewal'])
+    expect(read.map(({ item }) => item.contractName)).toEqual(['renewal', 'renewal', 'renewal'])
     expect((await checkOf(schema.extend({ currency: z.string() }))).findings).toMatchObject([
       {
         group: 'billing',

@@ -321,7 +321,7 @@ describe('checkWorkflows', () => {
     expect(await problemsOf(service.bus, sending)).toEqual([])
     await service.bus.send(note, 'after the check')
     await service.bus.advance(1000)
-    const signals = await service.bus.storage.inbox.steps?.workflows?.readSignals(id, { limit: 9 })
+    const signals = await service.bus.storage.inbox.steps.workflows.readSignals(id, { limit: 9 })
     expect([service.notes, signals]).toEqual([['after the check'], []])
   })
 
@@ -363,7 +363,7 @@ describe('checkWorkflows', () => {
   it('does not pass jobs that peek has left out', async () => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
-    const lifetime = service.bus.storage.inbox.steps?.workflows?.lifetime ?? {}
+    const lifetime = service.bus.storage.inbox.steps.workflows.lifetime
     Object.assign(lifetime, { peek: () => Promise.resolve(new Map()) })
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({ hasPassed: false, unchecked: 1 })
   })

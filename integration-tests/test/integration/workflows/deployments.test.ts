@@ -159,7 +159,7 @@ it('a batch runs without the messages that have steps', async () => {
   for (const text of ['begun', 'a', 'b']) await service.bus.send(note, text)
   for (const { lease } of (await inbox.lease({ owner: 'other', limit: 1, leaseMs: hour, maxAttempts: 10 }))
     .envelopes) {
-    await inbox.steps?.save(lease, { name: 'a', kind: 'step', position: 1, startedAt: 0, writer: 'workflow' })
+    await inbox.steps.save(lease, { name: 'a', kind: 'step', position: 1, startedAt: 0, writer: 'workflow' })
     await inbox.release([lease])
   }
   await service.bus.runUntilIdle()

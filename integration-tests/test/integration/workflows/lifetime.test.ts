@@ -147,7 +147,7 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
       kind,
       workflow(async ({ step, messageId }) => {
         // The store is called directly, as by another process.
-        const cancel = () => service.bus.storage.inbox.jobs?.cancel(messageId)
+        const cancel = () => service.bus.storage.inbox.jobs.cancel(messageId)
         effects.push(await step('book', async () => (await cancel(), 'booked')))
         await step('charge', () => void effects.push('charged'))
       }, cleansUp),
@@ -166,7 +166,7 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
             const aborted = new Promise((resolve) => {
               signal.addEventListener('abort', resolve)
             })
-            await service.bus.storage.inbox.jobs?.cancel(messageId)
+            await service.bus.storage.inbox.jobs.cancel(messageId)
             await aborted
             signal.throwIfAborted()
           }),

@@ -56,7 +56,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
       async restart() {
         const web = open({ sendOnly: true })
         await web.start()
-        await web.storage.operations?.work?.changeMessages(
+        await web.storage.operations.work.changeMessages(
           { action: 'runNow', axis: 'inbox', filter: {} },
           { actor: 'test', reason: 'time has passed', subject: '' },
           { limit: 10 },

@@ -2,7 +2,6 @@ import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, isStepError, sendSignal, type BusOptions } from '@litebus/bus'
 import { defineHandler, defineJob, reject, silentLogger as logger, type HandlerContext } from '@litebus/core'
-import type { WorkflowStore } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { until } from '../../../support/services/index.ts'
 import { by, hour, note, parent, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
@@ -73,7 +72,7 @@ async function checkout(
   const { id } = await bus.send(parent, 1)
   const job = bus.jobOf(parent, id)
   await until(() => effects.includes('begun'))
-  const paymentId = String((await storage.inbox.steps?.read(id))?.find((one) => one.children)?.children?.[0])
+  const paymentId = String((await storage.inbox.steps.read(id)).find((one) => one.children)?.children?.[0])
   return Object.assign(scope, {
     ...{ bus, id, job, effects, errors, finish, paymentId },
     operations: createServiceOperations({ storage, logger, principal: 'on-call' }),
@@ -86,7 +85,7 @@ describe.each(storageKinds)('a running child in %s', (kind) => {
   it('that ends before its parent can watch it continues the parent in the same run', async () => {
     await using scope = new AsyncDisposableStack()
     const storage = scope.use(await testStorage(kind)).open()
-    const workflows = storage.inbox.steps?.workflows as WorkflowStore
+    const workflows = storage.inbox.steps.workflows
     const watchChildren = workflows.watchChildren.bind(workflows)
     workflows.watchChildren = async (id, children) => {
       await bus.jobOf(payment, String(children[0])).wait({ timeoutMs: 20_000 })

@@ -207,7 +207,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     const { bus } = service
     const sent = await service.start()
     const { id } = sent
-    const stored = () => bus.storage.inbox.steps?.workflows?.readSignals(id, { limit: 9 })
+    const stored = () => bus.storage.inbox.steps.workflows.readSignals(id, { limit: 9 })
     for (const text of ['secret', 'spare']) await sendSignal(bus, note, text, { job, id })
     await bus.runUntilIdle()
     expect([await sent.status(), await stored()]).toMatchObject([
@@ -259,9 +259,9 @@ it('a caller waits for progress, which a replay does not move backwards', async 
   )
   const written: string[] = []
   const { jobs } = service.bus.storage.inbox
-  const setProgress = jobs?.setProgress.bind(jobs)
-  Object.assign(jobs ?? {}, {
-    setProgress: (lease: never, text: string) => (written.push(text), setProgress?.(lease, text)),
+  const setProgress = jobs.setProgress.bind(jobs)
+  Object.assign(jobs, {
+    setProgress: (lease: never, text: string) => (written.push(text), setProgress(lease, text)),
   })
   const started = await service.start()
   const third = waitForProgress(started, (page) => page === 3, { timeoutMs: 25_000 })

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, defineWorkflow, partitionedStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
+import { defineHandler, postpone, retry, silentLogger as logger } from '@litebus/core'
 import { createReruns, createServiceOperations } from '@litebus/operations'
 import { eventually } from '../../../support/services/index.ts'
 import {

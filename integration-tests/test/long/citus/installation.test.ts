@@ -49,7 +49,7 @@ async function expectToWork(options: CitusStorageOptions): Promise<void> {
   await sendSignal(bus, contract, 'yes', { job, id, tenantId: 'd' })
   await until(() => handled.has('received'))
   for (const store of storage.partitions.stores.values())
-    expect(await store.operations?.diagnose?.([])).toEqual([])
+    expect(await store.operations.diagnose?.([])).toEqual([])
 }
 
 await describeWithServices(

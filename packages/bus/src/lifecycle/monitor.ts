@@ -142,7 +142,7 @@ export function createMonitor<TTransaction>(
     }
   }
   const compareWithHome = async (): Promise<Kind[]> => {
-    if (!control || !homeControl || control === homeControl) return []
+    if (control === homeControl) return []
     const own = await controlsOf(control)
     // Reports a warning if the operators' controls, such as pauses, differ between this partition and the home
     // partition. If the home partition cannot be read, the controls count as equal. Each partition has its own

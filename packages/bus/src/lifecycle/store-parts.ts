@@ -97,7 +97,7 @@ export function createStoreParts<TTransaction>(
         { clock, limitMs: Math.min(1000, budgetMs / 3) },
         undefined,
       )
-    if ((left?.unpublished ?? 0) > 0 && service.hasPeers() !== true)
+    if ((left?.unpublished ?? 0) > 0 && !service.hasPeers())
       logger.warn(
         'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
         { ...left },

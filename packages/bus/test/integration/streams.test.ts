@@ -58,9 +58,9 @@ const isDegraded = async (bus: Service) => (await bus.health()).parts.some(({ de
 /** What the instances have registered for `doctor`. */
 async function problemsOf({ storage: { instances } }: Service): Promise<string> {
   const id = uuidV7()
-  const others = await instances?.announce({ id, sources: [], handles: [], sends: [] }, 1)
-  await instances?.withdraw(id)
-  return (others ?? []).flatMap(({ findings = [] }) => findings.map(({ problem }) => problem)).join()
+  const others = await instances.announce({ id, sources: [], handles: [], sends: [] }, 1)
+  await instances.withdraw(id)
+  return others.flatMap(({ findings = [] }) => findings.map(({ problem }) => problem)).join()
 }
 
 describe('a stream', () => {

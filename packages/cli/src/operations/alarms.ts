@@ -46,7 +46,7 @@ export async function findSenders(invocation: Invocation): Promise<readonly Flag
     for (const { storage, scope } of services.values()) {
       // The user may have no rights in another service.
       const instances = await storage.operations.instances().catch(() => [])
-      if (instances.some(({ sends }) => sends.some((name) => handled.has(name))) === true) senders.push(scope)
+      if (instances.some(({ sends }) => sends.some((name) => handled.has(name)))) senders.push(scope)
     }
     return senders
   })

@@ -14,8 +14,8 @@ it('show lists steps and waits, without their values', async () => {
   const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
   const common = { position: 1, startedAt: Date.UTC(2030, 0), value: 'secret' }
   for (const { lease } of envelopes) {
-    await inbox.steps?.save(lease, { ...common, name: 'charge', kind: 'step', endedAt: Date.UTC(2031, 0) })
-    await inbox.steps?.save(lease, {
+    await inbox.steps.save(lease, { ...common, name: 'charge', kind: 'step', endedAt: Date.UTC(2031, 0) })
+    await inbox.steps.save(lease, {
       ...common,
       name: 'pages',
       kind: 'children',
@@ -35,7 +35,7 @@ it('cancel lets a workflow clean up, unless --no-cleanup sets it aside', async (
   await inbox.append([{ id, contractName: 'job', contractVersion: 1, body: Buffer.from('1') }])
   const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
   for (const { lease } of envelopes)
-    await inbox.steps?.workflows?.lifetime?.open(lease, { terms: { onCancel: 'throw' } })
+    await inbox.steps.workflows.lifetime.open(lease, { terms: { onCancel: 'throw' } })
   const cancel = (...flags: string[]) =>
     litebus([
       ...database.options,

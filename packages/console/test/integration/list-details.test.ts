@@ -55,8 +55,8 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
   it('calls a count exact only if it has examined every row that can match', async () => {
     await using service = await startService(kind)
     for (const tenantId of ['a', 'a', 'a', 'b']) await service.bus.send(order, {}, { ...later, tenantId })
-    const work = service.storage.operations?.work
-    const counts = [3, 5].map(async (maxRows) => work?.countAmong?.('inbox', { tenant: 'b' }, maxRows))
+    const work = service.storage.operations.work
+    const counts = [3, 5].map(async (maxRows) => work.countAmong?.('inbox', { tenant: 'b' }, maxRows))
     expect(await Promise.all(counts)).toEqual(
       kind === 'memory'
         ? [undefined, undefined]
@@ -158,7 +158,7 @@ it('a tab whose count was cut off never shows fewer than its list, and never "0+
   await using service = await startService()
   await Promise.all(Array.from({ length: 51 }, () => service.bus.send(order, {}, later)))
   const { operations } = service.storage
-  const work = { ...operations?.work, countAmong: () => Promise.resolve({ count: 0, isExact: false }) }
-  const ops = openConsole({ storage: { ...service.storage, operations: { ...operations, work } } as never })
+  const work = { ...operations.work, countAmong: () => Promise.resolve({ count: 0, isExact: false }) }
+  const ops = openConsole({ storage: { ...service.storage, operations: { ...operations, work } } })
   expect(await countsOf(ops, '?page=messages')).toMatchObject({ Unfinished: '50+', Cancelled: '?' })
 })

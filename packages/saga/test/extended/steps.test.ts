@@ -66,7 +66,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     expect(await bus.codes()).toEqual(['SAGA_NOT_STARTED'])
     await bus.advance(hour)
     expect(await bus.codes()).toHaveLength(101)
-    expect(await bus.storage.inbox.sagas?.list({}, { limit: 1 })).toEqual([])
+    expect(await bus.storage.inbox.sagas.list({}, { limit: 1 })).toEqual([])
     await bus.begin()
     await bus.redrive()
     expect(await bus.state()).toHaveLength(102)
@@ -139,7 +139,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     await bus.note('end', { does: 'complete' })
     await bus.note('a')
     expect([await bus.state(), await bus.codes()]).toEqual([['start', 'end', 'late a'], ['SAGA_ENDED']])
-    expect((await bus.storage.timers?.state())?.nextTimerAt).toBeUndefined()
+    expect((await bus.storage.timers.state()).nextTimerAt).toBeUndefined()
   })
 
   it('names an invalid key or state, and keeps the state', async () => {

@@ -104,7 +104,7 @@ describe.each(storageKinds)('a recurring key in %s', (kind) => {
     })
     await using bus = await open(saga)
     await bus.note('before')
-    expect(await bus.storage.inbox.sagas?.list({}, { limit: 1 })).toEqual([])
+    expect(await bus.storage.inbox.sagas.list({}, { limit: 1 })).toEqual([])
     await bus.begin()
     for (const text of ['during', 'after']) await bus.note(text)
     expect([await bus.state(), await bus.codes()]).toEqual([['during', ...later], []])

@@ -39,6 +39,6 @@ it('opens a store at its first call, again after a failure, and with the setting
   ])
   expect({ audit, opens }).toEqual({ audit: { done: true }, opens: 2 })
   expect(
-    await storage.transaction((transaction) => Promise.resolve(storage.inbox.ownsTransaction?.(transaction))),
+    await storage.transaction((transaction) => Promise.resolve(storage.inbox.ownsTransaction(transaction))),
   ).toBe(true)
 })

@@ -3,8 +3,7 @@ import { without, type BrokenStore } from './broken-store.ts'
 
 const changingReader =
   (change: (reader: DeadLetterReader) => Partial<DeadLetterReader>): BrokenStore['damage'] =>
-  ({ deadLetters }) =>
-    deadLetters === undefined ? {} : { deadLetters: { ...deadLetters, ...change(deadLetters) } }
+  ({ deadLetters }) => ({ deadLetters: { ...deadLetters, ...change(deadLetters) } })
 
 /** Stores with faults in the search for dead letters, and in the age of the keys that they block. */
 export const deadLetterFaults: readonly BrokenStore[] = [

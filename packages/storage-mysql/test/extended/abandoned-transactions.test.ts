@@ -75,7 +75,7 @@ await describeMysql('the transaction of a frozen instance', (server) => {
       const { thaw } = await scene.freezeIn((work) =>
         kind === 'handler'
           ? inbox.completeInTransaction(scene.lost, work)
-          : inbox.steps?.saveInTransaction(scene.lost, (handle) => work(handle).then(() => step), ofStep),
+          : inbox.steps.saveInTransaction(scene.lost, (handle) => work(handle).then(() => step), ofStep),
       )
       expect([await scene.takeOver(), await scene.isLocked()]).toEqual([0, true])
       await scene.expire()
@@ -100,7 +100,7 @@ await describeMysql('the transaction of a frozen instance', (server) => {
     async (end) => {
       await using scene = await arrange(server)
       const work = () => (end === 'failed' ? Promise.reject(new Error(end)) : Promise.resolve(step))
-      await Promise.allSettled([scene.frozen.inbox.steps?.saveInTransaction(scene.lost, work, ofStep)])
+      await Promise.allSettled([scene.frozen.inbox.steps.saveInTransaction(scene.lost, work, ofStep)])
       const { thaw } = await scene.freezeIn((own) => scene.frozen.transaction(own))
       await scene.expire()
       expect(await scene.takeOver()).toBe(1)

@@ -30,8 +30,8 @@ await describeWithServices('a list', ['startMysqlNode'], ({ startMysqlNode }) =>
         )
 
       const before = await reads()
-      const listed = await operations.work?.browse('inbox', { state: 'succeeded' }, { limit: 5 })
-      expect(listed?.map(({ item }) => item.message.id)).toEqual(
+      const listed = await operations.work.browse('inbox', { state: 'succeeded' }, { limit: 5 })
+      expect(listed.map(({ item }) => item.message.id)).toEqual(
         done
           .slice(-5)
           .map((one) => one.message.id)
@@ -39,7 +39,7 @@ await describeWithServices('a list', ['startMysqlNode'], ({ startMysqlNode }) =>
       )
       expect(await operations.hasProcessor?.('inbox', 'default')).toBe(true)
       expect(await operations.hasProcessor?.('inbox', 'other')).toBe(false)
-      expect(await operations.work?.countAmong?.('inbox', {}, 100)).toEqual({ count: 100, isExact: false })
+      expect(await operations.work.countAmong?.('inbox', {}, 100)).toEqual({ count: 100, isExact: false })
       const after = await reads()
       // Reading the counters adds to them.
       expect(after - before - ((await reads()) - after)).toBeLessThan(3000)

@@ -52,7 +52,7 @@ it.each(['superuser', 'nosuperuser'])(
     expect(await layout()).toEqual(before)
     const left = await sampled()
     expect(left.filter((name) => name !== 'trace' && name !== 'message')).toEqual([])
-    expect(await storage.operations.work?.sampledColumns?.()).toHaveLength(left.length)
+    expect(await storage.operations.work.sampledColumns?.()).toHaveLength(left.length)
     for (const { problem, remedy } of (await storage.operations.diagnose?.([])) ?? [])
       if (problem.includes('samples')) await root.query(String(remedy.split('\n')[1]))
     await pool.query(analyze)

@@ -102,11 +102,7 @@ describe.each([
   it.each([
     ['reading a redrive', records.length, () => all(audit.read(current))],
     ['reading some messages', messageIds.length, () => all(audit.read({ place: 'inbox', messageIds }))],
-    [
-      'setting outcomes',
-      messageIds.length,
-      () => audit.setOutcome?.({ ...current, messageIds }, 'COMPLETED'),
-    ],
+    ['setting outcomes', messageIds.length, () => audit.setOutcome({ ...current, messageIds }, 'COMPLETED')],
   ])('%s visits rows in proportion to its result', async (_, wanted, work) => {
     const before = await rowsRead()
     await work()

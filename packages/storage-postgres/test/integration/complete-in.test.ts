@@ -28,7 +28,7 @@ describe.each(['repeatable read', 'serializable'])('a transaction of the applica
   it('completes a message', async () => {
     const lease = await leased()
     await client.query(`begin isolation level ${level}`)
-    const completion = await inbox.completeIn?.(lease, client)
+    const completion = await inbox.completeIn(lease, client)
     await client.query('commit')
     expect(await completion?.outcome()).toBe('committed')
     expect((await inbox.get(lease.id))?.state).toBe('succeeded')
@@ -38,7 +38,7 @@ describe.each(['repeatable read', 'serializable'])('a transaction of the applica
     const lease = await leased()
     await client.query(`begin isolation level ${level}; select 1`)
     await inbox.release([lease], { delayMs: 3_600_000 })
-    const completion = inbox.completeIn?.(lease, client)
+    const completion = inbox.completeIn(lease, client)
     await expect(completion).rejects.toMatchObject({ code: 'STORE_UNAVAILABLE', cause: { code: '40001' } })
     await client.query('commit')
     expect((await inbox.get(lease.id))?.state).toBe('awaiting')

@@ -20,7 +20,7 @@ it('counts a run of retention that fails, with the telemetry of its processors w
     const counted = () =>
       Promise.all([own, ofProcessor].map((sdk) => sdk.valueOf(`litebus.${axis}.cleanup.errors`)))
     // As a processor does when it is made.
-    storage[axis].recordedBy?.(ofProcessor.telemetry)
+    storage[axis].recordedBy(ofProcessor.telemetry)
     expect(await counted()).toEqual([undefined, undefined])
     await expect(storage[axis].runRetention()).rejects.toThrow()
     expect(await counted()).toEqual(isGiven ? [1, undefined] : [undefined, 1])

@@ -93,7 +93,7 @@ const workloads = {
     return passOfScheduler()
   },
   'unique jobs': async (count: number) => {
-    await storage.timers.trigger?.(many(count, uniqueOf))
+    await storage.timers.trigger(many(count, uniqueOf))
     return passOfScheduler()
   },
   'wake-ups': async (count: number) => {
@@ -190,7 +190,7 @@ describe('a commit behind the scans, while an older transaction stays open,', ()
 
   it.each([
     ['timer', (timer: NewTimer) => storage.timers.set(timer, late)],
-    ['unique job', (timer: NewTimer) => storage.timers.trigger?.([{ ...timer, isUnique: true }], late)],
+    ['unique job', (timer: NewTimer) => storage.timers.trigger([{ ...timer, isUnique: true }], late)],
   ])('fires its %s before a later timer', async (_, write) => {
     const [first, second] = [timerOf(), timerOf()]
     await write(first)
@@ -236,7 +236,7 @@ it('a fired timer is forgotten after seven days', async () => {
   await pool.query(`update "${schema}".timer set fired_at = fired_at - interval '7 days' where key = $1`, [
     old.key,
   ])
-  await storage.timers.prune?.()
+  await storage.timers.prune()
   const cancel = ({ key }: NewTimer) => storage.timers.cancel({ key, contractName: 'a' })
   expect([await cancel(old), await cancel(recent)]).toEqual(['notFound', 'alreadyStarted'])
 })

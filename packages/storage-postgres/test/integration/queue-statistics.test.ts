@@ -45,7 +45,7 @@ describe('the statistics of a queue', () => {
       { kind: 'deadLettered', lease: second, ...failure },
     ])
     const { oldestDueAgeMs: age = 0, ...counts } = await inbox.statusCounts()
-    const { oldestDueAgeMs: told = -1, ...statistics } = (await inbox.queueStatistics?.()) ?? {}
+    const { oldestDueAgeMs: told = -1, ...statistics } = (await inbox.queueStatistics()) ?? {}
     expect(statistics).toEqual(counts)
     expect(counts).toMatchObject({ leased: 1, retryScheduled: 1, parked: 1 })
     expect(told).toBeGreaterThanOrEqual(age)
@@ -54,13 +54,13 @@ describe('the statistics of a queue', () => {
   it('are computed by one instance at a time, and cached for a while', async () => {
     await using other = another()
     await storage.inbox.append([message()])
-    expect(await storage.inbox.queueStatistics?.()).toMatchObject({ awaiting: 1 })
+    expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 1 })
     await storage.inbox.append([message()])
-    expect(await other.inbox.queueStatistics?.()).toMatchObject({ awaiting: 1 })
+    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 1 })
     await expire()
-    expect(await other.inbox.queueStatistics?.()).toMatchObject({ awaiting: 2 })
-    expect(await storage.inbox.queueStatistics?.()).toMatchObject({ awaiting: 2 })
-    expect(await storage.outbox.queueStatistics?.()).toMatchObject({ awaiting: 0 })
+    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 2 })
+    expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 2 })
+    expect(await storage.outbox.queueStatistics()).toMatchObject({ awaiting: 0 })
   })
 
   it('report the age of a message behind more than 10 000 delayed messages', async () => {
@@ -71,7 +71,7 @@ describe('the statistics of a queue', () => {
     await storage.inbox.append(Array.from({ length: 200 }, () => message()))
     await pool.query(`update "${schema}".inbox_message set created_at = now() - interval '1 hour'`)
     await storage.inbox.append(Array.from({ length: 300 }, () => message()))
-    expect((await storage.inbox.queueStatistics?.())?.oldestDueAgeMs).toBeGreaterThanOrEqual(3_600_000)
+    expect((await storage.inbox.queueStatistics())?.oldestDueAgeMs).toBeGreaterThanOrEqual(3_600_000)
   })
 
   it('count a blocked key behind more than 10 000 other dead letters', async () => {
@@ -79,7 +79,7 @@ describe('the statistics of a queue', () => {
       `insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
       select n, now(), 1, true, case when n = 10100 then '0|k' end, 'UNKNOWN', 'A', '[]' from generate_series(1, 10100) n`,
     )
-    expect(await storage.inbox.queueStatistics?.()).toMatchObject({ keysBlocked: 1 })
+    expect(await storage.inbox.queueStatistics()).toMatchObject({ keysBlocked: 1 })
   })
 
   it('are estimated beyond 10 000 messages, from what is counted at the head and the size of the table', async () => {
@@ -89,7 +89,7 @@ describe('the statistics of a queue', () => {
     )
     await pool.query(`vacuum analyze "${schema}".inbox_queue`)
     await storage.inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 3 })
-    const statistics = await storage.inbox.queueStatistics?.()
+    const statistics = await storage.inbox.queueStatistics()
     expect(statistics?.leased).toBe(1)
     expect(statistics?.awaiting).toBeGreaterThan(45_000)
     expect(statistics?.awaiting).toBeLessThan(55_000)
@@ -113,7 +113,7 @@ describe('the statistics of a queue', () => {
       await using scope = new AsyncDisposableStack()
       scope.defer(() => session.end())
       const { inbox } = scope.use(postgresStorage({ pool: session, schema, listen: false }))
-      expect(await inbox.queueStatistics?.()).toMatchObject({ keysBlocked: 100 })
+      expect(await inbox.queueStatistics()).toMatchObject({ keysBlocked: 100 })
       await session.query('select pg_stat_force_next_flush()')
       const { rows } = await session.query<{ read: number }>(
         `select (seq_tup_read + (select sum(i.idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid))::integer as read

@@ -79,7 +79,7 @@ it('completes a message at REPEATABLE READ while later ones arrive and fall asle
   await sql('begin isolation level repeatable read; select 1')
   await store.storage.inbox.append(messagesOf('key', 2))
   expect(await lease()).toEqual([])
-  await store.storage.inbox.completeIn?.(first.lease, store.operator)
+  await store.storage.inbox.completeIn(first.lease, store.operator)
   await sql('commit')
   expect(await lease()).toHaveLength(6)
 })

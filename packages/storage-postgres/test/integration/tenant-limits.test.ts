@@ -112,7 +112,7 @@ it('deletes a counter once it has all its slots and tokens', async () => {
   const done = (await leaseAll()).filter(({ message }) => message.tenantId === 'done')
   await storage.inbox.settle(done.map(({ lease }) => ({ kind: 'succeeded', lease })))
   for (const expected of [['done', 'running'], ['running']]) {
-    await storage.advanceTime?.(0.6 * hour)
+    await storage.advanceTime(0.6 * hour)
     await leaseAll()
     const { rows } = await pool.query<{ tenant: string }>('select tenant from inbox_tenant order by 1')
     expect(rows.map(({ tenant }) => tenant)).toEqual(expected)

@@ -28,7 +28,7 @@ it('a wake-up survives a lease that is still applying an earlier one', async () 
   const [parents, first, last] = [await twenty(), await twenty(), await twenty()]
   for (const [index, parent] of parents.entries()) {
     const children = [first, last].map((all) => all[index]?.id ?? '')
-    await inbox.steps?.save(parent, { name: 'a', kind: 'children', position: 1, startedAt: 0, children })
+    await inbox.steps.save(parent, { name: 'a', kind: 'children', position: 1, startedAt: 0, children })
   }
   await inbox.release(parents, { delayMs: hour })
   const end = (leases: typeof first) => inbox.settle(leases.map((one) => ({ kind: 'succeeded', lease: one })))

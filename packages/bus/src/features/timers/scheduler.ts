@@ -173,7 +173,7 @@ export function createScheduler<TTransaction>(
       // ordering key of a unique job. So unique jobs are fired even while the other timers are held.
       if (isHeld || waitMs <= 0) waitMs = await fire(now, offsetMs, isHeld).catch(timersFailed)
       if (hasMore === true) waitMs = 0
-      const holdsTimeouts = (await timeouts.pass(maxLateMs)) === true
+      const holdsTimeouts = await timeouts.pass(maxLateMs)
       if (holdsTimeouts) waitMs = Math.min(waitMs, catchUpCheckMs)
       const time = now + offsetMs
       for (const ticker of tickers) {
