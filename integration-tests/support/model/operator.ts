@@ -216,6 +216,8 @@ export function createOperator(
         findings: (await operations.doctor())
           .map(({ problem }) => problem)
           .filter((text) => !text.startsWith('No instance reads') && !isTrueOfSaga(text))
+          // Each deployment changes the steps of this workflow, so that warning is true.
+          .filter((text) => !text.startsWith('The workflow trip has changed'))
           // The rule `stuckSagas` judges the saga `loan`, whose messages rightly stall in a key outage.
           .filter((text) => !/saga loan|group loan.*(?:encryption key lost|same ordering key)/u.test(text)),
         rows: items.map(

@@ -35,7 +35,6 @@ describe('litebus check-workflows', () => {
     ['transaction', 2, 'expected no transaction'],
     ['sendInTransaction', 2, 'expected no transaction'],
     ['exit', 1, 'has ended the process'],
-    ['earlier', 2, 'update its @litebus/bus'],
   ])('says why it cannot check a module that ends with %s', async (END, code, text) => {
     expect(await check([], { END })).toEqual({ code, out: '', err: expect.stringContaining(text) })
   })

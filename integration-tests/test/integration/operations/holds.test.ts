@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { expect, it, jest } from '@jest/globals'
+import { expect, it } from '@jest/globals'
 import { sendSignal, type BusOptions } from '@litebus/bus'
 import { defineContract, defineHandler } from '@litebus/core'
 import type { OperationsStore, WaitReason } from '@litebus/core/adapter'

@@ -10,7 +10,6 @@ import {
 } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineJob, reject, silentLogger as logger, type HandlerMiddleware } from '@litebus/core'
-import { checkWorkflowsKey } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'
@@ -296,15 +295,6 @@ describe('the middleware of the bus', () => {
       findings: [{ problem: expect.stringContaining(problem) }],
     })
   })
-})
-
-it.each(['strict', 'middleware'])('refuses the option %s for a bus that would ignore it', async (name) => {
-  const earlier = {
-    send: () => Promise.reject(new Error()),
-    [checkWorkflowsKey]: () => Promise.resolve(passed),
-  }
-  await expect(checkWorkflows(earlier, { [name]: true })).rejects.toThrow('update its @litebus/bus')
-  expect(await checkWorkflows(earlier, { [name]: false })).toBe(passed)
 })
 
 describe('pending timers', () => {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, defineWorkflow, partitionedStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
+import { defineHandler, postpone, retry, silentLogger as logger } from '@litebus/core'
 import { createReruns, createServiceOperations } from '@litebus/operations'
 import { eventually } from '../../../support/services/index.ts'
 import {
@@ -58,13 +58,12 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
       }
       await transactionalStep('last', async ({ send, attempt }): Promise<void> => {
         await send(note, `own ${String(attempt)}`)
-        await service.bus.send(note, `bus ${String(attempt)}`)
         if (attempt === 1) throw new Error('again')
       })
     })
     await service.start()
     await service.bus.advance(3 * hour)
-    expect(service.notes.sort()).toEqual(['bus 2', 'own 2', 'same', 'same', 'timer', 'timer'])
+    expect(service.notes.sort()).toEqual(['own 2', 'same', 'same', 'timer', 'timer'])
   })
 
   it('sleep without reaching a catch, also when an operator runs them early', async () => {

@@ -20,7 +20,9 @@ import { describeWithServices } from '../../../support/services/describe-with-se
 import { mysql } from '../../../support/services/services.ts'
 
 const project = await createExampleProject()
-afterAll(() => project[Symbol.asyncDispose]())
+afterAll(async () => {
+  await project[Symbol.asyncDispose]()
+})
 await addExampleApplications(project, manual)
 const examples = await examplesWithout(...Object.values(specialPages))
 for (const example of examples) await project.add(example)

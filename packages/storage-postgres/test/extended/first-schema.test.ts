@@ -78,7 +78,7 @@ describe('a database of the first version', () => {
   })
 
   it('keeps every message in its state', async () => {
-    expect(await storage.schema.migrate()).toEqual({ installed: 8, expected: 8 })
+    expect(await storage.schema.migrate()).toEqual({ installed: 9, expected: 9 })
     expect(await storage.schema.validate()).toEqual({ valid: true, faults: [] })
     const { records } = await storage.inbox.query({})
     expect(Object.fromEntries(records.map(({ message, state }) => [message.contractName, state]))).toEqual({

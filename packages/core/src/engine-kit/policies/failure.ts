@@ -23,7 +23,7 @@ export type FailureCategory =
 export interface Failure {
   /** The kind of failure. */
   readonly category: FailureCategory
-  /** A short stable code, `[A-Z0-9_.-]`, at most 64 characters; see {@link failureCode}. */
+  /** A short stable code, `[A-Z0-9_.-]`, at most 64 characters; see `failureCode`. */
   readonly code: string
 }
 

@@ -52,6 +52,6 @@ function isSyntaxError(error: unknown): boolean {
 export const IngressAckPolicy: {
   /** Requeue (`true`) or discard (`false`). */
   readonly shouldRequeue: (error: unknown, requeueOnFailure: boolean) => boolean
-  /** Unwraps wrapper errors; see {@link unwrapException}. */
+  /** Unwraps wrapper errors; see `unwrapException`. */
   readonly unwrapException: (error: unknown) => unknown
 } = Object.freeze({ shouldRequeue, unwrapException })

@@ -21,7 +21,7 @@ export interface WorkflowRecord {
   accepted?: AcceptedPayload | undefined
 }
 
-/** The {@link WorkflowRecord} of a store that has `WorkflowLifetime.saveRepairedPath`. */
+/** The `WorkflowRecord` of a store that has `WorkflowLifetime.saveRepairedPath`. */
 export interface WorkflowRecordWithPath extends Omit<WorkflowRecord, 'isRepaired'> {
   /**
    * The path takes the place of `true`. So a repair removes it, even if a package that knows no paths makes that repair,
