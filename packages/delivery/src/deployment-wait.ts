@@ -26,7 +26,7 @@ export interface DeploymentWait {
 }
 
 /** The context in which a deferred delivery was received. */
-export interface AwaitedArrival {
+interface AwaitedArrival {
   /** Monotonic time of receipt. */
   readonly takenAtMs: number
   /** The retry state of the message. @defaultValue first attempt */

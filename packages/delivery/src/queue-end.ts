@@ -18,7 +18,7 @@ export interface QueueEnd {
 }
 
 /** Options for moving or requeuing a message. */
-export interface MovedAs {
+interface MovedAs {
   /** Why it could not be handled. */
   readonly failure: Failure
   /** Delay before the next delivery, if the source supports delays. */

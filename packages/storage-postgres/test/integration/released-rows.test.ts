@@ -57,10 +57,14 @@ it('finds the rows of version 3 beside new ones, by group and by id', async () =
   const fields = { group: 'mail', correlationId: 'a "b"', causationId: 'c\0', sourceId: 'd' }
   await using scope = new AsyncDisposableStack()
   const pool = scope.adopt(new pg.Pool({ connectionString: databaseUrl() }), (own) => own.end())
-  await pool.query(`select "${schema}".inbox_append_one($1, 1, 'job', '', '', $2, null)`, [
-    old,
-    JSON.stringify(fields),
-  ])
+  // Version 3 wrote these fields only into the metadata, and the group also into the queue.
+  await pool.query(
+    `with written as (
+      insert into "${schema}".inbox_message (seq, created_at, contract_version, id, tenant, contract_name, metadata, body)
+      values (nextval('"${schema}".inbox_sequence'), now(), 1, $1, '', 'job', $2, '') returning seq
+    ) insert into "${schema}".inbox_queue (seq, group_name) select seq, 'mail' from written`,
+    [old, JSON.stringify(fields)],
+  )
   await storage.inbox.append([
     { ...fields, id: recent, contractName: 'job', contractVersion: 1, body: Buffer.of() },
   ])

@@ -20,7 +20,7 @@ type WithoutFallback = 'completeIn' | 'completeBatchInTransaction' | 'runGroupRe
 type OptionalPart = 'chores' | 'partition' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'deadLetters'
 
 /** What a store can do, for callers that must act differently without it. */
-export interface StoreCapabilities {
+interface StoreCapabilities {
   /** `completeIn`: the store can complete a message in the caller's own transaction. */
   readonly openCompletion: boolean
   /** `completeBatchInTransaction`: the store can complete several messages in one transaction. */

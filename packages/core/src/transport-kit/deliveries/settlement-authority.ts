@@ -1,5 +1,5 @@
 /** The state of the right to settle one delivery. */
-export type SettlementAuthorityState = 'held' | 'taken' | 'spent' | 'revoked'
+type SettlementAuthorityState = 'held' | 'taken' | 'spent' | 'revoked'
 
 /**
  * The one-shot right to settle a delivery, for transport adapters; no I/O. Call `take` before sending, then `spend` if

@@ -43,7 +43,7 @@ export interface Absence {
 }
 
 /** Options of {@link Absence.retry}. */
-export interface AbsenceRetry {
+interface AbsenceRetry {
   /** The text of the warning that is logged for each distinct cause of failure. */
   readonly message: string
   /** Ends the attempts. */

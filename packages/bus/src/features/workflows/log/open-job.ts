@@ -73,7 +73,7 @@ export async function openJob<TTransaction>({
     const accepted = { version: contract.version, value: key?.encrypt('step', text) ?? text }
     return store.open(lease, { terms: workflow.terms, accepted })
   }
-  let job = await open(workflow.host.hasBegun === false ? {} : undefined)
+  let job = await open(workflow.host.hasBegun ? undefined : {})
   // A job stores its validated payload together with the contract version. Store it now if it is missing or outdated.
   // That happens if the job began under a release that did not store it, if an operator has corrected the payload, or
   // if the contract has a new version.
