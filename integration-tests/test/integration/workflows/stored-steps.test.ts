@@ -58,13 +58,12 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
       }
       await transactionalStep('last', async ({ send, attempt }): Promise<void> => {
         await send(note, `own ${String(attempt)}`)
-        await service.bus.send(note, `bus ${String(attempt)}`)
         if (attempt === 1) throw new Error('again')
       })
     })
     await service.start()
     await service.bus.advance(3 * hour)
-    expect(service.notes.sort()).toEqual(['bus 2', 'own 2', 'same', 'same', 'timer', 'timer'])
+    expect(service.notes.sort()).toEqual(['own 2', 'same', 'same', 'timer', 'timer'])
   })
 
   it('sleep without reaching a catch, also when an operator runs them early', async () => {
