@@ -32,7 +32,7 @@ type Notes = Awaited<ReturnType<StreamNotes['list']>>
 const text = textRule(required.kind('text'))
 
 async function readNotes({ storage }: Context): Promise<Notes> {
-  return await storage.subscriptions.streams.list()
+  return storage.subscriptions.streams.list()
 }
 
 /** Creates the operations on alarms. */

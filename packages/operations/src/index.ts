@@ -32,7 +32,7 @@ export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
-export type { OperationsStorage, SingleStorage, PartitionView } from './storage.ts'
+export type { OperationsStorage, PartitionView, SingleStorage } from './storage.ts'
 export { combinePartitions } from './partitions/combine.ts'
 export type {
   RecoveryOperations,

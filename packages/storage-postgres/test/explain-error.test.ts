@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
+import { withStoreErrors } from '@litebus/core/internal'
 import { explainError } from '../src/errors/explain-error.ts'
 
 const answer = (code: string) => ({ severity: 'ERROR', code })
@@ -16,4 +17,12 @@ it.each([
   ['40P01', undefined],
 ])('explains %j as %s', (error, condition) => {
   expect(explainError(error)?.condition).toBe(condition)
+})
+
+it('lets a processor record the deadlock inside the error of an ORM as a conflict', () => {
+  const error = new Error('Failed query', { cause: answer('40P01') })
+  expect(withStoreErrors({ explainError }, undefined)(error)).toEqual({
+    category: 'CONFLICT',
+    code: 'SQLSTATE_40P01',
+  })
 })

@@ -36,7 +36,7 @@ export interface JobRecord {
 export interface JobStore {
   /** Reads the rows that exist, in one statement. A pending timer counts as `awaiting`. */
   read(ids: readonly string[]): Promise<readonly JobRecord[]>
-  /** The id of the earliest row of a contract and tenant that has one of these idempotency keys.   */
+  /** The id of the earliest row of a contract and tenant that has one of these idempotency keys. */
   findByKey(
     contractName: string,
     tenantId: string | undefined,

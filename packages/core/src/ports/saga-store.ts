@@ -100,7 +100,8 @@ export interface SagaStore<TTransaction = unknown> {
    * Writes a locked instance. `jobIds` are inbox rows that this transaction has written. When one of them first gets a
    * result, is cancelled or becomes a dead letter, the store appends a report in the same commit: for the saga's group, with
    * the instance's key as ordering key. Those that a savepoint has undone are subtracted from `pendingJobs`.
-   * A purged job reports as cancelled, and a success without a result reports the empty one. A dead letter that is reported does not block its own ordering key.
+   * A purged job reports as cancelled, and a success without a result reports the empty one. A dead letter that is
+   * reported does not block its own ordering key.
    */
   save(record: SagaRecord, jobIds: readonly string[], transaction: TTransaction): Promise<void>
   /** Deletes a locked instance that is `waiting` or has ended. The key stays locked, and `save` can give it a new one. */

@@ -62,7 +62,7 @@ export interface WorkItem {
   readonly letter?: MessageSummary | undefined
   /** A child job for which it waits, and that an operator has set aside. */
   readonly setAsideChild?: MessageSummary | undefined
-  /** Present if it is the job of a workflow.  */
+  /** Present if it is the job of a workflow. */
   readonly workflow?: {
     /** Whether only instances with `keepsWorkflowLifetime` lease it. */
     readonly needsLifetime: boolean

@@ -10,7 +10,7 @@ type Ask<TPort, T> = (port: TPort, partition: string) => Promise<T>
 export interface FanOut<TPort> {
   readonly names: readonly string[]
   /** The ports themselves, for methods that do no I/O. */
-  readonly ports: readonly TPort[]
+  ports(): readonly TPort[]
   /** Leaves out and reports the unavailable partitions, as long as one answers. In a strict fan-out, the same as `all`. */
   read<T>(ask: Ask<TPort, T>): Promise<T[]>
   /** Like `read`, without the undefined answers. Rejects if nothing is found while a partition is unavailable. */
@@ -75,7 +75,7 @@ export function fanOut<TPort>(reach: Reach, pick: (storage: SingleStorage) => TP
   }
   return {
     names: [...stores.keys()],
-    ports: [...stores.values()].map(pick),
+    ports: () => [...stores.values()].map(pick),
     all,
     read: (ask) => some(ask, () => true),
     find: async (ask) =>

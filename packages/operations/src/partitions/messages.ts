@@ -48,7 +48,11 @@ export function combineStores(stores: FanOut<Store>, axis: Axis): Store {
   }
   return {
     axis,
-    explainError: (error) => stores.ports.map((store) => store.explainError(error)).find(Boolean),
+    explainError: (error) =>
+      stores
+        .ports()
+        .map((store) => store.explainError(error))
+        .find(Boolean),
     deadLetters: combineDeadLetters(stores.to(({ deadLetters }) => deadLetters)),
     get: async (id) => lowest(await stores.find((store) => store.get(id)), newestFirst),
     // The partitions follow each other. A cursor is the name of one, and the cursor within it.

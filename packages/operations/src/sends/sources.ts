@@ -197,5 +197,5 @@ function textOf(lineages: Readonly<Record<string, string>>): string {
 }
 
 function homeInboxOf(context: Context): InboxStore {
-  return (context.partitioned?.each.ports[0] ?? onlyStoreOf(context)).storage.inbox
+  return (context.partitioned?.each.ports()[0] ?? onlyStoreOf(context)).storage.inbox
 }
