@@ -63,8 +63,12 @@ export class Locator implements AsyncDisposable {
     // The members are named, since a spread of the instance of a class would lose its getters.
     const { inbox, outbox, operations, control, subscriptions, timers, redriveAudit, schema, claim } =
       await this.#ofService(given, service)
-    const optional = { operations, control, subscriptions, timers, redriveAudit, schema, claim }
-    return { inbox, outbox, ...definedOptions<Omit<ExportedStorage, 'inbox' | 'outbox'>>(optional) }
+    const optional = definedOptions<Pick<ExportedStorage, 'redriveAudit' | 'schema' | 'claim'>>({
+      redriveAudit,
+      schema,
+      claim,
+    })
+    return { inbox, outbox, operations, control, subscriptions, timers, ...optional }
   }
 
   async #combined(

@@ -71,7 +71,10 @@ export interface ServiceContext extends Context {
 const keyWaitMs = 5000
 
 const shape: OptionShape<OperationsOptions> = {
-  storage: { members: storageMembers },
+  // Operators read the running instances from `operations`.
+  storage: {
+    members: Object.fromEntries(Object.entries(storageMembers).filter(([name]) => name !== 'instances')),
+  },
   places: optional.kind('list?', []),
   credentials: { members: ['application'], optional: true },
   principal: 'text?',

@@ -139,11 +139,10 @@ describe.each(storageKinds)('in %s', (kind) => {
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
     expect(String(error)).toContain('found a deadlock with another transaction')
-    expect(bus.storage.inbox.explainError(error) ?? classifyFailure(error)).toEqual(
-      kind === 'MySQL' || kind === 'MariaDB'
-        ? { condition: 'deadlock', code: 'MYSQL_1213' }
-        : { category: 'CONFLICT', code: 'SQLSTATE_40P01' },
-    )
+    expect(bus.storage.inbox.explainError(error)).toEqual({
+      condition: 'deadlock',
+      code: kind === 'MySQL' || kind === 'MariaDB' ? 'MYSQL_1213' : 'SQLSTATE_40P01',
+    })
   })
 })
 
