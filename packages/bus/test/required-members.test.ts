@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { OptionsError } from '@litebus/core'
+import { OptionsError, defineContract, defineHandler } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createBus, partitionedStorage } from '../src/index.ts'
 
@@ -24,6 +24,10 @@ const minimalMembers = [
   'schemaInfo',
 ] as const
 
+const handlers = [
+  defineHandler({ contract: defineContract({ name: 'note', version: 1 }), handle: () => undefined }),
+]
+
 function minimalStorage() {
   const { inbox, outbox } = memoryStorage()
   const minimal = (store: typeof outbox) =>
@@ -42,7 +46,7 @@ function missingIn(create: () => unknown): string[] | undefined {
 }
 
 it.each([
-  ['a bus', () => createBus({ storage: minimalStorage() })],
+  ['a bus', () => createBus({ handlers, storage: minimalStorage() })],
   [
     'partitionedStorage',
     () =>
@@ -64,19 +68,19 @@ it.each([
 it('names a member that is missing from a nested port', () => {
   const storage = memoryStorage()
   Reflect.deleteProperty(storage.inbox.steps.workflows.lifetime, 'peek')
-  expect(missingIn(() => createBus({ storage }))).toEqual(['inbox.steps.workflows.lifetime.peek'])
+  expect(missingIn(() => createBus({ handlers, storage }))).toEqual(['inbox.steps.workflows.lifetime.peek'])
 })
 
 it('requires savepoints only of a storage that opens transactions', () => {
   const storage = memoryStorage()
   Reflect.deleteProperty(storage, 'savepoint')
-  expect(missingIn(() => createBus({ storage }))).toEqual(['savepoint'])
+  expect(missingIn(() => createBus({ handlers, storage }))).toEqual(['savepoint'])
   Reflect.deleteProperty(storage, 'transaction')
-  expect(missingIn(() => createBus({ storage }))).toEqual([])
+  expect(missingIn(() => createBus({ handlers, storage }))).toEqual([])
 })
 
 it('accepts wrappers that copy or inherit the members of a storage', () => {
   const base = memoryStorage()
   for (const inbox of [{ ...base.inbox }, Object.create(base.inbox) as typeof base.inbox])
-    expect(missingIn(() => createBus({ storage: { ...base, inbox } }))).toEqual([])
+    expect(missingIn(() => createBus({ handlers, storage: { ...base, inbox } }))).toEqual([])
 })

@@ -25,7 +25,7 @@ import { createDeadLetterReader } from './dead-letters.ts'
 import { batchAtLimit, leaseOrdinary, leaseSuspect } from './lease.ts'
 import type { ResolvedOptions } from './options.ts'
 import { checkLease, countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
-import type { MemoryTransaction, Transactions } from './transaction.ts'
+import { type MemoryTransaction, type Transactions, explainError } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
 import { applyWakeUps } from './wake-ups.ts'
 
@@ -113,9 +113,9 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     schemaInfo: () => Promise.resolve({ installed: 1, expected: 1 }),
     waitForWork: (abort, maxWaitMs) => signal.wait(clock, abort, maxWaitMs),
     isWorkSignalDegraded: () => false,
-    // There is no driver, and no database with errors of its own.
+    // There is no driver whose work an instrumentation could record.
     recordedBy: () => undefined,
-    explainError: () => undefined,
+    explainError,
     probe: () => Promise.resolve(),
   }
 }

@@ -1,4 +1,5 @@
 import { InvalidOperationError, StoreUnavailableError, type Clock } from '@litebus/core'
+import type { DatabaseError } from '@litebus/core/adapter'
 import { NestedTransactions, type Savepoint } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
@@ -99,7 +100,7 @@ export class Transactions {
       if (this.#waitsFor(turn.holder, transaction))
         throw new StoreUnavailableError(
           'expected a lock, found a deadlock with another transaction; retry, and lock timers and keys in a fixed order',
-          { cause: { code: '40P01' } },
+          { cause: { code: deadlockState } },
         )
       const wait = { transaction, name }
       this.#waits.add(wait)
@@ -221,4 +222,15 @@ export class OpenTransaction implements MemoryTransaction {
     this.#nested?.abort()
     this.#end(this, false)
   }
+}
+
+/** A deadlock has the SQLSTATE that PostgreSQL gives it, so that a test in memory sees the same failure. */
+const deadlockState = '40P01'
+
+/** Implements `MessageStore.explainError`. */
+export function explainError(error: unknown): DatabaseError | undefined {
+  const { cause } = Object(error) as { readonly cause?: { readonly code?: unknown } | null }
+  return cause?.code === deadlockState
+    ? { condition: 'deadlock', code: `SQLSTATE_${deadlockState}` }
+    : undefined
 }

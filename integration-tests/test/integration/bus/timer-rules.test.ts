@@ -10,7 +10,6 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import { classifyFailure } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'

@@ -134,6 +134,11 @@ export const leaseFaults: readonly BrokenStore[] = [
     foundBy: ['lease: does not starve new messages behind many retries'],
   },
   {
+    name: 'takes every checked lease for held',
+    damage: () => ({ checkLeases: (leases) => Promise.resolve(leases.map(() => true)) }),
+    foundBy: ['renewal: a check says of each lease whether it is still held'],
+  },
+  {
     name: 'renews nothing, and says it did',
     damage: () => ({ renew: (leases) => Promise.resolve(leases.map(() => 'renewed' as const)) }),
     foundBy: ['renewal: keeps a lease beyond its first time', 'renewal: answers slot by slot what was lost'],
