@@ -2,17 +2,17 @@ import { setMaxListeners } from 'node:events'
 import type { Logger } from '@litebus/core'
 import {
   inFreshContext,
-  sleep,
   untilAborted,
   withTimeout,
   withTimeoutOr,
   type Timeout,
 } from '@litebus/core/adapter'
-import type { GroupTopic, KafkaMembership, MembershipEvents, OffsetToCommit } from '../driver.ts'
+import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
 import { endsMembership } from './confluent-errors.ts'
 import { createConnectionWatch } from './connection-watch.ts'
+import { createLatestCommits } from './latest-commits.ts'
 import { nativeConsumerOf } from './native-consumer.ts'
 import { watchPartitionEnds } from './partition-ends.ts'
 import { createSemaphore, type Semaphore } from './thread-share.ts'
@@ -22,9 +22,6 @@ const concurrentPartitions = 16
 
 /** Numbers of the two kinds of rebalance. */
 const rebalances = { assign: -175, revoke: -174 } as const
-
-/** Pause before a failed commit is repeated. */
-const recommitMs = 2000
 
 /** Special offset: the start of the partition. */
 const beginning = '-2'
@@ -76,12 +73,20 @@ export async function joinGroup({
   const paused = new Set<number>()
   const limits = { ...joining, limitMs: commitTimeoutMs }
   const inTurn = createSemaphore(1)
-  /** The latest commit of each partition in the present assignment. */
-  const commits = new Map<number, OffsetToCommit>()
-  let recommitting: Promise<void> | undefined
   let left = false
   /** Aborts when the present assignment ends. */
   let generation = newGeneration()
+  const commits = createLatestCommits({
+    send(offsets) {
+      const points = offsets.map((point) => ({ ...point, topic, offset: String(point.offset) }))
+      return inTurn(() => consumer.commitOffsets(points), generation.signal)
+    },
+    assignment: () => generation.signal,
+    onRetry(reason) {
+      logger.warn('offsets could not be committed; they are tried again', { group, topic, reason })
+    },
+    clock: joining.clock,
+  })
 
   /** One at a time: a disconnect frees the native client, even while another call uses it. */
   const call: Semaphore = (work, signal) => inTurn(() => inThread(work, signal), signal)
@@ -117,7 +122,11 @@ export async function joinGroup({
     if (left) return
     const partitions = changed.filter((one) => one.topic === topic).map(({ partition }) => partition)
     const isIncremental = consumer.rebalanceProtocol() === 'COOPERATIVE'
-    await withTimeoutOr(events.onRebalancing(), limits, undefined)
+    await withTimeoutOr(
+      events.onRebalancing().then(() => commits.finish()),
+      limits,
+      undefined,
+    )
     // A commit that still waits could overwrite the offsets of the next owner.
     generation.abort()
     generation = newGeneration()
@@ -149,28 +158,10 @@ export async function joinGroup({
     if (endsMembership(line)) end(new Error(line))
   }
 
-  /**
-   * Resolves when the client has queued the commit. The broker's answer comes with a later batch of records, which may
-   * in turn wait for this commit.
-   */
-  const commit: KafkaMembership['commit'] = (offsets) => {
-    for (const point of offsets) commits.set(point.partition, point)
-    const points = offsets.map((point) => ({ ...point, topic, offset: String(point.offset) }))
-    return inTurn(() => consumer.commitOffsets(points), generation.signal)
-  }
-  const recommit = async (reason: string): Promise<void> => {
-    const { signal } = generation
-    await sleep(joining.clock, recommitMs, signal)
-    recommitting = undefined
-    if (signal.aborted || commits.size === 0) return
-    logger.warn('offsets could not be committed; they are tried again', { group, topic, reason })
-    await commit([...commits.values()]).catch(() => undefined)
-  }
   const onCommitted = (error?: { readonly message: string }): void => {
-    if (!error) return
     // The client reports a refused fetch only once, and drops that report if it follows records.
-    onError(error.message)
-    recommitting ??= recommit(error.message)
+    if (error) onError(error.message)
+    commits.answered(error?.message)
   }
 
   const eachBatch = async (payload: ConfluentBatchPayload): Promise<void> => {
@@ -227,7 +218,7 @@ export async function joinGroup({
   })
 
   return {
-    commit,
+    commit: commits.commit,
     seek(partition, offset) {
       if (!left) consumer.seek({ topic, partition, offset: String(offset) })
     },
@@ -241,7 +232,11 @@ export async function joinGroup({
       const waiting = partitions.filter((partition) => paused.delete(partition))
       if (!left && waiting.length > 0) consumer.resume([{ topic, partitions: waiting }])
     },
-    leave,
+    async leave() {
+      const finishing = left ? undefined : commits.finish()
+      if (finishing !== undefined) await withTimeoutOr(finishing, limits, undefined)
+      await leave()
+    },
   }
 }
 

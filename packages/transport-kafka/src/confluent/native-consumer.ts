@@ -24,7 +24,7 @@ export function nativeConsumerOf(consumer: ConfluentConsumer, logger: Logger): N
       sdk: '@confluentinc/kafka-javascript',
       internal: '_getInternalClient',
       effect:
-        'offsets are not committed past transaction markers, failed commits are not repeated, and a late OAUTHBEARER token can end the process',
+        'offsets are not committed past transaction markers, failed or reordered commits are not repeated, and a late OAUTHBEARER token can end the process',
     })
   return native
 }

@@ -231,6 +231,66 @@ describe("a member of a group over Confluent's client", () => {
     expect(log).toEqual([latest, 'disconnect', 'ended Error: Broker: Topic authorization failed'])
   })
 
+  describe('whose commits the client may have retried out of order', () => {
+    const point = (partition: number, offset: bigint, metadata = '') => ({ partition, offset, metadata })
+    const sent = (...points: ReturnType<typeof point>[]) =>
+      `commit ${JSON.stringify(points.map((one) => ({ ...one, topic: 't', offset: String(one.offset) })))}`
+
+    async function withCommits(...points: ReturnType<typeof point>[]) {
+      const native = new EventEmitter()
+      const arranged = await arrange('EAGER', { _getInternalClient: () => native } as object)
+      for (const one of points) await arranged.membership.commit([one])
+      arranged.log.length = 0
+      return Object.assign(arranged, { answer: () => native.emit('offset.commit', undefined) })
+    }
+
+    it('commits the latest offset and metadata of each partition once more, after all answers', async () => {
+      const { answer, clock, log } = await withCommits(point(0, 1n, 'a'), point(0, 1n, 'b'), point(1, 5n))
+      answer()
+      answer()
+      await clock.advance(60_000)
+      expect(log).toEqual([])
+      answer()
+      await clock.advance(60_000)
+      answer()
+      await clock.advance(60_000)
+      expect(log).toEqual([sent(point(0, 1n, 'b'), point(1, 5n))])
+    })
+
+    it('repeats nothing if each commit was answered before the next', async () => {
+      const { answer, clock, log, membership } = await withCommits(point(0, 1n))
+      answer()
+      await membership.commit([point(1, 2n)])
+      answer()
+      await clock.advance(60_000)
+      await membership.leave()
+      expect(log).toEqual([sent(point(1, 2n)), 'disconnect'])
+    })
+
+    it('repeats the offset of a quiet partition with the commits of a busy one', async () => {
+      const { log, membership } = await withCommits(point(0, 1n), point(0, 2n))
+      await membership.commit([point(1, 9n)])
+      expect(log).toEqual([sent(point(0, 2n), point(1, 9n))])
+    })
+
+    it.each(['leaves', 'loses its partitions'])('commits last when it %s', async (end) => {
+      const { answer, clock, log, membership, rebalance } = await withCommits(point(0, 1n), point(0, 2n))
+      const ended = end === 'leaves' ? membership.leave() : rebalance(revoke, 0)
+      answer()
+      await clock.advance(1)
+      expect(log).not.toContain(sent(point(0, 2n)))
+      answer()
+      await ended
+      expect(log.slice(end === 'leaves' ? 0 : 2).slice(0, 1)).toEqual([sent(point(0, 2n))])
+    })
+
+    it('leaves although an answer never comes', async () => {
+      const { clock, log, membership } = await withCommits(point(0, 1n), point(0, 2n))
+      await Promise.all([membership.leave(), clock.advance(1000)])
+      expect(log).toEqual([sent(point(0, 2n)), 'disconnect'])
+    })
+  })
+
   it('disconnects outside the async context in which the client holds its lock', async () => {
     const lock = new AsyncLocalStorage<'held'>()
     const seen: unknown[] = []
