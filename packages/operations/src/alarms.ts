@@ -22,7 +22,7 @@ export interface AlarmEntry {
 export interface AlarmOperations {
   /**
    * Ends the alarm of a stream or queue on all instances within 20 seconds, and releases held events. A later loss is
-   * reported again. A name without an alarm is rejected with an `ArgumentError`.
+   * reported again. For a queue that another database may own, it lets this database read the queue. A name without an alarm is rejected with an `ArgumentError`.
    */
   acknowledge(request: Pick<AlarmEntry, 'name' | 'actor' | 'reason'>): Promise<void>
 }
@@ -45,7 +45,7 @@ export function createAlarmOperations(context: Context): AlarmOperations {
       )
       // A loss can be acknowledged while its service is stopped.
       const losses = (await readNotes(context)).filter(({ fact }) =>
-        ['lost', 'missing', 'diverted'].includes(fact),
+        ['lost', 'missing', 'diverted', 'contested'].includes(fact),
       )
       const known = new Set([...reported, ...losses.map(({ stream }) => stream)])
       if (!known.has(name))

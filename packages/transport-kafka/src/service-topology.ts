@@ -139,6 +139,9 @@ export function kafkaServiceTopology(
       exists: (await describe(serviceNames.stream(stream))) !== undefined,
       keepsEvents: true,
     }),
-    countReaders: (source) => driver.countMembers(own.get(source) ?? source),
+    countReaders(source) {
+      const group = own.get(source) ?? source
+      return driver.countMembers(group).catch(explain('Describe', group, 'group'))
+    },
   }
 }

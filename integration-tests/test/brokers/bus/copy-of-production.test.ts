@@ -13,6 +13,7 @@ const page = 'docs/operations/copy-of-production.md'
 const [dump = '', restore = ''] = commandsOf(page)
 const [pause = ''] = commandsOf(page, 'If the copy has the messages')
 const [doctor = '', ...repair] = commandsOf(page, "If a copy has read production's queues")
+const [takeOver = ''] = commandsOf(page, 'A second database on one broker')
 const handlers = [
   defineHandler({
     contract: charge,
@@ -76,6 +77,22 @@ await describeWithServices('a copy of production', ['postgres', 'pgDumpPath'], (
     await copy.send(charge, 99)
     await until(async () => (await chargesIn(world.copied)).includes(99))
     expect(await chargesIn(world.copied)).toEqual([1, 99])
+  })
+
+  test('on the same broker reads no queue until an operator lets it take over', async () => {
+    await using world = await copyWith(dump)
+    const billing = await world.billing({ handlers })
+    const copy = await world.startCopy(world.url)
+    const orders = await world.orders()
+    for (const id of [3, 4, 5, 6]) await orders.send(charge, id)
+    await until(async () => (await chargesIn(world.pool)).length === 6)
+    expect(JSON.stringify(await copy.health())).toContain(takeOver.split(' --reason')[0])
+    expect(await world.run(`${takeOver} --database "$COPY_DATABASE_URL"`)).toMatchObject({ code: 0 })
+    await until(async () => (await copy.health()).status === 'up')
+    await billing.stop()
+    await orders.send(charge, 7)
+    await until(async () => (await chargesIn(world.copied)).includes(7))
+    expect(await chargesIn(world.copied)).toEqual([1, 7])
   })
 
   test('that has read its queues is still reported after it has stopped, and a replay repairs the charges', async () => {

@@ -94,7 +94,7 @@ await describeServiceBrokers('the topology of a service', [], (open) => {
     const { commandSource: source = '' } = topology
     for (const each of [topology, topologyOf(second, description)]) {
       await each.apply()
-      await each.countReaders?.(source)
+      await each.countReaders?.(source, new AbortController().signal)
     }
     const isHidden = ['aws_sqs', 'servicebus'].includes(first.system)
     for (const { consumer } of isHidden ? [] : [first, second])

@@ -26,6 +26,8 @@ interface Member {
   }
   readonly graceMs?: number | undefined
   readonly abortWaitMs?: number | undefined
+  /** What only this engine waits for. It does not delay the others. */
+  readonly after?: Precondition | undefined
 }
 
 interface PartOptions {
@@ -69,17 +71,22 @@ export function enginePart(
       )
     return report
   }
+  const deferred = members.map((member) =>
+    deferredPart({ after: member.after, logger, clock }, { name, start: () => start(member) }),
+  )
   const part = deferredPart(
     { after, logger, clock },
     {
       name,
-      start: () => Promise.all(members.map(start)),
+      start: () => Promise.all(deferred.map((one) => Promise.resolve(one.start?.()))),
       async probe() {
         after?.probe()
+        for (const member of members) member.after?.probe()
         await Promise.all(members.map(({ engine }) => engine.probe()))
         return { degradedBy: members.flatMap(({ engine }) => engine.degradedBy?.() ?? [])[0] }
       },
       async stop(budget) {
+        for (const one of deferred) void one.stop?.(budget)
         const reports = await Promise.all(members.map((member) => stop(member, budget)))
         return reports.length === 1 ? reports[0] : mergeReports(reports)
       },

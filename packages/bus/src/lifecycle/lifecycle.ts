@@ -11,7 +11,7 @@ import { withStartLine } from './describe-instance.ts'
 import { drainStores } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { partitionedHealth, together, withoutStragglers } from './partition-parts.ts'
-import { afterAll, afterAny, createStartStep, type StartStep } from './start-step.ts'
+import { afterAll, afterAny, createStartStep, type Precondition, type StartStep } from './start-step.ts'
 import { createStoreParts, type Stages } from './store-parts.ts'
 
 /** The lifecycle of one assembly. */
@@ -75,9 +75,21 @@ export function createLifecycle<TTransaction>(
   const stages = stores.map((store) => store.stages(topology))
   const joined = (own: HostedPart[]): HostedPart[] => (isPartitioned ? together(own) : own)
   const stage = (name: keyof Stages): HostedPart[] => joined(stages.flatMap((own) => own[name]))
+  const claimOf = (source: string): Precondition | undefined => {
+    const claims = watch?.claims
+    return (
+      claims && {
+        get isDone() {
+          return !claims.withholds(source)
+        },
+        done: claims.done,
+        probe: claims.probe,
+      }
+    )
+  }
   const ingress = enginePart(
     'ingress',
-    [...ingresses.values()].map((engine) => ({ engine })),
+    [...ingresses].map(([source, engine]) => ({ engine, after: claimOf(source) })),
     { after: afterAll([topology, stores[0]?.ready]), shutdownBudgetMs, logger, clock },
   )
   const handling = [...stage('handling'), ...joined(ingress)]

@@ -108,8 +108,9 @@ export interface ServiceTopology {
   /** A value that changes with each new connection for publishing. Streams are then inspected before the next event. */
   connection?(): unknown
   /**
-   * The number of readers of one of its sources, if the broker tells. Each calls it before it subscribes, and then periodically.
-   * After `stopping` has aborted, the caller is no longer counted, even if its transport stays open.
+   * The number of readers of one of its sources, if the broker tells. Each reader calls it with `stopping` before it subscribes, and
+   * then periodically. After that signal has aborted, the caller is no longer counted, even if its transport stays open. A call
+   * without the signal never makes its caller count as a reader. Throws like `verify`.
    */
   countReaders?(source: string, stopping?: AbortSignal): Promise<number | undefined>
 }

@@ -5,20 +5,21 @@ const checksToConfirm = 4
 
 /**
  * Returns a check for sources with more readers than the database has instances. Call it first before this instance
- * subscribes.
+ * subscribes to a source. It leaves out the sources that the instance withholds.
  */
 export function createReaderCheck(
   topology: ServiceTopology,
   findPeers: () => Promise<readonly ServiceInstance[]>,
   notes: StreamNotes | undefined,
+  withholds: (source: string) => boolean,
 ): (stopping: AbortSignal) => Promise<Finding[]> {
   const streaks = new Map<string, number>()
-  let checks = 0
   return async (stopping) => {
-    checks += 1
-    const isFirst = checks === 1
     const findings: Finding[] = []
     for (const source of topology.eventSources.concat(topology.commandSource ?? [])) {
+      if (withholds(source)) continue
+      const isFirst = !streaks.has(source)
+      streaks.set(source, streaks.get(source) ?? 0)
       const readers = (await topology.countReaders?.(source, stopping)) ?? 0
       const others = isFirst ? readers : readers - 1
       const peers = others > 0 ? (await findPeers()).filter(({ groups }) => groups?.length !== 0).length : 0

@@ -10,6 +10,8 @@ import type { StreamNotes } from '@litebus/core/adapter'
  * - `replayed`: written by operations when a replay of the stream has finished.
  * - `subscribed`: 1 while the service has a subscription; the instances that use it renew the note.
  * - `existed`, `missing`: written under the name of a queue, once it exists and when it was found missing.
+ * - `claimed`, `contested`: written under the name of a queue; see `queue-claims.ts`. The first is 0 until this database may read
+ *   the queue. The second is 1 if only an operator can allow that.
  * - `diverted`: written under the name of a queue while it has a reader from another database.
  * - `acknowledged`: written by operations. It ends the report of all that came before it.
  */
@@ -24,6 +26,8 @@ export type Fact =
   | 'subscribed'
   | 'existed'
   | 'missing'
+  | 'claimed'
+  | 'contested'
   | 'diverted'
   | 'acknowledged'
 

@@ -7,7 +7,7 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import { isMissingPermission, withTimeoutOr } from '@litebus/core/internal'
-import { startTasks, type Task } from '../../background/tasks.ts'
+import { startTasks, tickMs, type Task } from '../../background/tasks.ts'
 import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
@@ -15,6 +15,7 @@ import { guardedPublisher } from './guarded-publisher.ts'
 import { createLostQueues } from './lost-queues.ts'
 import { checkMs, readFacts } from './notes.ts'
 import { PublishedStream, recountMs } from './published-stream.ts'
+import { createQueueClaims, type QueueClaims } from './queue-claims.ts'
 import { createRecentCheck } from './recent-check.ts'
 import { shareCheck } from './shared-check.ts'
 
@@ -26,6 +27,9 @@ export interface TopologyWatch {
   flush(limitMs: number): Promise<void>
   /** The publisher for events and commands. */
   readonly publisher: TransportPublisher
+  /** The bus subscribes to a source that is withheld after the start only when `done` has resolved. */
+  readonly claims:
+    (Pick<QueueClaims, 'withholds' | 'probe'> & { readonly done: Promise<unknown> }) | undefined
   /** The current problems. */
   findings(): readonly Finding[]
 }
@@ -51,8 +55,13 @@ export function createTopologyWatch<TTransaction>(
   const streamNames = valuesOf(options.publishes, 'stream')
   const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
   const mayLook = mode !== 'assume'
+  const claims = notes && createQueueClaims(plan, topology, { notes, findPeers })
+  const claimed = Promise.withResolvers<undefined>()
+  const withholds = (source: string): boolean => claims?.withholds(source) === true
   const checkReaders =
-    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes) : undefined
+    findPeers && mayLook && !options.sendOnly
+      ? createReaderCheck(topology, findPeers, notes, withholds)
+      : undefined
   const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
     queues: [],
@@ -69,6 +78,7 @@ export function createTopologyWatch<TTransaction>(
   const findings = (): Finding[] => [
     ...streams.flatMap((stream) => stream.findings()),
     ...(topology.findings?.() ?? []),
+    ...(claims?.findings() ?? []),
     ...Object.values(found).flat(),
   ]
   const logFindings = (): void => {
@@ -226,16 +236,34 @@ export function createTopologyWatch<TTransaction>(
     }
     return { name: 'the broker check', everyMs: recountMs, run }
   }
+  const keepClaiming = (signal: AbortSignal): void => {
+    const ended = new AbortController()
+    const run = async (): Promise<void> => {
+      if ((await claims?.check()) !== true) return
+      ended.abort()
+      await checkSubscriptions(signal).catch(skip)
+      logger.info('this database now reads the queues of the service')
+      claimed.resolve(undefined)
+    }
+    startTasks(
+      [{ name: 'the claim of the queues', everyMs: tickMs, run }],
+      plan,
+      AbortSignal.any([signal, ended.signal]),
+    )
+  }
 
   return {
     async start(signal) {
+      await claims?.load()
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
       if (mayLook) await lostQueues?.noteExisting()
       if (lacksStream()) await inspect()
       await checkQueues().catch(skip)
+      const isContested = !options.sendOnly && (await claims?.check()) === false
       await checkSubscriptions(signal).catch(skip)
       logFindings()
+      if (isContested) keepClaiming(signal)
       // It is in no store's list, since it outlasts the outage of any partition.
       startTasks([taskOf(signal)], plan, signal)
     },
@@ -252,6 +280,7 @@ export function createTopologyWatch<TTransaction>(
       logger,
       telemetry,
     }),
+    claims: claims && { ...claims, done: claimed.promise },
     findings,
   }
 }
