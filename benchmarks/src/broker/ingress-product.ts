@@ -28,6 +28,7 @@ export async function ingressProduct(
       ingress = createIngress({
         transport,
         source: queue.name,
+        allowLossyDiscards: true,
         inbox: createInbox({ store: storage.inbox, contracts: [contract] }),
         contracts: [contract],
         maxInFlightMessages: prefetch,

@@ -58,6 +58,7 @@ export async function openIngress(
   const ingress = createIngress({
     transport: wrap(opened.transport),
     source: opened.target.source,
+    allowLossyDiscards: true,
     inbox: watched(inbox, { before, after }),
     contracts: [orderPlaced],
     // The probe at start passes, so that an outage prepared before it begins just after subscribing.

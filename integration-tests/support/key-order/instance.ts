@@ -91,6 +91,7 @@ export function startInstance(setup: InstanceSetup): Instance {
     history.receiver === 'ingress'
       ? createIngress({
           ...common,
+          allowLossyDiscards: true,
           inbox,
           contracts,
           probe: () => write([]),

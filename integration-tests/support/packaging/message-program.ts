@@ -110,7 +110,7 @@ async function main() {
     const routing = { resolve: () => ({ destination: place.destination }) }
     const relay = createOutboxProcessor({ store: storage.outbox, transport, routing, retention: true })
     const inbox = createInbox({ store: storage.inbox, contracts: [contract] })
-    const ingress = createIngress({ transport, source: place.source, inbox, contracts: [contract] })
+    const ingress = createIngress({ transport, source: place.source, allowLossyDiscards: true, inbox, contracts: [contract] })
     const handle = (payload${program.format === 'esm' ? ': unknown' : ''}) => void handled.add(JSON.stringify(payload))
     const handlers = [defineHandler({ contract, handle })]
     const worker = createInboxProcessor({ store: storage.inbox, handlers, retention: true })

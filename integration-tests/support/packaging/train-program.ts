@@ -17,11 +17,11 @@ const contract = defineContract({ name: 'numbered', version: 1 })
 const pool = new pg.Pool({ connectionString: DATABASE_URL })
 pool.on('error', console.error)
 const storage = postgresStorage({ pool })
-const topology = { queues: queues.map((name) => ({ name, ordered: true })) }
+const topology = { queues: [...queues.map((name) => ({ name, ordered: true })), { name: 'dead', deliveryLimit: 1000 }] }
 const transport = amqpTransport({ url: AMQP_URL, topology })
 
 const inbox = createInbox({ store: storage.inbox, contracts: [contract] })
-await createIngress({ transport, source: READS, inbox, contracts: [contract] }).start()
+await createIngress({ transport, source: READS, inbox, contracts: [contract], onDiscard: { deadLetter: 'dead' } }).start()
 createOutboxProcessor({ store: storage.outbox, transport, routing: {}, retention: true }).start()
 const handle = async ({ key, number }, { transaction, messageId }) => {
   const values = [key, number, messageId, NAME]

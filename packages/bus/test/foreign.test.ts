@@ -135,6 +135,18 @@ describe('a bus with the readers of foreign messages', () => {
     expect(await f.deadLetters()).toEqual([])
   })
 
+  it('makes a dead letter of an envelope that is nested too deeply to read, and handles the next', async () => {
+    await using f = fixture()
+    const seen = await receiver(f)
+    await f.deliver(
+      json({ ...event, context: 0 }).replace(':0', `:${'['.repeat(100_000)}${']'.repeat(100_000)}`),
+      {},
+    )
+    await f.deliver(json({ ...event, id: '2', data: payload }), {})
+    expect(seen).toMatchObject([{ payload }])
+    expect(await f.deadLetters()).toMatchObject([{ text: expect.stringContaining('nested too deeply') }])
+  })
+
   it('ignores tombstones and the test event of S3, but keeps an array of several events', async () => {
     await using f = fixture()
     const seen = await receiver(f)

@@ -23,7 +23,10 @@ function open() {
 
 it.each([true, false])('ignores a newer version, with storeEverything %s', async (storeEverything) => {
   await using f = open()
-  await f.start(['placed'], { ignoreVersions: [v2], ingress: { storeEverything } })
+  await f.start(['placed'], {
+    ignoreVersions: [v2],
+    ingress: { storeEverything, onDiscard: { deadLetter: 'dead' } },
+  })
   f.logged.length = 0
   expect(await f.deliverVersions('2', '1')).toEqual(['succeeded', 'succeeded'])
   expect([f.handled, f.logged]).toEqual([['placed 1'], []])

@@ -201,14 +201,6 @@ describe('a delivery that a bus cannot read', () => {
 })
 
 describe('a bus explains', () => {
-  it('once that it drops the tenant of an untrusted publisher', async () => {
-    await using f = fixture()
-    await f.start(['placed'])
-    for (const tenant of ['a', 'b'])
-      await f.deliver(one, { headers: { ...placed.headers, 'tenant-id': tenant } })
-    expect(f.logged).toEqual([expect.stringContaining('trustApplicationHeaders')])
-  })
-
   it('that a handler which returned a value has run', async () => {
     await using f = fixture()
     const handle = () => ({ accepted: true }) as never

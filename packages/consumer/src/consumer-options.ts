@@ -31,9 +31,17 @@ import {
   type TransportCapabilities,
 } from '@litebus/core/adapter'
 import { encryptionRule } from '@litebus/core/internal'
-import { deadLetterHeadersRule, lossyLimitFaults, type DeadLetterHeaders } from '@litebus/delivery'
+import {
+  copyPlaceFaults,
+  deadLetterHeadersRule,
+  lossyLimitFaults,
+  trustFaults,
+  type CopyPlaces,
+  type DeadLetterHeaders,
+} from '@litebus/delivery'
 import { assumedCapabilities } from './assumed-capabilities.ts'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
+import { ignoredOptionFaults } from './ignored-options.ts'
 
 /** Options of {@link createConsumer}. */
 export interface ConsumerOptions<TTransaction = unknown> {
@@ -109,6 +117,11 @@ export interface ConsumerOptions<TTransaction = unknown> {
   readonly encryption?: EncryptionOptions
   /** Whether to trust the tenant and idempotency key that the publisher set in the headers. @defaultValue false */
   readonly trustApplicationHeaders?: boolean
+  /**
+   * Whether to keep (`true`) or drop (`false`) the tenant that the publisher set.
+   * @defaultValue true with `trustApplicationHeaders`; otherwise a message with a tenant becomes a dead letter
+   */
+  readonly trustTenant?: boolean
   /** Delay before resubscribing after a subscription is lost, in milliseconds. @defaultValue 5000 */
   readonly restartDelayMs?: number
   /** Called with each error thrown for a message, for example to report it to Sentry. */
@@ -149,6 +162,7 @@ const shape: OptionShape<ConsumerOptions> = {
   contractOf: 'function?',
   encryption: encryptionRule,
   trustApplicationHeaders: optional.any(false),
+  trustTenant: 'boolean?',
   timeoutBudget: timeoutBudgetRule,
   restartDelayMs: optional.duration(5000),
   onError: 'function?',
@@ -161,9 +175,12 @@ const shape: OptionShape<ConsumerOptions> = {
 
 /** Options with every default filled in. */
 export type ResolvedConsumerOptions = Required<
-  Omit<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption' | 'onError' | 'timeoutBudget' | 'dedup'>
+  Omit<
+    ConsumerOptions,
+    'classifier' | 'contractOf' | 'encryption' | 'trustTenant' | 'onError' | 'timeoutBudget' | 'dedup'
+  >
 > &
-  Pick<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption'> & {
+  Pick<ConsumerOptions, 'classifier' | 'contractOf' | 'encryption' | 'trustTenant'> & {
     readonly onError: (error: unknown, context: ErrorContext) => void
     readonly timeoutBudget: Required<TimeoutBudgetOptions> | undefined
     readonly dedup: ResolvedDedup | undefined
@@ -177,7 +194,7 @@ export type ResolvedConsumerOptions = Required<
 export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumerOptions {
   const { options, checks } = resolveOptions<
     ConsumerOptions,
-    'classifier' | 'contractOf' | 'encryption' | 'onError'
+    'classifier' | 'contractOf' | 'encryption' | 'trustTenant' | 'onError'
   >('consumer', given, {
     shape,
   })
@@ -207,7 +224,11 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
   const faults = [
     ...checks.faults,
     ...aheadFaults(resolved, capabilities),
+    ...overtakingFaults(resolved, capabilities),
     ...receiveOnlyFaults(resolved),
+    ...copyPlaceFaults(resolved, copyPlacesOf(resolved)),
+    ...ignoredOptionFaults(resolved),
+    ...trustFaults(resolved),
     ...retryProfileFaults(
       resolved.retry,
       capabilities,
@@ -224,6 +245,14 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
     telemetry: isolateTelemetry(resolved.telemetry),
     ...(classifier === undefined ? {} : { classifier }),
   })
+}
+
+/** The destinations of copies, by the name of their option. */
+export function copyPlacesOf({ retry }: Pick<ResolvedConsumerOptions, 'retry'>): CopyPlaces {
+  return {
+    'retry.deadLetterDestination': retry.deadLetterDestination,
+    'retry.retryDestination': retry.retryDestination,
+  }
 }
 
 /** Messages that wait behind the first of their key use up the prefetch, so it has to cover a run of them per handler. */
@@ -249,6 +278,17 @@ function aheadFaults(
           `ordering 'preserve' contradicts ${name} ${String(value)} where the transport capability pausable is false: expected 1, since what was pushed ahead would overtake what goes back`,
         ],
   )
+}
+
+/** A delayed copy goes behind the later messages of its key, which only the application can allow. */
+function overtakingFaults(
+  { retry, source }: Pick<ResolvedConsumerOptions, 'retry' | 'source'>,
+  { orderedStream }: Pick<TransportCapabilities, 'orderedStream'>,
+): readonly string[] {
+  if (retry.mode !== 'brokerDelayed' || retry.ordering !== undefined || !orderedStream) return []
+  return [
+    `expected retries that keep the order of ${source}, found mode 'brokerDelayed', in which later messages of a key overtake a retry: set retry.mode to 'inline', or retry.ordering to 'allowReorder'`,
+  ]
 }
 
 /**

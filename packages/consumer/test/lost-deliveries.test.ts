@@ -236,19 +236,3 @@ it('returns a delivery queued behind an unconfirmed accept only once, without ex
   expect(subject.counts()).toMatchObject({ unresolved: 1, returned: 1, acked: 1 })
   await subject.stop()
 })
-
-it('warns at start about a destination that may confirm unrouted copies', async () => {
-  const { clock, consumer, logged, transport } = bench()
-  const subject = consumer(() => undefined, {
-    transport: {
-      ...transport,
-      capabilitiesOf: (name) => ({ ...transport.capabilitiesOf(name), mayDropUnrouted: true }),
-    },
-  })
-  await subject.start()
-  await clock.advance(1)
-  expect(logged).toMatchObject([
-    { message: expect.stringContaining('may be a topic') as unknown, fields: { destination: 'orders.dead' } },
-  ])
-  await subject.stop()
-})

@@ -14,9 +14,3 @@ it('reruns a postponed delivery after the delay without counting an attempt, and
   expect(seen.map(({ context }) => context.attempt)).toEqual([1, 1, 1])
   expect([waiting('orders').length, waiting('orders.dead').length]).toEqual([1, 0])
 })
-
-it('warns of handler options that only an inbox applies', () => {
-  const { consumer, logged } = bench()
-  consumer(done, { handlers: [defineHandler({ contract: orderPlaced, timeoutMs: 5, handle: done })] })
-  expect(logged.filter(({ message }) => message.includes('timeoutMs'))).toHaveLength(1)
-})

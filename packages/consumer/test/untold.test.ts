@@ -35,19 +35,3 @@ it('logs a dead letter whose original is returned because its accept could not b
   expect(logged).toMatchObject([{ fields: { messageId: 'a', code: 'NO_STOCK', destination: 'orders.dead' } }])
   await subject.stop()
 })
-
-it.each([
-  [1, {}, true],
-  [0, { ordering: 'allowReorder' }, true],
-  [0, {}, false],
-] as const)(
-  'warns %i times that delayed retries are overtaken, with %j and orderedStream %s',
-  async (times, profile, ordered) => {
-    const { consumer, logged } = bench([{ name: 'orders', ordered }])
-    const retry = { mode: 'brokerDelayed', deadLetterDestination: 'orders.dead', ...profile } as const
-    const subject = consumer(done, { retry })
-    await subject.start()
-    expect(logged.filter(({ message }) => message.includes('overtake'))).toHaveLength(times)
-    await subject.stop()
-  },
-)

@@ -1,4 +1,11 @@
-import { InboxIngressError, uuidV7, wireHeaders, type InboundMessage, type Logger } from '@litebus/core'
+import {
+  InboxIngressError,
+  isLiteBusError,
+  uuidV7,
+  wireHeaders,
+  type InboundMessage,
+  type Logger,
+} from '@litebus/core'
 import {
   isStorableText,
   readLenientText,
@@ -26,6 +33,11 @@ export function admit(message: InboundMessage, maxMessageBytes: number): void {
       deliveryFault: { part: 'size', expected, found },
     })
   }
+}
+
+/** Whether a built-in reader has refused an envelope. Any other error of `contractOf` is a fault of the application. */
+export function isUnreadableEnvelope(error: unknown): boolean {
+  return isLiteBusError(error) && error.deliveryFault?.part === 'envelope'
 }
 
 /** Logs that headers were omitted. Only their count is logged, since names and values are untrusted. */

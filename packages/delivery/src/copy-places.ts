@@ -10,24 +10,33 @@ export interface CopyingSource {
   readonly logger: Logger
 }
 
-/**
- * Logs copy destinations that do not exist, or that may drop confirmed messages. `places` maps option names to
- * destinations. Never rejects.
- */
+/** The destinations of retry and dead-letter copies, by the name of their option. */
+export type CopyPlaces = Readonly<Record<string, string | undefined>>
+
+/** Returns a fault for each destination that may confirm a copy, and then drop it. */
+export function copyPlaceFaults(
+  { transport, source }: Pick<CopyingSource, 'transport' | 'source'>,
+  places: CopyPlaces,
+): readonly string[] {
+  return Object.entries(places).flatMap(([option, place]) =>
+    // A topic cannot be a source.
+    typeof place === 'string' && place !== source && transport.capabilitiesOf(place).mayDropUnrouted === true
+      ? [
+          `expected a queue in ${option}, found ${place}, which may be a topic that drops the copies: name a queue, and declare it in the transport, as in entities: [{ name: '${place}', queue: true }]`,
+        ]
+      : [],
+  )
+}
+
+/** Logs the destinations that do not exist. Never rejects. */
 export async function checkCopyPlaces(
   { transport, source, logger }: CopyingSource,
-  places: Readonly<Record<string, string | undefined>>,
+  places: CopyPlaces,
 ): Promise<void> {
   for (const [option, destination] of Object.entries(places)) {
     if (destination === undefined) continue
     const fields = { source, option, destination }
     try {
-      if (transport.capabilitiesOf(destination).mayDropUnrouted === true) {
-        logger.warn(
-          'a retry or dead-letter destination may be a topic, which confirms and drops messages that match no subscription: name a queue, and declare it as one',
-          fields,
-        )
-      }
       await transport.probe(destination)
     } catch (error) {
       // Broker outages are logged elsewhere.

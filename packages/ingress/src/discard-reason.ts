@@ -3,9 +3,11 @@ import { definedOptions, IngressAckPolicy, isListedHeader, type DeliveryPart } f
 
 const parts: Readonly<Record<DeliveryPart, true>> = {
   size: true,
+  envelope: true,
   identity: true,
   authorization: true,
   headers: true,
+  tenant: true,
   contract: true,
   version: true,
   body: true,

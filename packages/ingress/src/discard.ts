@@ -1,5 +1,6 @@
 import {
   attemptOf,
+  failureOfRefusal,
   headerBoundsHold,
   headerRuleOf,
   isOversize,
@@ -12,7 +13,7 @@ import {
   type SettlementBudget,
   type SettlementTerminal,
 } from '@litebus/delivery'
-import { classifyFailure, sleep, type Delivery, type GivenUpLog } from '@litebus/core/adapter'
+import { sleep, type Delivery, type GivenUpLog } from '@litebus/core/adapter'
 import { discardReason } from './discard-reason.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 
@@ -55,7 +56,7 @@ export function createDiscarder(parts: DiscarderOptions): Discarder {
   let standing: AbortController | undefined
 
   const park = (delivery: Delivery, error: unknown, takenAtMs: number): Promise<SettlementTerminal> => {
-    const failure = classifyFailure(error)
+    const failure = failureOfRefusal(error)
     const oversize = isOversize(delivery.message, options.maxMessageBytes)
     const now = new Date(clock.now())
     const parking: Parking = {

@@ -14,7 +14,6 @@ import {
   type WriteOptions,
 } from '@litebus/core'
 import {
-  classifyFailure,
   definedOptions,
   errorText,
   findHeader,
@@ -30,7 +29,7 @@ import {
   receivedPrefix,
   unreadableContract,
 } from '@litebus/core/internal'
-import { orderingKeyOf } from '@litebus/delivery'
+import { failureOfRefusal, keepsTenant, orderingKeyOf } from '@litebus/delivery'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import type { MapDelivery, Received } from './map-delivery.ts'
@@ -104,7 +103,7 @@ function tenantDigest({ headers }: InboundMessage): string | undefined {
 function restore(
   body: Uint8Array,
   { [propertiesHeader]: json, [sourceHeader]: destination = '', ...stored }: Readonly<Record<string, string>>,
-  { trustTenant }: ResolvedIngressOptions,
+  options: ResolvedIngressOptions,
 ): Received | undefined {
   if (json === undefined) return undefined
   const { tenant, identity, formerIdentity, deliveryId, ...rest } = JSON.parse(json) as DeliveryProperties
@@ -115,7 +114,7 @@ function restore(
     ]),
   )
   const message: InboundMessage = { ...rest, destination, body, headers }
-  if (trustTenant && tenantDigest(message) !== tenant) return undefined
+  if (keepsTenant(options) && tenantDigest(message) !== tenant) return undefined
   return definedOptions<Received>({ message, identity, formerIdentity, deliveryId })
 }
 
@@ -151,7 +150,7 @@ export function createUnreadableHandler(
           orderingKeyOf(delivery) === undefined
             ? ''
             : '. It does not block its ordering key: a redrive delivers it after newer messages'
-        return reject({ code: classifyFailure(error).code, reason: (errorText(error) ?? '') + order })
+        return reject({ code: failureOfRefusal(error).code, reason: (errorText(error) ?? '') + order })
       }
     },
   }

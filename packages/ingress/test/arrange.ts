@@ -133,6 +133,7 @@ export function bench(queues: readonly MemoryQueueOptions[] = []): Bench {
         source: 'billing',
         inbox: watched(stored, parts),
         contracts: [orderPlaced],
+        allowLossyDiscards: true,
         requeueBackoff: { jitter: 'none' },
         clock,
         logger,

@@ -98,8 +98,8 @@ describe('headers of the publisher', () => {
     'litebus-ordering-key': 'k',
   }
 
-  it('do not set the id, idempotency key or tenant by default', async () => {
-    const { rows } = await accepted([withId('a', claimed)])
+  it('do not set the id, idempotency key or tenant with trustTenant: false', async () => {
+    const { rows } = await accepted([withId('a', claimed)], { trustTenant: false })
     expect(rows[0]?.message).toMatchObject({
       id: idOfDelivery('billing', 'a'),
       idempotencyKey: 'ingress:billing:a',

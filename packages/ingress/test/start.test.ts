@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
+import { memoryTransport } from '@litebus/transport-memory'
 import { bench } from './arrange.ts'
 
 describe('the start of an ingress', () => {
@@ -31,15 +32,36 @@ describe('the start of an ingress', () => {
     expect(ingress.state).toBe('suspended')
   })
 
+  it('is refused if nothing would keep its discards', () => {
+    expect(() => bench().ingress({ allowLossyDiscards: false })).toThrow(
+      "set onDiscard: { deadLetter: 'billing.dead' }",
+    )
+  })
+
   it.each([
-    [1, 'nothing', {}, {}],
-    [0, 'onDiscard', {}, { onDiscard: { deadLetter: 'billing.dead' } }],
-    [0, 'the broker', { deadLetter: 'billing.dead' }, {}],
-  ])('logs %i warnings if %s keeps discarded deliveries', async (count, _keeper, queue, options) => {
+    ['onDiscard', {}, { onDiscard: { deadLetter: 'billing.dead' } }],
+    ['the broker', { deadLetter: 'billing.dead' }, {}],
+  ])('succeeds if %s keeps its discards', async (_keeper, queue, options) => {
     const parts = bench([{ name: 'billing', ...queue }])
-    await using ingress = parts.ingress(options)
+    await using ingress = parts.ingress({ allowLossyDiscards: false, ...options })
+    parts.put({ messageId: 'a', headers: {} })
     await ingress.start()
-    expect(parts.logged.filter(({ message }) => message.includes('will be lost'))).toHaveLength(count)
+    await parts.clock.advance(1)
+    expect(parts.waiting('billing.dead')).toHaveLength(1)
+  })
+
+  it('fails if the declared dead-letter queue turns out to be missing', async () => {
+    const parts = bench()
+    const real = memoryTransport({ broker: parts.broker })
+    let nativeDeadLetter = true
+    const transport = {
+      ...real,
+      capabilitiesOf: (name: string) => ({ ...real.capabilitiesOf(name), nativeDeadLetter }),
+    }
+    const ingress = parts.ingress({ transport, allowLossyDiscards: false })
+    nativeDeadLetter = false
+    await expect(ingress.start()).rejects.toMatchObject({ code: 'TOPOLOGY_MISMATCH' })
+    expect(ingress.state).toBe('stopped')
   })
 
   it('needs an inbox that stores unknown contracts for storeEverything', () => {

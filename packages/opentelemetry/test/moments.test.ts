@@ -73,6 +73,7 @@ describe('of all counters and histograms', () => {
       ...common,
       transport,
       source: 'billing',
+      allowLossyDiscards: true,
       inbox,
       contracts: [orderPlaced],
     })
@@ -209,6 +210,7 @@ describe('an acknowledgement that the broker does not get', () => {
         accept: () => (refusals-- > 0 ? Promise.resolve('notSent') : delivery.accept()),
       })),
       source: 'billing',
+      allowLossyDiscards: true,
       inbox: createInbox({
         store: {
           ...store,

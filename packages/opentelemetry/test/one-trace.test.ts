@@ -41,6 +41,7 @@ function services(messageTrace: 'parent' | 'link' = 'parent') {
   const ingress = createIngress({
     transport,
     source: 'billing',
+    allowLossyDiscards: true,
     inbox,
     contracts: [orderPlaced],
     telemetry,

@@ -27,7 +27,7 @@ export interface ServiceBusEntity {
   readonly name: string
   /**
    * Whether it is a queue rather than a topic. A topic drops messages that match no subscription.
-   * @defaultValue unknown: using it as a destination of copies logs a warning
+   * @defaultValue unknown: it is refused as a destination of retries and dead letters
    */
   readonly queue?: boolean
   /** Whether the entity uses sessions. Each ordering key is then a session. @defaultValue false */

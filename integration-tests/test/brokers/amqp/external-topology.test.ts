@@ -56,7 +56,7 @@ await describeWithServices(
         for (let start = 0; start < 23; start += 1) {
           await using receiver =
             kind === 'ingress'
-              ? createIngress({ ...common, inbox, contracts, probe: down })
+              ? createIngress({ ...common, allowLossyDiscards: true, inbox, contracts, probe: down })
               : createConsumer({ ...common, handlers, dedup, retry: { deadLetterDestination: dead } })
           await receiver.start()
         }

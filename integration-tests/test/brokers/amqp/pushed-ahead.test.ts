@@ -54,6 +54,7 @@ await describeWithServices(
         const ingress = createIngress({
           transport,
           source,
+          allowLossyDiscards: true,
           inbox: createInbox({
             contracts: [orderPlaced],
             store: {

@@ -39,6 +39,7 @@ await describeWithServices(
             createIngress({
               transport,
               source,
+              allowLossyDiscards: true,
               contracts: [orderPlaced],
               // The store fails only after the start.
               probe: () => (probes++ === 0 ? Promise.resolve() : usable()),

@@ -61,7 +61,13 @@ await describeWithServices('the identity of a Kafka record', ['postgres', 'kafka
       /** An ingress from its start until it has accepted so many. */
       ingest: async (count: number): Promise<void> => {
         await using transport = connect()
-        await using ingress = createIngress({ transport, source: topic, inbox, contracts: [orderPlaced] })
+        await using ingress = createIngress({
+          transport,
+          source: topic,
+          allowLossyDiscards: true,
+          inbox,
+          contracts: [orderPlaced],
+        })
         await ingress.start()
         await eventually(
           () => {

@@ -56,6 +56,7 @@ await describeWithServices('orders over Kafka', ['postgres', 'kafka'], ({ postgr
       createIngress({
         transport,
         source: topic,
+        allowLossyDiscards: true,
         inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
         contracts: [orderPlaced],
         identity: 'message',

@@ -22,6 +22,7 @@ await describeWithServices('a Kafka record that is always returned', ['kafka'], 
       createIngress({
         transport,
         source: topic,
+        allowLossyDiscards: true,
         inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
         contracts: [orderPlaced],
         requeueBackoff: { initialDelayMs: 300_000, maxDelayMs: 300_000, jitter: 'none' },

@@ -49,7 +49,14 @@ async function busyService(port: number) {
     routing: { resolve: () => ({ destination: 'billing' }) },
   })
   const inbox = createInbox({ store: storage.inbox, contracts: [orderPlaced] })
-  const ingress = createIngress({ transport, source: 'billing', inbox, contracts: [orderPlaced], telemetry })
+  const ingress = createIngress({
+    transport,
+    source: 'billing',
+    allowLossyDiscards: true,
+    inbox,
+    contracts: [orderPlaced],
+    telemetry,
+  })
   let handled = 0
   const handler = defineHandler({
     contract: orderPlaced,

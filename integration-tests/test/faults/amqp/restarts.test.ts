@@ -50,6 +50,7 @@ await describeWithServices(
         createIngress({
           transport,
           source: 'orders',
+          allowLossyDiscards: true,
           inbox: createInbox({ store: storage.inbox, contracts: [contract] }),
           contracts: [contract],
           maxInFlightMessages: prefetch,

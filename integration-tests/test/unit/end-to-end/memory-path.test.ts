@@ -73,6 +73,7 @@ function path({ handle, loseFirstSettle = false }: PathOptions = {}): Path {
     ingress: createIngress({
       transport,
       source: 'billing',
+      allowLossyDiscards: true,
       inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
       contracts: [orderPlaced],
       identity: 'message',

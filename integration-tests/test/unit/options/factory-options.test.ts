@@ -101,6 +101,7 @@ const table: Readonly<Record<string, Row>> = {
       source: 'q',
       inbox: inbox.createInbox({ store: storage.inbox, contracts: [contract] }),
       contracts: [contract],
+      allowLossyDiscards: true,
     },
   }),
   createConsumer: row(consumer.createConsumer, {

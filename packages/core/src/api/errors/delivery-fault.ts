@@ -1,6 +1,15 @@
 /** The parts of a delivery that can be invalid. */
 export type DeliveryPart =
-  'size' | 'identity' | 'authorization' | 'headers' | 'contract' | 'version' | 'body' | 'schema'
+  | 'size'
+  | 'envelope'
+  | 'identity'
+  | 'authorization'
+  | 'headers'
+  | 'tenant'
+  | 'contract'
+  | 'version'
+  | 'body'
+  | 'schema'
 
 /** The `expected` text for a missing upcaster; another version of the service may be able to read the message. */
 export const missingUpcaster = 'an upcaster from that version'

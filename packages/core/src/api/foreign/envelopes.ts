@@ -7,6 +7,7 @@ import {
   firstCharacterOf,
   headersOf,
   jsonBodyOf,
+  memberText,
   textMember,
   type ContractOf,
   type ForeignContracts,
@@ -26,9 +27,8 @@ export function fromNestJs(options: ForeignContracts = {}): ContractOf {
     if (packet === undefined || !Object.hasOwn(packet.json, 'data')) return undefined
     const { pattern } = packet.json
     if (!['string', 'number', 'object'].includes(typeof pattern)) return undefined
-    const type = typeof pattern === 'string' ? pattern : JSON.stringify(pattern)
     return {
-      contract: contractOfType(type, options),
+      contract: contractOfType(memberText(pattern), options),
       messageId: textMember(packet.json, 'id'),
       body: jsonMember(packet.text, ['data']),
     }

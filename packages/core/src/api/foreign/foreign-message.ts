@@ -1,4 +1,5 @@
 import type { MessageContract } from '../contracts/message-contract.ts'
+import { InboxIngressError } from '../errors/errors.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
 import type { InboundMessage } from '../../ports/transport-message.ts'
 import { findHeader } from '../../transport-kit/wire/header-readers.ts'
@@ -207,8 +208,25 @@ export function headersOf(
   return Object.fromEntries(
     Object.entries(json)
       .filter(([name, value]) => value !== null && !except.includes(name))
-      .map(([name, value]) => [prefix + name, typeof value === 'string' ? value : JSON.stringify(value)]),
+      .map(([name, value]) => [prefix + name, memberText(value)]),
   )
+}
+
+/**
+ * A member of an envelope as text: a string as it is, any other value as JSON.
+ *
+ * @throws InboxIngressError if the value is nested too deeply. `JSON.parse` reads any depth, but `JSON.stringify` recurses.
+ */
+export function memberText(value: unknown): string {
+  try {
+    return typeof value === 'string' ? value : JSON.stringify(value)
+  } catch (cause) {
+    const expected = 'envelope attributes that can be written as JSON'
+    throw new InboxIngressError(
+      `expected ${expected}, found one that is nested too deeply; publish the message again without it`,
+      { cause, deliveryFault: { part: 'envelope', expected } },
+    )
+  }
 }
 
 /** A parsed JSON object from an external publisher. */
