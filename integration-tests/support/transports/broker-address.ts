@@ -46,7 +46,7 @@ export function connectTo(
     case 'servicebus':
       return azureServiceBusTransport({
         connectionString: url,
-        entities: queues.map((name) => ({ name, maxDeliveryCount: 1000 })),
+        entities: queues.map((name) => ({ name, queue: true, maxDeliveryCount: 1000 })),
         reconnect: { initialDelayMs: 10, maxDelayMs: 200 },
       })
     case 'postgresql':

@@ -29,8 +29,8 @@ async function arrange() {
     const note = async (stream: string, fact: string) => {
       await storage
         .another()
-        .forService?.({ service: 'billing' } as never)
-        .subscriptions?.streams?.set({ stream, fact, value: 1 })
+        .forService({ service: 'billing' })
+        .subscriptions.streams?.set({ stream, fact, value: 1 })
     }
     return { got, start, note }
   }

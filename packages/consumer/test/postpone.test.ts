@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { defineHandler, postpone } from '@litebus/core'
-import { bench, done, orderPlaced } from './arrange.ts'
+import { postpone } from '@litebus/core'
+import { bench } from './arrange.ts'
 
 it('reruns a postponed delivery after the delay without counting an attempt, and requeues it at a stop', async () => {
   const { clock, consumer, order, seen, waiting } = bench()

@@ -32,7 +32,7 @@ const claims = { 'litebus-idempotency-key': 'key', 'tenant-id': 'tenant' }
 await describeTransports('the mapping of headers to rows', ({ withPath }) => {
   it('maps what any publisher may set, byte for byte, and ignores what only a trusted one may', () =>
     withPath(async (path) => {
-      const subject = await openIngress(path)
+      const subject = await openIngress(path, { trustTenant: false })
       for (const [messageId, [headers]] of Object.entries(cases)) {
         const all = { ...contractHeaders, ...headers, ...claims }
         await subject.put({ messageId, body: orderBody(messageId), headers: all })

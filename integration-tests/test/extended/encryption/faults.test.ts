@@ -96,7 +96,7 @@ it.each(Object.entries(faults))(
 
 it('an instance without the option leaves encrypted messages waiting', async () => {
   await using system = open()
-  await system.receiver({ ingress: { storeEverything: false } })
+  await system.receiver({ ingress: { storeEverything: false, allowLossyDiscards: true } })
   await (await system.sender()).send(job, secret)
   await system.world.pass(20_000)
   expect((await system.operations.messages()).items).toMatchObject([{ reason: { detail: 'noKey' } }])

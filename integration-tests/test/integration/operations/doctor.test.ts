@@ -69,7 +69,7 @@ it.each<[string, (billing: Installation) => Promise<unknown>]>([
   ],
   [
     'error (queues): jobs has no dead-letter queue',
-    ({ start }) => start({ ...fromQueue(), ingress: { storeEverything: false } }),
+    ({ start }) => start({ ...fromQueue(), ingress: { storeEverything: false, allowLossyDiscards: true } }),
   ],
   [
     'warning (queues): jobs has no dead-letter queue, so messages that authorizeDelivery',

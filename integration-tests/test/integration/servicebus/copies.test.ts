@@ -12,10 +12,11 @@ const contract = defineContract<unknown>({ name: 'orders', version: 1 })
 const headers = { 'litebus-contract-name': 'orders', 'litebus-contract-version': '1' }
 const rejecting = defineHandler({ contract, handle: () => reject({ code: 'NO_STOCK' }) })
 const detecting = { duplicateWindowMs: 600_000 }
+const asQueues = { entities: ['q', 'later', 'dead'].map((name) => ({ name, queue: true })) }
 
 describe('a duplicate detection that nobody has declared', () => {
   test('drops no retry copy that comes back by way of another queue', async () => {
-    await using arranged = await arrange(detecting)
+    await using arranged = await arrange(detecting, asQueues)
     const { server, transport } = arranged
     server.createQueue('later', detecting)
     await transport.publisher.publish([outbound('1', { headers })])
@@ -46,7 +47,7 @@ describe('a duplicate detection that nobody has declared', () => {
   })
 
   test('drops no dead letter of a message that fails at two sources', async () => {
-    await using arranged = await arrange()
+    await using arranged = await arrange({}, asQueues)
     const { server, transport } = arranged
     server.createQueue('other')
     server.createQueue('dead', detecting)
@@ -63,7 +64,7 @@ describe('a duplicate detection that nobody has declared', () => {
 })
 
 test('a dead letter keeps its reply-to address and reply session', async () => {
-  await using arranged = await arrange()
+  await using arranged = await arrange({}, asQueues)
   const { server, transport } = arranged
   server.createQueue('dead')
   const brokerProperties = { replyTo: 'answers', replyToSessionId: 'caller-7' }

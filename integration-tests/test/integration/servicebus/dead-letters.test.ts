@@ -14,7 +14,15 @@ describe('a message that its handler rejects', () => {
     ['goes to the sub-queue in one act, with its code as reason', true],
     ['is copied to the destination that the consumer names, where that is asked for', false],
   ])('%s', async (_where, nativeDeadLetter) => {
-    await using arranged = await arrange({}, { entities: [{ name: 'q', nativeDeadLetter }] })
+    await using arranged = await arrange(
+      {},
+      {
+        entities: [
+          { name: 'q', nativeDeadLetter },
+          { name: 'dead', queue: true },
+        ],
+      },
+    )
     const { server, transport } = arranged
     server.createQueue('dead')
     await transport.publisher.publish([outbound('1', { headers })])
@@ -88,7 +96,7 @@ describe('a consumer', () => {
   })
 
   test('of a subscription is refused where its retry copies would go there', async () => {
-    await using arranged = await arrange()
+    await using arranged = await arrange({}, { entities: [{ name: 'q', queue: true }] })
     const options = {
       transport: arranged.transport,
       source: 'orders/Subscriptions/billing',

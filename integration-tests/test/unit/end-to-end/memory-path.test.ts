@@ -77,6 +77,7 @@ function path({ handle, loseFirstSettle = false }: PathOptions = {}): Path {
       inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
       contracts: [orderPlaced],
       identity: 'message',
+      trustTenant: false,
       clock,
     }),
     worker: createInboxProcessor({

@@ -224,13 +224,16 @@ describe('an event that moves to another stream', () => {
 })
 
 describe('a subscriber', () => {
-  test('reports a second database under its name, but not a second instance', async () => {
+  test('reports a copy of its database under its name, but not a second instance', async () => {
     await using world = arrange()
     const first = await world.subscriber('billing')
     await world.subscriber('billing')
     await world.clock.advance(85_000)
     expect(world.logged).toEqual([])
-    await world.subscriber('billing', { storage: memoryStorage({ clock: world.clock }) })
+    const copy = memoryStorage({ clock: world.clock })
+    const notesOf = (storage: typeof copy) => storage.forService({ service: 'billing' }).subscriptions.streams
+    for (const note of (await notesOf(world.storage)?.list()) ?? []) await notesOf(copy)?.set(note)
+    await world.subscriber('billing', { storage: copy })
     expect(world.logged.join()).toContain('another database')
     await world.clock.advance(85_000)
     expect(await isDegraded(first)).toBe(true)

@@ -41,6 +41,7 @@ function declaration(
 ): ServiceBusEntity {
   return {
     name,
+    queue: source !== 'subscription',
     ...(hasSessions(kind, source) ? { sessions: true } : {}),
     ...(kind === 'deadLetter' || kind === 'limited' ? {} : { nativeDeadLetter: false }),
     maxDeliveryCount: kind === 'limited' ? limit + 1 : most,

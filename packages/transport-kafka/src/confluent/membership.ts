@@ -1,12 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import type { Logger } from '@litebus/core'
-import {
-  inFreshContext,
-  untilAborted,
-  withTimeout,
-  withTimeoutOr,
-  type Timeout,
-} from '@litebus/core/adapter'
+import { inFreshContext, untilAborted, withTimeout, withTimeoutOr, type Timeout } from '@litebus/core/adapter'
 import type { GroupTopic, KafkaMembership, MembershipEvents } from '../driver.ts'
 import { recordOf } from '../kafkajs/records.ts'
 import type { ConfluentBatchPayload, ConfluentConsumer } from './client-shape.ts'
