@@ -13,7 +13,7 @@ import {
 import { classifyFailure, readHeaders, type Mutable, type WireMetadata } from '@litebus/core/adapter'
 
 /** What an application has said about the publishers of a source. */
-export interface PublisherTrust {
+interface PublisherTrust {
   /** Whether their tenant and idempotency key are used. */
   readonly trustApplicationHeaders: boolean
   /** Whether their tenant is used or dropped; undefined if the application has not decided. */
