@@ -30,7 +30,7 @@ async function arrange() {
       await storage
         .another()
         .forService({ service: 'billing' })
-        .subscriptions.streams?.set({ stream, fact, value: 1 })
+        .subscriptions.streams.set({ stream, fact, value: 1 })
     }
     return { got, start, note }
   }

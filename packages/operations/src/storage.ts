@@ -1,4 +1,4 @@
-import type { MessageStore } from '@litebus/core'
+import type { MessageStore, InboxStore } from '@litebus/core'
 import type {
   ControlLog,
   OperationsStore,
@@ -6,33 +6,50 @@ import type {
   RedriveAudit,
   SubscriptionStore,
   TimerStore,
+  JobStore,
+  SagaStore,
+  StepStore,
+  WorkStore,
 } from '@litebus/core/adapter'
 import type { StorePlaceOptions } from '@litebus/redrive'
 
-/** The parts of a storage that operators use. */
+/** The parts of a storage that operators use. A view of several partitions has only these. */
 export interface OperationsStorage {
   /** The inbox. */
-  readonly inbox: StorePlaceOptions['store'] &
-    Pick<
-      MessageStore,
-      'statusCounts' | 'jobs' | 'steps' | 'rerunCopies' | 'sagas' | 'partition' | 'explainError'
-    >
+  readonly inbox: OperationsStorage['outbox'] &
+    Pick<InboxStore, 'partition'> & {
+      readonly jobs: Pick<JobStore, 'read'>
+      readonly steps: Pick<StepStore, 'read'>
+      readonly sagas: Pick<SagaStore, 'read' | 'list' | 'listStuck' | 'jobIdsOf'>
+    }
   /** The outbox. */
-  readonly outbox: OperationsStorage['inbox']
-  /** Its queries; a storage without them is rejected. */
-  readonly operations?: OperationsStore
-  /** Its pauses; a storage without them is rejected. */
-  readonly control?: ControlLog
+  readonly outbox: StorePlaceOptions['store'] & Pick<MessageStore, 'statusCounts' | 'explainError'>
+  /** Its queries. */
+  readonly operations: Omit<OperationsStore, 'reruns' | 'families' | 'work'> & {
+    readonly work: Omit<WorkStore, 'signal' | 'behindWorkflows' | 'versionUses'>
+  }
+  /** Its pauses and limits. */
+  readonly control: Omit<ControlLog, 'pausedContracts' | 'desiredLimits'>
   /** The contracts that each handler group gets. */
-  readonly subscriptions?: SubscriptionStore
+  readonly subscriptions: SubscriptionStore
   /** Its schedules. */
-  readonly timers?: Pick<TimerStore, 'state'>
+  readonly timers: Pick<TimerStore, 'state'>
   /** The redrive audit. @defaultValue an audit in memory */
   readonly redriveAudit?: RedriveAudit
   /** The stores of a partitioned storage, which are used instead of the members above. */
-  readonly partitions?: Partitions<OperationsStorage>
+  readonly partitions?: Partitions<SingleStorage>
   /** The options with which `combinePartitions` has made this storage. */
   readonly partitionView?: PartitionView
+}
+
+/** A storage that is not partitioned, or one partition. */
+export interface SingleStorage extends OperationsStorage {
+  /** The inbox. */
+  readonly inbox: InboxStore
+  /** Its queries. */
+  readonly operations: OperationsStore
+  /** Its pauses and limits. */
+  readonly control: ControlLog
 }
 
 /** Options of `combinePartitions`. */

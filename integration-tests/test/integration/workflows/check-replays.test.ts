@@ -316,8 +316,8 @@ describe('pending timers', () => {
     const checkOf = (...given: Parameters<typeof releaseOf>) =>
       checkWorkflows(createBus({ storage: bus.storage, ...releaseOf(...given).options }))
     expect(await checkOf(schema)).toMatchObject({ ...passed, jobs: 3 })
-    const read = await bus.storage.operations?.timers(undefined, { limit: 9 }, true, ['renewal'])
-    expect(read?.map(({ item }) => item.contractName)).toEqual(['renewal', 'renewal', 'renewal'])
+    const read = await bus.storage.operations.timers(undefined, { limit: 9 }, true, ['renewal'])
+    expect(read.map(({ item }) => item.contractName)).toEqual(['renewal', 'renewal', 'renewal'])
     expect((await checkOf(schema.extend({ currency: z.string() }))).findings).toMatchObject([
       {
         group: 'billing',
@@ -343,14 +343,10 @@ describe('pending timers', () => {
       })
   })
 
-  it('are read in pages, and are unchecked without failing if an older storage returns no payloads', async () => {
+  it('are read in pages', async () => {
     await using bus = await createTestBus(options)
     for (let n = 0; n < 251; n++)
       await bus.schedule(renewal, { customer: 'a' }, { key: String(n), afterMs: hour })
     expect(await checkWorkflows(bus)).toMatchObject({ ...passed, jobs: 251 })
-    const { operations } = bus.storage
-    const timers = operations?.timers.bind(operations)
-    Object.assign(operations ?? {}, { timers: (key: undefined, range: never) => timers?.(key, range, true) })
-    expect(await checkWorkflows(bus, { strict: true })).toMatchObject({ hasPassed: true, unchecked: 251 })
   })
 })

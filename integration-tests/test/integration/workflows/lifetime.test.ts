@@ -2,8 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, it, jest } from '@jest/globals'
 import { defineWorkflow, isStepError, partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, defineJob, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
+import { defineJob, postpone, reject, retry, silentLogger as logger } from '@litebus/core'
 import {
   child,
   hour,
@@ -148,7 +147,7 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
       kind,
       workflow(async ({ step, messageId }) => {
         // The store is called directly, as by another process.
-        const cancel = () => service.bus.storage.inbox.jobs?.cancel(messageId)
+        const cancel = () => service.bus.storage.inbox.jobs.cancel(messageId)
         effects.push(await step('book', async () => (await cancel(), 'booked')))
         await step('charge', () => void effects.push('charged'))
       }, cleansUp),
@@ -167,7 +166,7 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
             const aborted = new Promise((resolve) => {
               signal.addEventListener('abort', resolve)
             })
-            await service.bus.storage.inbox.jobs?.cancel(messageId)
+            await service.bus.storage.inbox.jobs.cancel(messageId)
             await aborted
             signal.throwIfAborted()
           }),
@@ -347,21 +346,6 @@ it.each([
   [{ errors: { Declined: 'Declined' } }, 'errors'],
 ])('a workflow refuses %j', (options, name) => {
   expect(() => workflow(() => Promise.resolve(), options as object)).toThrow(`handler.${name}`)
-})
-
-it('a storage of release 1.2 runs workflows, and refuses the options that it cannot record', async () => {
-  const other = defineJob<number>({ name: 'other', version: 1 })
-  const storage = memoryStorage()
-  Reflect.deleteProperty(storage.inbox.steps?.workflows ?? {}, 'lifetime')
-  const handlers = [
-    workflow(({ step }) => step('one', () => 1)),
-    defineWorkflow({ contract: other, maxAttempts: 1, ...cleansUp, handle: () => undefined }),
-    defineHandler({ contract: note, handle: () => undefined }),
-  ]
-  await using bus = await createTestBus({ storage, handlers, logger })
-  expect(await bus.jobOf(job, (await bus.deliver(job, 1)).id).status()).toEqual(succeeded(1))
-  await bus.deliver(other, 1)
-  expect(String(bus.handlerErrors()[0]?.error)).toContain('use a storage that has this feature')
 })
 
 describe('the log', () => {

@@ -8,6 +8,7 @@ import {
   specialPages,
 } from '../../../support/compatibility/previous-manual.ts'
 import { addExampleApplications } from '../../../support/compatibility/released-examples.ts'
+import { refusalOf, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { orderAndBill, orders } from '../../../support/processes/order-and-bill.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
 import {
@@ -25,11 +26,19 @@ afterAll(async () => {
 })
 await addExampleApplications(project, manual)
 const examples = await examplesWithout(...Object.values(specialPages))
-for (const example of examples) await project.add(example)
+for (const example of examples) await project.add({ ...example, code: upgraded(example.code) })
 
 it.each(examples.filter(({ runnable }) => runnable))('$name prints what its page shows', async (example) => {
   expect(await project.run(example.name)).toBe(example.output ?? '')
 })
+
+it.each(examples.filter(({ runnable, code }) => runnable && refusalOf(code) !== undefined))(
+  '$name is refused until it is upgraded',
+  async ({ name, code }) => {
+    await project.add({ name: `${name}-unchanged`, code })
+    await expect(project.run(`${name}-unchanged`)).rejects.toThrow(refusalOf(code))
+  },
+)
 
 it.each((await examplesAt(specialPages.mysql)).filter(({ runnable }) => runnable))(
   '$name prints what its page shows on MySQL',
@@ -72,7 +81,8 @@ await describeWithServices('with servers,', ['postgres', 'rabbitmq', 'startPostg
       run: (name, env) => project.run(name, env),
     }
     const code = await readQuickStart(join(manual.folder, specialPages.components))
-    expect(await runQuickStart(code, quickStart, services)).toEqual(['7'])
+    await expect(runQuickStart(code, quickStart, services)).rejects.toThrow(refusalOf(code))
+    expect(await runQuickStart(upgraded(code), quickStart, services)).toEqual(['7'])
   })
 
   it('each ORM stores an order and its message', async () => {

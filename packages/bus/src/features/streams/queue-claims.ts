@@ -33,7 +33,7 @@ export interface QueueClaims {
 
 interface ClaimParts {
   readonly notes: StreamNotes
-  readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
 }
 
 /** Creates the claims of one service. Until `load`, every queue is withheld. */
@@ -56,7 +56,7 @@ export function createQueueClaims<TTransaction>(
     if (mode === 'assume' || ((await topology.countReaders?.(source).catch(ifRefused)) ?? 0) === 0)
       return false
     const reader = transport?.readerOf?.(source) ?? source
-    return (await findPeers?.())?.some((peer) => peer.sources.includes(reader)) !== true
+    return !(await findPeers()).some((peer) => peer.sources.includes(reader))
   }
   const isContested = async (source: string): Promise<boolean> => {
     const isRead = await hasUnknownReaders(source)

@@ -28,8 +28,7 @@ export interface TopologyWatch {
   /** The publisher for events and commands. */
   readonly publisher: TransportPublisher
   /** The bus subscribes to a source that is withheld after the start only when `done` has resolved. */
-  readonly claims:
-    (Pick<QueueClaims, 'withholds' | 'probe'> & { readonly done: Promise<unknown> }) | undefined
+  readonly claims: Pick<QueueClaims, 'withholds' | 'probe'> & { readonly done: Promise<unknown> }
   /** The current problems. */
   findings(): readonly Finding[]
 }
@@ -38,7 +37,7 @@ export interface TopologyWatch {
 const marksAtOnce = 8
 
 interface WatchParts {
-  readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
   readonly logger: Logger
 }
 
@@ -53,22 +52,19 @@ export function createTopologyWatch<TTransaction>(
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const notes = plan.storage.streams
   const streamNames = valuesOf(options.publishes, 'stream')
-  const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
+  const streams = streamNames.map((name) => new PublishedStream(name, notes, clock))
   const mayLook = mode !== 'assume'
-  const claims = notes && createQueueClaims(plan, topology, { notes, findPeers })
+  const claims = createQueueClaims(plan, topology, { notes, findPeers })
   const claimed = Promise.withResolvers<undefined>()
-  const withholds = (source: string): boolean => claims?.withholds(source) === true
   const checkReaders =
-    findPeers && mayLook && !options.sendOnly
-      ? createReaderCheck(topology, findPeers, notes, withholds)
-      : undefined
+    mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes, claims.withholds) : undefined
   const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
     queues: [],
     abandoned: [],
     readers: [],
   }
-  const lostQueues = notes && createLostQueues(plan, topology, notes)
+  const lostQueues = createLostQueues(plan, topology, notes)
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
@@ -78,7 +74,7 @@ export function createTopologyWatch<TTransaction>(
   const findings = (): Finding[] => [
     ...streams.flatMap((stream) => stream.findings()),
     ...(topology.findings?.() ?? []),
-    ...(claims?.findings() ?? []),
+    ...claims.findings(),
     ...Object.values(found).flat(),
   ]
   const logFindings = (): void => {
@@ -96,7 +92,7 @@ export function createTopologyWatch<TTransaction>(
 
   /** A loss is recorded before it is repaired, and the notes are read last: each instance sees the loss or its note. */
   const compareStreams = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const connection = topology.connection?.()
     const startedAt = clock.monotonic()
     const known = await readFacts(notes)
@@ -117,7 +113,7 @@ export function createTopologyWatch<TTransaction>(
     (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
   /** Adopts the notes of other instances, and inspects if one has recorded a loss. */
   const readNotes = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const since = inspectedAt
     const facts = await readFacts(notes)
     const sinceMs = clock.monotonic() - inspectedAt
@@ -156,11 +152,11 @@ export function createTopologyWatch<TTransaction>(
     return true
   }
   const create = async (): Promise<void> => {
-    await lostQueues?.findMissing()
+    await lostQueues.findMissing()
     await topology.apply()
   }
   const checkQueues = async (): Promise<void> => {
-    found.queues = (await lostQueues?.check()) ?? []
+    found.queues = await lostQueues.check()
   }
   const checkObjects = async (): Promise<void> => {
     try {
@@ -175,7 +171,7 @@ export function createTopologyWatch<TTransaction>(
           : changedObject(error.message, mode === 'create'),
       ]
       logFindings()
-      if (mode !== 'create') return lostQueues?.findMissing()
+      if (mode !== 'create') return lostQueues.findMissing()
       await inspect()
       if (!(await mayRepair())) return
       await create()
@@ -187,8 +183,7 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
-    if (notes !== undefined && plan.handled.length > 0)
-      found.abandoned = await findAbandonedStreams(plan, notes, logger)
+    if (plan.handled.length > 0) found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []
   }
   /** A step that fails, as without the database, does not prevent the others. */
@@ -239,7 +234,7 @@ export function createTopologyWatch<TTransaction>(
   const keepClaiming = (signal: AbortSignal): void => {
     const ended = new AbortController()
     const run = async (): Promise<void> => {
-      if ((await claims?.check()) !== true) return
+      if (!(await claims.check())) return
       ended.abort()
       await checkSubscriptions(signal).catch(skip)
       logger.info('this database now reads the queues of the service')
@@ -254,13 +249,13 @@ export function createTopologyWatch<TTransaction>(
 
   return {
     async start(signal) {
-      await claims?.load()
+      await claims.load()
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
-      if (mayLook) await lostQueues?.noteExisting()
+      if (mayLook) await lostQueues.noteExisting()
       if (lacksStream()) await inspect()
       await checkQueues().catch(skip)
-      const isContested = !options.sendOnly && (await claims?.check()) === false
+      const isContested = !options.sendOnly && !(await claims.check())
       await checkSubscriptions(signal).catch(skip)
       logFindings()
       if (isContested) keepClaiming(signal)
@@ -280,7 +275,7 @@ export function createTopologyWatch<TTransaction>(
       logger,
       telemetry,
     }),
-    claims: claims && { ...claims, done: claimed.promise },
+    claims: { ...claims, done: claimed.promise },
     findings,
   }
 }

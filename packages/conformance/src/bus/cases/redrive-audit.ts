@@ -76,7 +76,7 @@ export const redriveAuditCases: readonly BusCase[] = [
   },
   {
     concern,
-    needs: allOf('redriveOutcomes'),
+    needs: allOf('redriveAudit'),
     title: 'sets the outcome only of matching settled records that have none',
     async run({ storage }) {
       const audit = having(storage, 'redriveAudit').redriveAudit
@@ -88,10 +88,7 @@ export const redriveAuditCases: readonly BusCase[] = [
         aRecord(2),
       ]
       await audit.append([aRecord(1), ...others])
-      await having(audit, 'setOutcome').setOutcome(
-        { redriveId: 'r1', place, messageIds: ['m1'] },
-        'COMPLETED',
-      )
+      await audit.setOutcome({ redriveId: 'r1', place, messageIds: ['m1'] }, 'COMPLETED')
       deepStrictEqual(await read(audit), [aRecord(1, { outcome: 'COMPLETED' }), ...others])
     },
   },
