@@ -15,6 +15,11 @@ export interface QueueEnd {
   move(delivery: Delivery, as: MovedAs): Promise<SettlementTerminal>
   /** Requeues a delivery with the delay, or moves it to the tail if it nears the broker's undeclared delivery limit. */
   giveBack(delivery: Delivery, as: MovedAs): Promise<SettlementTerminal>
+  /**
+   * Moves a message that arrives with few deliveries left before an undeclared limit, since stops and crashes use them up
+   * without any requeue. Runs `handle` instead if it has enough left, or if its copy is refused.
+   */
+  unlessNearLimit(delivery: Delivery, handle: () => Promise<SettlementTerminal>): Promise<SettlementTerminal>
 }
 
 /** Options for moving or requeuing a message. */
@@ -54,6 +59,9 @@ export interface QueueEndOptions {
  * retries the move.
  */
 export const movedAfter = 0.5
+/** Fraction of that limit at which a message is moved on arrival. */
+const movedOnArrivalAfter = 0.75
+const nearLimit: MovedAs = { failure: { category: 'UNKNOWN', code: 'DELIVERY_LIMIT_EXCEEDED' }, delayMs: 0 }
 const confirmed: Handoff = { deliver: () => Promise.resolve('confirmed') }
 /** Extra wait for a publish to return after its signal was aborted. */
 const afterAbortMs = 5000
@@ -87,42 +95,49 @@ export function createQueueEnd(options: QueueEndOptions): QueueEnd {
     const how = { delayMs, ...(attempt === undefined ? {} : { attempt }) }
     return settleDelivery(delivery, { act: 'return', options: how }, budget)
   }
-  const end: QueueEnd = {
-    async move(delivery, as) {
-      const { failure, delayMs, copies } = as
-      const messageId = messageIdOf(delivery)
-      const now = new Date(clock.now())
-      const { delayedDelivery, maxDelayMs } = transport.capabilitiesOf(source)
-      const copy = hopCopy(delivery.message, messageId, {
-        kind: 'retry',
-        destination: source,
-        failure,
-        attempt: copies?.copies ?? 0,
-        firstFailureAt: copies?.firstFailureAt ?? now,
-        lastFailureAt: now,
-        ...(delayedDelivery ? { delayMs: Math.min(delayMs, maxDelayMs) } : {}),
-      })
-      if (!(await isPublished(copy))) {
-        lines.tell('not moved', (count) => {
-          logger.warn('a message could not move to the end of its source; it is requeued and moved later', {
-            source,
-            messageId,
-            count,
-          })
+  const move = async (
+    delivery: Delivery,
+    as: MovedAs,
+    otherwise: () => Promise<SettlementTerminal>,
+  ): Promise<SettlementTerminal> => {
+    const { failure, delayMs, copies } = as
+    const messageId = messageIdOf(delivery)
+    const now = new Date(clock.now())
+    const { delayedDelivery, maxDelayMs } = transport.capabilitiesOf(source)
+    const copy = hopCopy(delivery.message, messageId, {
+      kind: 'retry',
+      destination: source,
+      failure,
+      attempt: copies?.copies ?? 0,
+      firstFailureAt: copies?.firstFailureAt ?? now,
+      lastFailureAt: now,
+      ...(delayedDelivery ? { delayMs: Math.min(delayMs, maxDelayMs) } : {}),
+    })
+    if (!(await isPublished(copy))) {
+      lines.tell('not moved', (count) => {
+        logger.warn('a message could not move to the end of its source; it is moved later', {
+          source,
+          messageId,
+          count,
         })
-        return giveBack(delivery, as)
-      }
-      const decision = { act: 'retry', copy, handoff: confirmed, heldUntil: 0 } as const
-      const terminal = await settleDelivery(delivery, decision, budget)
-      const ended = { terminal, messageId, failure, place: source, destination: source, parksNatively: false }
-      reportGivenUp(ended, givenUp)
-      return terminal
-    },
-    giveBack(delivery, as) {
-      const { deliveryCount = 1 } = delivery
-      const { undeclaredDeliveryLimit: limit = Number.POSITIVE_INFINITY } = transport.capabilitiesOf(source)
-      return deliveryCount >= limit * movedAfter ? end.move(delivery, as) : giveBack(delivery, as)
-    },
+      })
+      return otherwise()
+    }
+    const decision = { act: 'retry', copy, handoff: confirmed, heldUntil: 0 } as const
+    const terminal = await settleDelivery(delivery, decision, budget)
+    const ended = { terminal, messageId, failure, place: source, destination: source, parksNatively: false }
+    reportGivenUp(ended, givenUp)
+    return terminal
+  }
+  const hasUsed = ({ deliveryCount = 1 }: Delivery, fraction: number): boolean =>
+    deliveryCount >=
+    (transport.capabilitiesOf(source).undeclaredDeliveryLimit ?? Number.POSITIVE_INFINITY) * fraction
+  const end: QueueEnd = {
+    move: (delivery, as) => move(delivery, as, () => giveBack(delivery, as)),
+    giveBack: (delivery, as) =>
+      hasUsed(delivery, movedAfter) ? end.move(delivery, as) : giveBack(delivery, as),
+    unlessNearLimit: (delivery, handle) =>
+      hasUsed(delivery, movedOnArrivalAfter) ? move(delivery, nearLimit, handle) : handle(),
   }
   return end
 }

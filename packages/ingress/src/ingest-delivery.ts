@@ -44,7 +44,7 @@ export interface IngestContext {
   /** Defers messages that only a newer deployment can accept. */
   readonly deployment: DeploymentWait
   /** Requeues deliveries after a transient failure. */
-  readonly end: Pick<QueueEnd, 'giveBack'>
+  readonly end: Pick<QueueEnd, 'giveBack' | 'unlessNearLimit'>
   /** Logs requeues. */
   readonly requeues: RequeueLog
   /** Outage state of the store. */

@@ -3,8 +3,8 @@ import type { DeliveryFacts } from '@litebus/core/adapter'
 import type { OpenConnection } from './connection.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from './server-close.ts'
-import { assertQueue } from './topology/apply-topology.ts'
 import type { SubscriptionSetup } from './subscription-setup.ts'
+import { declareQueue } from './topology/declare-queue.ts'
 import { keepsItsOrder, type AmqpQueue, type AmqpTopology } from './topology/topology.ts'
 
 /**
@@ -17,7 +17,7 @@ export async function checkSource(
   { declared, mode }: { readonly declared: AmqpQueue | undefined; readonly mode: AmqpTopology['mode'] },
 ): Promise<void> {
   if (declared !== undefined && mode !== 'verify') {
-    await onScratchChannel(driver, (channel) => assertQueue(channel, declared))
+    await declareQueue(driver, declared)
     return
   }
   try {
@@ -58,7 +58,8 @@ export function tellOfSource(
     logger.warn('the broker drops messages of this queue that exceed its default delivery limit', {
       source,
       limit,
-      advice: 'declare the queue with a deadLetter, with ordered: true, or with a higher deliveryLimit',
+      advice:
+        'it was created without a delivery limit: raise that by a policy, or empty and recreate the queue',
     })
   }
   if (topology.mode === 'verify' && declared !== undefined && keepsItsOrder(declared)) {

@@ -46,7 +46,7 @@ describe('dead-letter target queues', () => {
     [{ maxLength: 10, overflow: 'reject-publish' }, false],
     [{ arguments: { 'x-max-length-bytes': 1000, 'x-overflow': 'reject-publish' } }, false],
     [{ overflow: 'reject-publish' }, true],
-    [{ maxLength: 10 }, true],
+    [{ maxLength: 10, overflow: 'drop-head' }, true],
     [{ kind: 'quorum', maxLength: 10, overflow: 'reject-publish' }, true],
   ])('count unless they refuse messages when full: %j is %p', (limits, counts) => {
     const queues: readonly AmqpQueue[] = [

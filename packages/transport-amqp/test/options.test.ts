@@ -48,6 +48,9 @@ describe('options of the AMQP transport', () => {
       /quorum queue: only they/u,
     ],
     [{ name: 'q', ordered: true, singleActiveConsumer: false }, /without a single active consumer/u],
+    [{ name: 'q', maxLength: 5 }, /overflow or deadLetter beside its length limit/u],
+    [{ name: 'q', arguments: { 'x-max-length-bytes': 5 } }, /overflow or deadLetter/u],
+    [{ name: 'q', maxLength: 5, overflow: 'reject-publish-dlx' }, /found reject-publish-dlx/u],
     [{ name: 'q', maxLength: 5, arguments: { 'x-max-length': 6 } }, /x-max-length/u],
     [{ name: 'q', kind: 'classic', arguments: { 'x-delivery-limit': 3 } }, /without deliveryLimit/u],
   ] as const)('refuse the queue %j', (queue, fault) => {

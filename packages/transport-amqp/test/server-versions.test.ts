@@ -73,7 +73,7 @@ describe('RabbitMQ 4.3', () => {
 
 describe('RabbitMQ 4', () => {
   it.each([
-    ['4.0.2', {}, { undeclaredDeliveryLimit: 20 }, 1],
+    ['4.0.2', {}, {}, 0],
     ['4.0.2', { deadLetter: { routingKey: 'dead' } }, { deliveryLimit: 20 }, 0],
     ['4.0.2', { deliveryLimit: 7 }, { deliveryLimit: 7 }, 0],
     ['4.0.2', { ordered: true }, {}, 0],
@@ -93,6 +93,27 @@ describe('RabbitMQ 4', () => {
       await transport.close()
     },
   )
+
+  it('limits the deliveries of a quorum queue that was created without a limit', async () => {
+    const warnings: string[] = []
+    let declarations = 0
+    const text = "PRECONDITION_FAILED - inequivalent arg 'x-delivery-limit' for queue 'orders'"
+    const broker = scriptBroker({
+      version: '4.0.2',
+      // Each declaration is first tried with the limit.
+      refuse: ({ method }) =>
+        method === 'assertQueue' && declarations++ % 2 === 0
+          ? { closes: 'channel', code: 406, text }
+          : undefined,
+    })
+    const { transport } = await consume(broker, {
+      topology: { queues: [{ name: 'orders' }] },
+      logger: { ...silentLogger, warn: (line) => void warnings.push(line) },
+    })
+    expect(transport.capabilitiesOf('orders')).toMatchObject({ undeclaredDeliveryLimit: 20 })
+    expect(warnings).toEqual([expect.stringContaining('default delivery limit')])
+    await transport.close()
+  })
 
   it.each([
     ['4.0.2', { 'x-delivery-count': 1 }, 1],

@@ -229,7 +229,7 @@ await describeWithServices('a retry through a delay of RabbitMQ', ['rabbitmq'], 
     await transport.probe(work)
     await expect(transport.probe(work, { delayMs: 300 })).rejects.toMatchObject({ code: 'TOPOLOGY_MISMATCH' })
     expect([consumer.state, consumer.counts().deliveries]).toEqual(['suspended', before])
-    for (const queue of allQueues(topology)) {
+    for (const queue of allQueues(topology).filter(({ name }) => name.includes('.delay.'))) {
       await channel.assertQueue(queue.name, { arguments: queueArguments(queue) })
     }
     await eventually(

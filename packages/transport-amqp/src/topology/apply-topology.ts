@@ -3,15 +3,13 @@ import type { AmqpDriverChannel, AmqpDriverConnection } from '../driver.ts'
 import { refusalByLoss } from '../connection-loss.ts'
 import { onScratchChannel } from '../scratch-channel.ts'
 import { mayNotLook, readServerClose, type ServerClose } from '../server-close.ts'
+import { declareQueue } from './declare-queue.ts'
 import { allQueues } from './delay-queues.ts'
 import {
   bindingDefaults,
   exchangeDefaults,
-  queueArguments,
-  queueDefaults,
   type AmqpBinding,
   type AmqpExchange,
-  type AmqpQueue,
   type AmqpTopology,
 } from './topology.ts'
 
@@ -59,9 +57,10 @@ export async function applyTopology(
         return mayNotLook(close)
       },
     )
-  const attempt = async (name: string, work: Work, checkIfForbidden?: Work) => {
+  const onChannel = (work: Work) => () => onScratchChannel(driver, work)
+  const attempt = async (name: string, work: () => Promise<unknown>, checkIfForbidden?: Work) => {
     try {
-      await onScratchChannel(driver, work)
+      await work()
     } catch (error) {
       const close = readServerClose(error)
       const refusal = refusalByLoss(error)
@@ -73,21 +72,25 @@ export async function applyTopology(
       if (!problems.has(name)) problems.set(name, explainRefusal(name, close, error))
     }
   }
-  const provide = (object: { readonly name: string }, declare: Work, check: Work): Promise<void> =>
+  const provide = (
+    object: { readonly name: string },
+    declare: () => Promise<unknown>,
+    check: Work,
+  ): Promise<void> =>
     topology.mode === 'verify'
-      ? attempt(object.name, check)
+      ? attempt(object.name, onChannel(check))
       : attempt(object.name, declare, ofOtherService in object ? check : undefined)
   for (const exchange of (topology.exchanges ?? []).filter(({ name }) => isSelected(name))) {
     await provide(
       exchange,
-      (channel) => assertExchange(channel, exchange),
+      onChannel((channel) => assertExchange(channel, exchange)),
       (channel) => channel.checkExchange(exchange.name),
     )
   }
   for (const queue of allQueues(topology).filter(({ name }) => isSelected(name) && !isForeign(name))) {
     await provide(
       queue,
-      (channel) => assertQueue(channel, queue),
+      () => declareQueue(driver, queue),
       (channel) => channel.checkQueue(queue.name),
     )
   }
@@ -95,7 +98,10 @@ export async function applyTopology(
   for (const binding of (topology.bindings ?? []).filter(
     ({ exchange, queue }) => isSelected(exchange) && !without.has(queue ?? '') && !isForeign(queue),
   )) {
-    await attempt(binding.exchange, (channel) => bind(channel, binding))
+    await attempt(
+      binding.exchange,
+      onChannel((channel) => bind(channel, binding)),
+    )
   }
   return problems
 }
@@ -127,16 +133,6 @@ function assertExchange(channel: AmqpDriverChannel, exchange: AmqpExchange): Pro
         ? {}
         : { 'alternate-exchange': exchange.alternateExchange }),
     },
-  })
-}
-
-/** Declares one queue. */
-export function assertQueue(channel: AmqpDriverChannel, queue: AmqpQueue): Promise<unknown> {
-  return channel.assertQueue(queue.name, {
-    durable: queue.durable ?? queueDefaults.durable,
-    exclusive: queue.exclusive ?? queueDefaults.exclusive,
-    autoDelete: queue.autoDelete ?? queueDefaults.autoDelete,
-    arguments: queueArguments(queue),
   })
 }
 

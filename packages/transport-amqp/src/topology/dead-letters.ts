@@ -5,7 +5,7 @@ import { onScratchChannel } from '../scratch-channel.ts'
 import { readServerClose } from '../server-close.ts'
 import { applyTopology, waysTo, type TopologyProblems } from './apply-topology.ts'
 import { deadLetterTargets } from './dead-letter-targets.ts'
-import { deadLetterDefaults, queueArguments, type AmqpQueue, type AmqpTopology } from './topology.ts'
+import { deadLetterDefaults, hasLengthLimit, type AmqpQueue, type AmqpTopology } from './topology.ts'
 
 /** Tracks whether a queue's discarded messages are lost: the broker silently drops dead letters that it cannot route. */
 export interface DeadLetters {
@@ -156,7 +156,5 @@ function isThere(sight: Sight = 'there'): boolean {
  */
 function refusesWhenFull({ queues = [] }: AmqpTopology, target: string): boolean {
   const queue = queues.find(({ name }) => name === target)
-  if (queue?.kind !== 'classic' || queue.overflow !== 'reject-publish') return false
-  const declared = queueArguments(queue)
-  return 'x-max-length' in declared || 'x-max-length-bytes' in declared
+  return queue?.kind === 'classic' && queue.overflow === 'reject-publish' && hasLengthLimit(queue)
 }

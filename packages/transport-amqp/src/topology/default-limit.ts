@@ -1,4 +1,5 @@
 import type { AmqpDriverConnection } from '../driver.ts'
+import { hasUnreachedLimit } from './declare-queue.ts'
 import { queueArguments, type AmqpQueue } from './topology.ts'
 
 /** The server's default delivery limit, which appears in no declaration. */
@@ -19,7 +20,10 @@ export function createDefaultLimit(): DefaultLimit {
   /** Undefined before the first connection; 0 if the server reported no version. */
   let major: number | undefined
   const limitOf = (queue: AmqpQueue, version: number): number | undefined =>
-    queue.kind !== 'classic' && version >= 4 && queueArguments(queue)['x-delivery-limit'] === undefined
+    queue.kind !== 'classic' &&
+    version >= 4 &&
+    queueArguments(queue)['x-delivery-limit'] === undefined &&
+    !hasUnreachedLimit(queue)
       ? limitSince4
       : undefined
   return {

@@ -16,7 +16,7 @@ export interface AmqpDeadLetter {
   /**
    * `at-least-once` (quorum queues only) keeps the message until its target has it, and needs
    * `overflow: 'reject-publish'`: without it a broker accepts the strategy and silently does not follow it.
-   * @defaultValue 'at-most-once'
+   * @defaultValue 'at-least-once' on a new quorum queue, unless it drops its oldest messages when it is full
    */
   readonly strategy?: 'at-most-once' | 'at-least-once'
 }
@@ -35,13 +35,20 @@ export interface AmqpQueue {
   readonly autoDelete?: boolean
   /** Where discarded messages go. @defaultValue none: they are dropped */
   readonly deadLetter?: AmqpDeadLetter
-  /** Redeliveries after which a message is discarded; quorum only. @defaultValue none up to server 3, 20 from 4 */
+  /**
+   * Redeliveries after which a message is discarded; quorum only.
+   * @defaultValue unreachable on a new queue without `deadLetter`, and with `ordered`; otherwise none up to server 3, and 20
+   * from 4
+   */
   readonly deliveryLimit?: number
   /** Maximum number of messages. A soft limit: pipelined publishes may exceed it before the first refusal. */
   readonly maxLength?: number
   /** Maximum total size of message bodies, in bytes. */
   readonly maxLengthBytes?: number
-  /** What a full queue does. @defaultValue 'drop-head', the broker's own */
+  /**
+   * What a full queue does. A length limit needs this option or `deadLetter`.
+   * @defaultValue the oldest messages become dead letters
+   */
   readonly overflow?: 'drop-head' | 'reject-publish' | 'reject-publish-dlx'
   /** Age at which messages are discarded, in milliseconds. */
   readonly messageTtlMs?: number
@@ -277,6 +284,17 @@ export function queueArguments(queue: AmqpQueue): Record<string, unknown> {
 export function keepsItsOrder(queue: AmqpQueue): boolean {
   const returnsInPlace = queue.kind === 'classic' || queueArguments(queue)['x-delivery-limit'] !== undefined
   return isSingleActiveConsumer(queue) && returnsInPlace
+}
+
+/** Whether a queue keeps its order only if its consumer returns all messages together. A classic queue keeps positions. */
+export function isOrderedQuorum(queue: AmqpQueue): boolean {
+  return keepsItsOrder(queue) && queue.kind !== 'classic'
+}
+
+/** Whether a queue limits the number or the size of its messages. */
+export function hasLengthLimit(queue: AmqpQueue): boolean {
+  const declared = queueArguments(queue)
+  return 'x-max-length' in declared || 'x-max-length-bytes' in declared
 }
 
 /** Whether the broker sends the messages of a queue to one consumer at a time. */

@@ -103,7 +103,7 @@ await describeWithServices('the AMQP transport under faults', ['rabbitmq'], ({ r
     await using transport = amqpTransport({
       url: vhost.url,
       ...quick,
-      topology: { queues: [{ name: queue, kind: 'classic', maxLength: 7 }] },
+      topology: { queues: [{ name: queue, kind: 'classic', maxLength: 7, overflow: 'drop-head' }] },
     })
     await expect(transport.probe(queue)).rejects.toMatchObject({
       code: 'TOPOLOGY_MISMATCH',
