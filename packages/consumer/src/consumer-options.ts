@@ -58,7 +58,7 @@ export interface ConsumerOptions<TTransaction = unknown> {
   /** Maximum number of deliveries handled concurrently. @defaultValue 1 */
   readonly concurrency?: number
   /**
-   * Maximum number of unsettled deliveries that the broker may send.
+   * Maximum number of unsettled deliveries that the broker may send. An ordered RabbitMQ quorum queue has a fixed prefetch.
    * @defaultValue concurrency; on an SQS FIFO queue about ten times that, up to 100
    */
   readonly prefetch?: number

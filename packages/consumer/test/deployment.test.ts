@@ -42,17 +42,38 @@ describe('a version that is newer than any that has a handler', () => {
     await after.stop()
   })
 
-  it('logs that later messages overtake it when maxDeliveries forces it out of order', async () => {
-    const { clock, consumer, logged, put, seen } = bench([{ name: 'orders', ordered: true }])
-    const subject = consumer(done, { maxDeliveries: 4, holdLimitMs: 1000 })
+  it('keeps its position on an ordered source, however late the deployment is', async () => {
+    const { clock, consumer, put, seen, waiting } = bench([{ name: 'orders', ordered: true }])
+    const before = consumer(done)
     put({ messageId: 'early', headers: newer, orderingKey: 'k' }, { messageId: 'later', orderingKey: 'k' })
+    await before.start()
+    await clock.advance(48 * 3_600_000)
+    await before.stop()
+    const handled: string[] = []
+    const handlers = [1, 2].map((version) => ({
+      contract: { name: 'order-placed', version },
+      handle: (_: unknown, { messageId }: { readonly messageId: string }) => void handled.push(messageId),
+    }))
+    const after = consumer(done, { handlers })
+    await after.start()
+    await clock.advance(60_000)
+    expect([seen, handled, waiting('orders.dead')]).toEqual([[], ['early', 'later'], []])
+    await after.stop()
+  })
+
+  it('is republished with an error in the log if its ordered source would delete it', async () => {
+    const { clock, consumer, logged, put, seen } = bench([
+      { name: 'orders', ordered: true, deliveryLimit: 0 },
+    ])
+    const subject = consumer(done, { allowLossyLimit: true })
+    put({ messageId: 'early', headers: newer, orderingKey: 'k' })
     await subject.start()
     await clock.advance(10_000)
-    expect(seen.map(({ context }) => context.messageId)).toEqual(['later'])
+    await subject.stop()
+    expect(seen).toEqual([])
     expect(logged.find(({ message }) => message.includes('overtake'))).toMatchObject({
       fields: { source: 'orders', messageId: 'early' },
     })
-    await subject.stop()
   })
 
   it('is held before its last deliveries where the consumer may not publish to its source', async () => {

@@ -126,12 +126,12 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
     const attempt = Math.max(deliveryCount, 1 + Math.floor(Math.log2(1 + waitedS)))
     return backoffDelayMs(attempt, pauses, random)
   }
-  const returnsLeft = ({ deliveryCount = 1 }: Delivery): number => {
+  const returnsLeft = ({ deliveryCount = 1 }: Delivery, maxDeliveries = options.maxDeliveries): number => {
     const { undeclaredDeliveryLimit, deliveryLimit = undeclaredDeliveryLimit } =
       transport.capabilitiesOf(source)
     const limit = deliveryLimit ?? Number.POSITIVE_INFINITY
     // A message delivered more than `maxDeliveries` times is dead-lettered before it is parsed.
-    return Math.min(limit, (options.maxDeliveries ?? Number.POSITIVE_INFINITY) - 1) - (deliveryCount - 1)
+    return Math.min(limit, (maxDeliveries ?? Number.POSITIVE_INFINITY) - 1) - (deliveryCount - 1)
   }
   const end = createQueueEnd(options)
   const moveToEnd = async (delivery: Delivery, { attempt }: AwaitedArrival): Promise<SettlementTerminal> => {
@@ -147,6 +147,12 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
   /** A failed move counts towards the delivery limit, so do not use the last redeliveries on another try. */
   const isWorthMoving = (delivery: Delivery): boolean =>
     !isMoveRefused || !delivery.redelivered || returnsLeft(delivery) > spared
+  /** A copy would be overtaken by the later messages of its key, which on an ordered source is better only than a loss. */
+  const isMovedAtLimit = (delivery: Delivery, capabilities: TransportCapabilities): boolean => {
+    const { orderedStream, nativeDeadLetter, parksBeyondLimit = nativeDeadLetter } = capabilities
+    if (!orderedStream) return returnsLeft(delivery) <= 0
+    return !parksBeyondLimit && returnsLeft(delivery, Number.POSITIVE_INFINITY) <= 0
+  }
   return {
     async wait(delivery, arrival) {
       const { takenAtMs, givenUp } = arrival
@@ -184,9 +190,12 @@ export function createDeploymentWait(given: DeploymentWaitOptions): DeploymentWa
           const delayMs = Math.min(pauseMs(delivery), options.holdLimitMs)
           return await settleDelivery(delivery, { act: 'return', options: { delayMs } }, budget)
         }
-        await sleep(clock, clampTimerMs(takenAtMs + options.holdLimitMs - clock.monotonic()), ends)
-        // Another requeue would exceed the delivery limit: republish, since reordering is better than loss.
-        if (left <= 0 && mayMove && !revoked.aborted) return await moveToEnd(delivery, arrival)
+        // A message that cannot be moved has to make its last deliveries last, so it is held as long as the broker allows.
+        const { maxHoldMs = options.holdLimitMs } = capabilities
+        const holdMs = orderedStream && perMessageAck ? maxHoldMs : options.holdLimitMs
+        await sleep(clock, clampTimerMs(takenAtMs + holdMs - clock.monotonic()), ends)
+        if (mayMove && !revoked.aborted && isMovedAtLimit(delivery, capabilities))
+          return await moveToEnd(delivery, arrival)
         const delayMs = ends.aborted ? 0 : pauses.initialDelayMs
         return await settleDelivery(delivery, { act: 'return', options: { delayMs } }, budget)
       } finally {

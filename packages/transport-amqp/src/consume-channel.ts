@@ -9,8 +9,8 @@ import { readServerClose, type ServerClose } from './server-close.ts'
 import { createSettledTags } from './settled-tags.ts'
 
 /**
- * How a delivery is settled. Since RabbitMQ 4.3, a quorum queue counts only rejected deliveries as failures: `requeue`
- * is for a failed attempt, and `release` for a delivery that no handler has started.
+ * How a delivery is settled. `requeue` is for a failed attempt, and `release` for a delivery that no handler has started.
+ * Since RabbitMQ 4.3, a `release` does not count towards the delivery limit of a quorum queue. A closed channel still does.
  */
 type ChannelSettlement = 'ack' | 'requeue' | 'release' | 'discard'
 
@@ -30,6 +30,10 @@ export interface ConsumeChannel {
   cancelSpare(): Promise<void>
   /** Sends a settlement; `settled` once its frame has left on the open channel. */
   settle(message: AmqpDriverMessage, how: ChannelSettlement): Promise<SendResult>
+  /** Resolves when the broker has received everything that was sent before. */
+  roundTrip(): Promise<unknown>
+  /** Ends the channel at once, without waiting for the broker to confirm the close. */
+  abandon(): void
   /** Closes the channel as soon as `held` returns 0, and at the latest after `waitMs`. */
   retire(held: () => number, waitMs: number): void
   /** Closes the channel; the broker redelivers its unsettled messages. */
@@ -82,6 +86,7 @@ export async function openConsumeChannel(
   let consumerTags: readonly string[] = []
   /** Counts cancellations of all consumers, so that a consumer starting during one is cancelled too. */
   let cancels = 0
+  let lastPrefetch = 0
 
   const end = (close: ServerClose | undefined): void => {
     if (!open) return
@@ -156,6 +161,7 @@ export async function openConsumeChannel(
     },
     async consume(source, prefetch) {
       const cancelsBefore = cancels
+      lastPrefetch = prefetch
       await driver.prefetch(prefetch)
       const { consumerTag } = await driver.consume(
         source,
@@ -189,6 +195,12 @@ export async function openConsumeChannel(
       if (tag !== undefined) await driver.cancel(tag)
     },
     settle: (message, how) => (how === 'ack' ? acknowledge(message) : refuse(message, how)),
+    // Repeating the prefetch changes nothing, and needs no permission.
+    roundTrip: () => driver.prefetch(lastPrefetch),
+    abandon() {
+      if (open) void channel.close()
+      end(undefined)
+    },
     retire(held, waitMs) {
       if (isRetiring) return
       isRetiring = true

@@ -17,7 +17,7 @@ import { topologyFaults } from './topology/check-topology.ts'
 import { limitsInArguments, withNamedQueueArguments } from './topology/named-arguments.ts'
 import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
 
-/** The role of a connection. A transport has two, so that a blocked publisher cannot hold up acknowledgements. */
+/** The role of a connection. A transport has both, so that a blocked publisher cannot hold up acknowledgements. */
 export type AmqpConnectionRole = 'publish' | 'consume'
 
 /** AMQP properties that have no equivalent in a LiteBus message. */

@@ -1,6 +1,6 @@
 import type { SendResult, SettlementDriver } from '@litebus/core/adapter'
 import { safeText } from './errors.ts'
-import type { LocalRequeues } from './local-requeues.ts'
+import type { OrderedBuffer } from './ordered-buffer.ts'
 import type { Held, SubscriptionSetup } from './subscription-setup.ts'
 import type { AmqpQueue } from './topology/topology.ts'
 
@@ -11,37 +11,39 @@ export interface SettlementsOptions extends SubscriptionSetup {
   /** The queue has a single active consumer, so its unsettled deliveries must be requeued together. */
   readonly keepsOrder: boolean
   /** Present if a requeue at the broker could change the order of the queue. */
-  readonly local: LocalRequeues | undefined
+  readonly buffer: OrderedBuffer | undefined
   /** Whether the subscription is ending. */
   readonly isOver: () => boolean
 }
 
 /** Settles the deliveries of one subscription. */
 export function createSettlements(options: SettlementsOptions): SettlementDriver<Held> {
-  const { connection, deadLetters, declared, keepsOrder, local, isOver } = options
+  const { connection, deadLetters, declared, keepsOrder, buffer, isOver } = options
   const { source } = options.request
   const { logger } = options.options
-  const discard = async (held: Held): Promise<SendResult> => {
-    const { channel, message } = held
-    local?.settled(held)
+  const send = (held: Held, how: 'ack' | 'requeue' | 'discard'): Promise<SendResult> => {
+    const sending = held.channel.settle(held.message, how)
+    buffer?.settled(held, sending)
+    return sending
+  }
+  const discardUnconfirmed = async (held: Held): Promise<SendResult> => {
     try {
       // The dead-letter target may have been deleted since the consumer started; then everything is requeued until it
       // exists.
       if (connection.current !== undefined) await deadLetters.look(connection.current.driver, declared)
     } catch (error) {
       logger.error('a delivery cannot be discarded and is requeued', { source, reason: safeText(error) })
-      await channel.close()
+      await held.channel.close()
       return 'unknown'
     }
-    return channel.settle(message, 'discard')
+    return send(held, 'discard')
   }
+  const discard = (held: Held): Promise<SendResult> =>
+    buffer === undefined ? discardUnconfirmed(held) : buffer.discard(held, () => discardUnconfirmed(held))
   return {
-    accept(held) {
-      local?.settled(held)
-      return held.channel.settle(held.message, 'ack')
-    },
+    accept: (held) => send(held, 'ack'),
     async returnToQueue(held) {
-      if (local?.isPastLimit(held) === true) return discard(held)
+      if (buffer?.isPastLimit(held) === true) return discard(held)
       if (keepsOrder) {
         // Wait one turn, so that a stop requested at the same time takes effect first.
         await new Promise((resolve) => setImmediate(resolve))
@@ -49,7 +51,7 @@ export function createSettlements(options: SettlementsOptions): SettlementDriver
         // requeues it together with them, and cannot fail to do so.
         if (isOver()) return 'settled'
       }
-      return local?.requeue(held) === true ? 'settled' : held.channel.settle(held.message, 'requeue')
+      return buffer?.requeue(held) === true ? 'settled' : send(held, 'requeue')
     },
     discard,
   }

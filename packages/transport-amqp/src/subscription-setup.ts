@@ -1,4 +1,4 @@
-import type { Delivery, DeliveryFacts, SubscribeRequest } from '@litebus/core/adapter'
+import type { Delivery, SubscribeRequest } from '@litebus/core/adapter'
 import type { AmqpConnection } from './connection.ts'
 import type { ConsumeChannel } from './consume-channel.ts'
 import type { AmqpDriverMessage } from './driver.ts'
@@ -33,8 +33,4 @@ export interface Held {
   readonly channel: ConsumeChannel
   /** The message. */
   readonly message: AmqpDriverMessage
-  /** What was last handed out; kept only for local requeues. */
-  facts: DeliveryFacts | undefined
-  /** When the broker delivered it, by the monotonic clock; kept only for local requeues. */
-  receivedAtMs: number | undefined
 }

@@ -1,13 +1,12 @@
 import { createSubscription, type ManagedSubscription, type Timer } from '@litebus/core/adapter'
-import { createAdaptivePrefetch } from './adaptive-prefetch.ts'
 import { attachFailure } from './attach-failure.ts'
 import { declaredHoldMs } from './capabilities.ts'
 import type { OpenConnection } from './connection.ts'
 import { openConsumeChannel, type ConsumeChannel } from './consume-channel.ts'
 import { readDelivery } from './delivery-facts.ts'
 import { closedTransport, safeText } from './errors.ts'
-import { createLocalRequeues, needsLocalRequeues } from './local-requeues.ts'
 import { createOrderCheck } from './order-check.ts'
+import { createOrderedBuffer, needsOrderedBuffer, orderedPrefetch } from './ordered-buffer.ts'
 import type { ServerClose } from './server-close.ts'
 import { createSettlements } from './settlements.ts'
 import { checkSource, createLimitCheck, tellOfClose, tellOfSource } from './source-check.ts'
@@ -24,7 +23,7 @@ const noBody = new Uint8Array()
 export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<ManagedSubscription<Held>> {
   const { options, connection, deadLetters, request } = setup
   const { clock, logger } = options
-  const { source, prefetch } = request
+  const { source } = request
   const configured = options.topology.queues?.find(({ name }) => name === source)
   const declared = configured ?? options.services.queues.get(source)
   /**
@@ -37,10 +36,19 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
   const keepsQueue = declared !== undefined && needsConsumer(declared)
   const checkOrder = declared !== undefined && keepsItsOrder(declared) ? undefined : createOrderCheck(setup)
   const checkLimit = declared === undefined ? createLimitCheck(setup) : undefined
-  const local =
-    declared !== undefined && needsLocalRequeues(setup, declared)
-      ? createLocalRequeues(setup, declared, () => subscription)
-      : undefined
+  const isBuffered = declared !== undefined && needsOrderedBuffer(request, declared)
+  const prefetch = isBuffered ? orderedPrefetch(declared) : request.prefetch
+  const buffer = isBuffered
+    ? createOrderedBuffer(setup, declared, {
+        subscription: () => subscription,
+        replaces(past) {
+          // A paused subscription does not attach again, so it would leave the queue without a consumer.
+          if (!keepsQueue || subscription.state !== 'paused' || open === undefined) return false
+          void replaceChannel(open, past)
+          return true
+        },
+      })
+    : undefined
   let open: OpenConnection | undefined
   let channel: ConsumeChannel | undefined
   /** The broker cancelled the consumers of the current channel. */
@@ -60,7 +68,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     subscription.cancelled()
   }
   const onEnd = (on: ConsumeChannel, close: ServerClose | undefined): void => {
-    local?.ended(on)
+    buffer?.ended(on)
     if (channel !== on) return
     channel = undefined
     const revoked = subscription.lost()
@@ -70,15 +78,15 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     openConsumeChannel(on, clock, {
       recorded: request.recorded,
       onMessage(channel, message) {
-        if (!adaptive.admits(channel, message.content.byteLength)) return
+        if (channel.isRetiring) return
         checkOrder?.(message)
         // The client needs only the delivery tag to settle.
         const kept = request.scans ? { fields: message.fields, content: noBody, properties: {} } : message
         const facts = readDelivery(message, source, declared?.kind)
         checkLimit?.(facts)
-        const held = { channel, message: kept, facts: undefined, receivedAtMs: undefined }
-        if (local === undefined) subscription.add(held, facts)
-        else local.add(held, facts)
+        const held = { channel, message: kept }
+        if (buffer === undefined) subscription.add(held, facts)
+        else buffer.add(held, facts)
       },
       onCancelled,
       onEnd,
@@ -110,7 +118,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     if (cancelled) await dropCancelledChannel()
     const receiving = channel?.open === true ? channel : await openChannel(on)
     try {
-      if (receiving.consumers === 0) await receiving.consume(source, adaptive.current)
+      if (receiving.consumers === 0) await receiving.consume(source, prefetch)
     } catch (error) {
       // Later calls on this channel would block behind the unanswered one, and the consumer may exist after all.
       await receiving.close()
@@ -126,7 +134,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     let unused: ConsumeChannel | undefined
     try {
       unused = await createChannel(on)
-      const isStandingBy = await unused.consume(source, adaptive.current)
+      const isStandingBy = await unused.consume(source, prefetch)
       if (!isStandingBy || channel !== past || isOver() || subscription.state !== 'paused') return
       ;[channel, unused] = [unused, past]
       subscription.revoke()
@@ -175,7 +183,7 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
         pausedHold?.cancel()
         if (state === 'paused') holdWhilePaused()
       },
-      ...createSettlements({ ...setup, declared, keepsOrder, local, isOver }),
+      ...createSettlements({ ...setup, declared, keepsOrder, buffer, isOver }),
     },
     // On an ordered queue a delayed requeue keeps its slot, since later messages must wait for it.
     maxWaitingReturns: keepsOrder ? 0 : waitingReturnsPerSlot * request.maxInFlight,
@@ -190,14 +198,6 @@ export async function startAmqpSubscription(setup: SubscriptionSetup): Promise<M
     logger,
     clock,
     random: options.random,
-  })
-  // Replacing the channel must neither reorder nor delete the queue.
-  const mayAdapt = declared !== undefined && keepsItsOrder(declared) && !keepsQueue
-  const adaptive = createAdaptivePrefetch(mayAdapt ? request : { prefetch }, subscription, {
-    clock,
-    onChange(next) {
-      logger.info('the size of bodies has changed: subscribing again', { source, prefetch: next })
-    },
   })
   const makeRoom = createSpareRoom({
     source,

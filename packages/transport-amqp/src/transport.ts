@@ -10,10 +10,12 @@ import {
 } from '@litebus/core/adapter'
 import { amqpCapabilities } from './capabilities.ts'
 import { createAmqpConnection } from './connection.ts'
+import { createConsumeConnections } from './consume-connections.ts'
 import type { AmqpDriverConnection } from './driver.ts'
 import { missingDestination, safeText } from './errors.ts'
 import { resolveAmqpOptions, type AmqpConnectionRole, type AmqpTransportOptions } from './options.ts'
 import { createAmqpPublisher } from './publisher.ts'
+import { amqpRunMarks } from './run-marks.ts'
 import { onScratchChannel } from './scratch-channel.ts'
 import { mayNotLook, readServerClose } from './server-close.ts'
 import { checkInternals, secretsOf, virtualHostOf } from './socket.ts'
@@ -25,7 +27,7 @@ import { createDefaultLimit } from './topology/default-limit.ts'
 import { waitingPlace } from './topology/delay-queues.ts'
 import { amqpServiceTopology } from './topology/service-topology.ts'
 import { createTopologyState } from './topology/topology-state.ts'
-import type { AmqpQueue, AmqpTopology } from './topology/topology.ts'
+import { isOrderedQuorum, type AmqpQueue, type AmqpTopology } from './topology/topology.ts'
 
 /**
  * Connects lazily to RabbitMQ or a compatible AMQP 0-9-1 broker, with one connection for publishing and one for
@@ -63,13 +65,21 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
   }
   const publishing = createAmqpConnection(options, 'publish', (driver) => prepare(driver, 'publish'))
   const consuming = createAmqpConnection(options, 'consume', (driver) => prepare(driver, 'consume'))
+  // Exclusive queues belong to the first connection, so the further ones declare what the publishing one does.
+  const ordered = createConsumeConnections(consuming, () =>
+    createAmqpConnection(options, 'consume', (driver) => prepare(driver, 'publish')),
+  )
+  const isOrdered = (source: string): boolean => {
+    const queue = queueOf(options.topology, source) ?? options.services.queues.get(source)
+    return queue !== undefined && isOrderedQuorum(queue)
+  }
   const deadLetters = createDeadLetters({ ...options, problemOf: topology.problemOf })
   const publisher = createAmqpPublisher(options, publishing, topology)
   const requeueCounts = new Map<string, number>()
   const consumer = createTransportConsumer('AMQP', (request, onDelivery) =>
     startAmqpSubscription({
       options,
-      connection: consuming,
+      connection: isOrdered(request.source) ? ordered.of(request.source) : consuming,
       topology,
       deadLetters,
       defaultLimit,
@@ -90,7 +100,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     await consumer.close()
     if (publishing.current !== undefined)
       await withTimeoutOr(publisher.idle(), { clock, limitMs: options.closeTimeoutMs }, undefined)
-    await Promise.all([publishing.close(), consuming.close()])
+    await Promise.all([publishing.close(), ordered.close()])
     for (const unregister of gauges) unregister()
   }
   const close = (): Promise<void> => (closing ??= shut())
@@ -107,6 +117,7 @@ export function amqpTransport(given: AmqpTransportOptions): Transport {
     publisher,
     consumer,
     scanner: consumer.scanner,
+    runMarksOf: (source) => (isOrdered(source) ? amqpRunMarks(source, consuming) : undefined),
     async depthOf(queue) {
       try {
         const { driver } = await consuming.ready()

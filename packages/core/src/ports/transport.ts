@@ -115,6 +115,14 @@ export interface TransportPublisher {
   ): Promise<readonly PublishOutcome[]>
 }
 
+/** Marks at the broker that outlast a crash. A consumer marks a message at its delivery limit while its handler runs. */
+export interface RunMarks {
+  /** Sets a mark. `found`: it was set already. `refused`: the broker does not allow marks. Rejects during an outage. */
+  set(name: string): Promise<'set' | 'found' | 'refused'>
+  /** Removes a mark, if it exists. */
+  clear(name: string): Promise<void>
+}
+
 /** Options of a subscription. */
 export interface SubscribeOptions {
   /** Queue, topic or subscription. */
@@ -249,6 +257,11 @@ export interface Transport extends AsyncDisposable {
    * subscription redelivers unacked messages before newer ones of the same queue or partition.
    */
   readonly scanner?: TransportConsumer
+  /**
+   * For a source that counts deliveries against messages that the subscriber has never seen, such as prefetched ones.
+   * @defaultValue the delivery count of a message is its own
+   */
+  runMarksOf?(source: string): RunMarks | undefined
   /** For redrive, on a broker with consumer groups: later subscriptions to `source` join this group instead of the configured one. */
   useGroup?(source: string, group: string): void
   /**

@@ -184,6 +184,18 @@ await describeWithServices(
       expect(await (await receiver.until(2)).accept()).toBe('settled')
     })
 
+    it('is dead-lettered if closed channels have used up its deliveries', async () => {
+      await using resources = new AsyncDisposableStack()
+      const { receive, dead } = await arrange(resources, { deliveryLimit: 1 })
+      const first = await receive()
+      await first.until(2)
+      await first.subscription.stop({ budgetMs: 0 })
+      const [second, deadLetters] = [await receive(), await receive(dead)]
+      await (await second.until(1)).returnToQueue()
+      expect((await deadLetters.until(1)).message.messageId).toBe('a')
+      expect(second.seen()).toEqual(['a×2', 'b×2'])
+    })
+
     it('does not interrupt the handler of another key when it goes back to the broker', async () => {
       await using resources = new AsyncDisposableStack()
       const time = { skippedMs: 0, timers: 0, endHold: (): void => undefined }
@@ -200,8 +212,9 @@ await describeWithServices(
       const receiver = await receive(undefined, ({ message }) => message.messageId)
       const other = await receiver.until(2)
       await (await receiver.until(1)).returnToQueue()
+      time.skippedMs = 20 * 60_000
       time.endHold()
-      Object.assign(time, { skippedMs: 10_000, timers: 0 })
+      Object.assign(time, { skippedMs: time.skippedMs + 10_000, timers: 0 })
       await eventually(
         () => {
           expect(time.timers).toBeGreaterThan(2)

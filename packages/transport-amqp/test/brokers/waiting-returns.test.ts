@@ -97,7 +97,8 @@ await describeWithServices('deliveries with a delayed return', ['rabbitmq'], ({ 
       { expectation: 'both to be held' },
     )
     await send('good')
-    expect(await channel.checkQueue('ordered')).toMatchObject({ messageCount: 1, consumerCount: 1 })
+    // The answer arrives behind the delivery, on the same connection.
+    expect(await transport.depthOf?.('ordered')).toEqual({ ready: 0, consumers: 1 })
     await transport.close()
     expect(taken).toEqual([])
     const next = await start(queue, () => 0)

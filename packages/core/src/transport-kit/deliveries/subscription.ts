@@ -145,8 +145,6 @@ const shape: OptionShape<ManagedSubscriptionOptions<never>> = {
 export interface ManagedSubscription<Ref> extends Subscription {
   /** Deliveries handed out and not settled. */
   readonly inFlight: number
-  /** Deliveries received and not handed out. */
-  readonly buffered?: number
   /** The limit for the next delivery, given the bodies that are held; see `maxInFlightIfSmall`. */
   readonly maxInFlight?: number | undefined
   /** In-flight deliveries that wait for a delayed requeue without using a slot. */
@@ -399,9 +397,6 @@ export function createSubscription<Ref>(given: ManagedSubscriptionOptions<Ref>):
     },
     get maxInFlight() {
       return ledger.maxInFlight
-    },
-    get buffered() {
-      return ledger.buffered
     },
     get inFlight() {
       return ledger.inFlight
