@@ -15,6 +15,10 @@ export interface Broker {
   publish(message: Published): void
   /** The number of messages that are not acknowledged. */
   readonly depth: number
+  /** The messages that have left the source as dead letters. */
+  readonly deadLetters?: readonly Published[]
+  /** How often the broker has delivered a message. */
+  deliveriesOf?(message: Published): number
   /** The transport of one process. */
   connect(network: Network): Transport
 }

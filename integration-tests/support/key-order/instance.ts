@@ -8,14 +8,16 @@ import {
   StoreUnavailableError,
   type Inbox,
   type InboxReceipt,
+  type Transport,
   type WriteItem,
 } from '@litebus/core'
+import type { Delivery } from '@litebus/core/adapter'
 import { createIngress, type Ingress } from '@litebus/ingress'
 import { source, type Broker, type BrokerSetup } from './broker.ts'
 import type { History } from './history.ts'
 import { simulatedNetwork, type Network } from './network.ts'
 
-interface Event {
+export interface Event {
   readonly key: string
   readonly number: number
 }
@@ -44,23 +46,35 @@ interface InstanceSetup extends BrokerSetup {
   readonly broker: Broker
   /** Whether it knows version 2 of the contract. */
   readonly isDeployed: boolean
-  readonly onWrite: (network: Network) => void
+  readonly slots: number | undefined
+  /** Sees each delivery, and returns what the receiver gets. */
+  readonly watch: (delivery: Delivery) => Delivery
+  readonly onWrite: (network: Network, events: readonly Event[]) => void
   readonly onEffect: (event: Event) => void
 }
 
-const versions = [1, 2].map((version) => defineContract<Event>({ name: 'changed', version }))
+const versions = [1, 2].map((version) => defineContract<number>({ name: 'changed', version }))
 
 export function startInstance(setup: InstanceSetup): Instance {
   const { history, clock, random, onEffect } = setup
   const network = simulatedNetwork(clock)
-  const transport = setup.broker.connect(network)
+  const connected = setup.broker.connect(network)
+  const transport: Transport = {
+    ...connected,
+    consumer: {
+      subscribe: (request, onDelivery) =>
+        connected.consumer.subscribe(request, (delivery) => {
+          onDelivery(setup.watch(delivery))
+        }),
+    },
+  }
   const contracts = setup.isDeployed ? versions : versions.slice(0, 1)
   let store: StoreState = 'up'
   let changed = Promise.withResolvers<undefined>()
   let isDead = false
 
   const write = async (events: readonly Event[]): Promise<void> => {
-    if (events.length > 0) setup.onWrite(network)
+    if (events.length > 0) setup.onWrite(network, events)
     await new Promise<void>((resolve) => clock.schedule(store === 'slow' ? 400 : 1, resolve))
     while (store === 'hangs') await changed.promise
     if (isDead || store === 'down') throw new StoreUnavailableError('the store is down')
@@ -68,16 +82,19 @@ export function startInstance(setup: InstanceSetup): Instance {
     for (const event of events) onEffect(event)
     if (store === 'losesAnswers') throw new StoreUnavailableError('the answer is lost')
   }
-  const acceptBatch = async (items: readonly Pick<WriteItem, 'message'>[]): Promise<InboxReceipt[]> => {
-    await write(items.map(({ message }) => message as Event))
+  const acceptBatch = async (items: readonly Omit<WriteItem, 'contract'>[]): Promise<InboxReceipt[]> => {
+    await write(
+      items.map(({ message, options }) => ({ key: options?.orderingKey, number: message }) as Event),
+    )
     return items.map(() => ({ outcome: 'accepted' }) as InboxReceipt)
   }
   const inbox: Inbox<never> = {
     acceptBatch,
-    accept: async (_contract, message) => (await acceptBatch([{ message }]))[0] as InboxReceipt,
+    accept: async (_contract, message, options = {}) =>
+      (await acceptBatch([{ message, options }]))[0] as InboxReceipt,
   }
-  const handle = (event: Event) =>
-    write([event]).then(
+  const handle = (number: number, { orderingKey: key = '' }: { readonly orderingKey?: string | undefined }) =>
+    write([{ key, number }]).then(
       () => undefined,
       (error: unknown) => {
         if (store === 'refuses') return postpone({ afterMs: 1000 })
@@ -86,7 +103,8 @@ export function startInstance(setup: InstanceSetup): Instance {
     )
 
   const common = { transport, source, logger: silentLogger, holdLimitMs: history.holdLimitMs, clock, random }
-  const { slots, ahead } = history
+  const { slots } = setup
+  const isQuorum = history.broker.startsWith('quorum')
   const receiver =
     history.receiver === 'ingress'
       ? createIngress({
@@ -95,20 +113,19 @@ export function startInstance(setup: InstanceSetup): Instance {
           contracts,
           probe: () => write([]),
           requireStableIdentity: false,
-          maxInFlightMessages: slots,
+          ...(slots !== undefined && { maxInFlightMessages: slots }),
           handOverMs: 10_000,
         })
       : createConsumer({
           ...common,
           handlers: contracts.map((contract) => defineHandler({ contract, handle })),
-          concurrency: slots,
-          prefetch: slots + ahead,
-          maxDeliveries: 1_000_000,
+          ...(slots !== undefined && { concurrency: slots, prefetch: slots + history.ahead }),
+          maxDeliveries: isQuorum ? history.maxDeliveries : 1_000_000,
           retry: {
             mode: 'inline',
             maxAttempts: 1000,
             retryableCategories: ['DEPENDENCY', 'TIMEOUT', 'UNKNOWN'],
-            deadLetterDestination: 'dead',
+            ...(!isQuorum && { deadLetterDestination: 'dead' }),
           },
         })
   // A start fails if its stop or a fault of the network interrupts it. A supervisor would then try again.

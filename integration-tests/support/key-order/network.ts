@@ -36,6 +36,7 @@ export function simulatedClock(): SimulatedClock {
 class Pipe {
   readonly #clock: Clock
   readonly #packets: (() => void)[] = []
+  #resumedAtMs = -1
   state: 'open' | 'stalled' | 'closed' = 'open'
 
   constructor(clock: Clock) {
@@ -49,7 +50,12 @@ class Pipe {
   resume(): void {
     if (this.state !== 'stalled') return
     this.state = 'open'
+    this.#resumedAtMs = this.#clock.monotonic()
     this.#flushSoon()
+  }
+
+  hasStalledSince(ms: number): boolean {
+    return this.state === 'stalled' || this.#resumedAtMs >= ms
   }
 
   #flushSoon(): void {
