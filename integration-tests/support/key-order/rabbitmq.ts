@@ -182,7 +182,11 @@ export function simulatedRabbitmq(
     endAtBroker.signal.addEventListener('abort', end)
     endAtClient.signal.addEventListener('abort', endHere)
     return Object.assign(channel, {
-      assertQueue: (queue: string) => ask(() => queues.add(queue) && depthOf(queue)),
+      assertQueue: (queue: string) =>
+        ask(() => {
+          queues.add(queue)
+          return depthOf(queue)
+        }),
       checkQueue: (queue: string) => ask(() => depthOf(queue)),
       deleteQueue: (queue: string) => ask(() => queues.delete(queue)),
       publish(_exchange: string, _queue: string, body: Uint8Array, { messageId, headers }: Published) {

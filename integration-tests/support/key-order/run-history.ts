@@ -46,7 +46,7 @@ export async function runHistory(history: History): Promise<string[]> {
   const deliveriesOf = ({ message, requeues }: Fate): number =>
     (broker.deliveriesOf?.(message) ?? Infinity) + requeues
   const watch = (delivery: Delivery): Delivery => {
-    const key = String(delivery.message.headers[wireHeaders.orderingKey])
+    const key = delivery.message.headers[wireHeaders.orderingKey] as string
     const fate = published.get(key)?.[numberOf(delivery.message)] as Fate
     if ((delivery.deliveryCount ?? 1) > deliveriesOf(fate))
       blamed.add(`blame: ${key}${String(numberOf(fate.message))} was charged the deliveries of another`)

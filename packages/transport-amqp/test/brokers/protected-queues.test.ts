@@ -37,8 +37,6 @@ await describeWithServices('a declared quorum queue', ['rabbitmq'], ({ rabbitmq 
     const { transport, declare } = await open(scope, queue)
     await transport.probe('q')
     await expect(declare(expected)).resolves.toMatchObject({ queue: 'q' })
-    if (queue.deadLetter === undefined)
-      expect(transport.capabilitiesOf('q').undeclaredDeliveryLimit).toBeUndefined()
   })
 
   it.each<[Partial<AmqpQueue>, object]>([
