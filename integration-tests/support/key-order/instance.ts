@@ -17,7 +17,7 @@ import { source, type Broker, type BrokerSetup } from './broker.ts'
 import type { History } from './history.ts'
 import { simulatedNetwork, type Network } from './network.ts'
 
-export interface Event {
+interface Event {
   readonly key: string
   readonly number: number
 }

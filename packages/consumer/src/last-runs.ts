@@ -22,13 +22,13 @@ export interface LastRuns {
 }
 
 /** The ways in which a last run can end. */
-export interface LastRunSteps {
+interface LastRunSteps {
   /** The ordering key of the message. */
   readonly orderingKey: string | undefined
   /** Aborts when the run is cut short through no fault of the message. */
   readonly interrupted: AbortSignal
-  /** Runs the handler and settles. */
-  readonly handle: () => Promise<SettlementTerminal>
+  /** Runs the handler and settles. A wait for a deployment, which it reports, is no run. */
+  readonly handle: (onAwaited?: () => void) => Promise<SettlementTerminal>
   /** Dead-letters the delivery. */
   readonly park: () => Promise<SettlementTerminal>
   /** Requeues the delivery. */
@@ -57,8 +57,12 @@ export function createLastRuns({
       const isOverLimit = deliveryCount > maxDeliveries
       const mark = await marks.set(name).catch(() => undefined)
       if (mark === 'refused') return isOverLimit ? park() : handle()
-      const terminal = await (mark === undefined ? requeue() : mark === 'found' ? park() : handle())
-      const staysMarked = mark !== undefined && isOverLimit && terminal === 'returned' && !interrupted.aborted
+      const run = { hasBegun: mark !== undefined }
+      const onAwaited = (): void => {
+        run.hasBegun = false
+      }
+      const terminal = await (mark === undefined ? requeue() : mark === 'found' ? park() : handle(onAwaited))
+      const staysMarked = run.hasBegun && isOverLimit && terminal === 'returned' && !interrupted.aborted
       // A mark that cannot be cleared expires at the broker.
       if (!staysMarked) await marks.clear(name).catch(() => undefined)
       return terminal

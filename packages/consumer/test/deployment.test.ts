@@ -76,6 +76,30 @@ describe('a version that is newer than any that has a handler', () => {
     })
   })
 
+  it('does not use up its last run while an upcaster is missing', async () => {
+    const { clock, consumer, put, transport, waiting } = bench([{ name: 'orders', ordered: true }])
+    const marked = new Set<string>()
+    const marks = {
+      set: (name: string) =>
+        Promise.resolve(marked.has(name) ? ('found' as const) : (marked.add(name), 'set' as const)),
+      clear: (name: string) => Promise.resolve(void marked.delete(name)),
+    }
+    const capabilitiesOf = (name: string) => ({ ...transport.capabilitiesOf(name), maxHoldMs: 60_000 })
+    const subject = consumer(done, {
+      transport: { ...transport, capabilitiesOf, runMarksOf: () => marks },
+      handlers: [
+        { contract: { name: 'order-placed', version: 3, upcast: { 2: (old) => old } }, handle: done },
+      ],
+      maxDeliveries: 2,
+    })
+    put({ messageId: 'early', orderingKey: 'k' })
+    await subject.start()
+    await clock.advance(600_000)
+    expect(subject.counts().returned).toBeGreaterThan(5)
+    expect(waiting('orders.dead')).toEqual([])
+    await subject.stop()
+  })
+
   it('is held before its last deliveries where the consumer may not publish to its source', async () => {
     const { broker, clock, consumer, put, transport, waiting } = bench([
       { name: 'orders', deliveryLimit: 4, deadLetter: 'orders.dead' },
