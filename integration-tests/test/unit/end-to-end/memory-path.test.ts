@@ -73,9 +73,11 @@ function path({ handle, loseFirstSettle = false }: PathOptions = {}): Path {
     ingress: createIngress({
       transport,
       source: 'billing',
+      allowLossyDiscards: true,
       inbox: createInbox({ store: storage.inbox, contracts: [orderPlaced] }),
       contracts: [orderPlaced],
       identity: 'message',
+      trustTenant: false,
       clock,
     }),
     worker: createInboxProcessor({
