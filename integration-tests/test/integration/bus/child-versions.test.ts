@@ -7,9 +7,9 @@ import {
   child as euros,
   hour,
   parent,
-  resumable,
   succeeded,
-} from '../../../support/storages/resumable-service.ts'
+  workflow,
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 /** Both versions have the same shape, so only the recorded version tells their results apart. */
@@ -29,7 +29,7 @@ it.each(storageKinds)(
         storage: data.open(),
         handlers: [
           defineHandler({ contract, handle: () => result }),
-          resumable(async ({ run, sleep }) => {
+          workflow(async ({ run, sleep }) => {
             const early = await run('early', contract, 0)
             if (contract === euros) await sleep('until the next release', hour)
             return [early, await run('late', contract, 0)]
