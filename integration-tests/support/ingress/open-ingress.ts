@@ -52,12 +52,16 @@ export async function openIngress(
   const opened = await openSource(path, source)
   const log = keepLog()
   const counted = new Map<string, number>()
-  const store: Pick<MessageStore<never>, 'axis' | 'append'> = inboxStore
+  const store: Pick<
+    MessageStore<never>,
+    'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction'
+  > = inboxStore
   const inbox = createInbox({ store, contracts: [orderPlaced] })
   let probes = 0
   const ingress = createIngress({
     transport: wrap(opened.transport),
     source: opened.target.source,
+    allowLossyDiscards: true,
     inbox: watched(inbox, { before, after }),
     contracts: [orderPlaced],
     // The probe at start passes, so that an outage prepared before it begins just after subscribing.

@@ -20,9 +20,9 @@ import {
   reject,
   retry,
   silentLogger,
-  type MessageStore,
+  type InboxStore,
 } from '@litebus/core'
-import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
+import type { Lease, SettleResult, StepRecord } from '@litebus/core/adapter'
 import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
 import { defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
 import { runPlain } from './reference.ts'
@@ -100,7 +100,7 @@ export async function checkAfterEachWrite(seed: number) {
     () => world,
     async (id) => {
       unchanged.push(await check())
-      const stored = ((await storage.inbox.steps?.read(id)) ?? []).filter(({ name }) => !name.includes('#'))
+      const stored = (await storage.inbox.steps.read(id)).filter(({ name }) => !name.includes('#'))
       const step = stored[(seed + world.writes) % stored.length]?.name
       if (step === undefined) return
       // The check reads the job at once, and may then wait for a second while the program goes on.
@@ -238,11 +238,11 @@ async function attemptStep(
 
 /** A crash takes the lease away and uses an attempt, so that nothing more of its run is stored. */
 function injectFaults(
-  inbox: MessageStore,
+  inbox: InboxStore,
   worldOf: (id: string) => World,
   afterWrite?: (id: string) => Promise<void>,
 ): void {
-  const { steps = {} as StepStore } = inbox
+  const { steps } = inbox
   const plain = { ...steps }
   const write = async (
     lease: Lease,

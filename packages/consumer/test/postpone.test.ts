@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { defineHandler, postpone } from '@litebus/core'
-import { bench, done, orderPlaced } from './arrange.ts'
+import { postpone } from '@litebus/core'
+import { bench } from './arrange.ts'
 
 it('reruns a postponed delivery after the delay without counting an attempt, and requeues it at a stop', async () => {
   const { clock, consumer, order, seen, waiting } = bench()
@@ -13,10 +13,4 @@ it('reruns a postponed delivery after the delay without counting an attempt, and
   await subject.stop()
   expect(seen.map(({ context }) => context.attempt)).toEqual([1, 1, 1])
   expect([waiting('orders').length, waiting('orders.dead').length]).toEqual([1, 0])
-})
-
-it('warns of handler options that only an inbox applies', () => {
-  const { consumer, logged } = bench()
-  consumer(done, { handlers: [defineHandler({ contract: orderPlaced, timeoutMs: 5, handle: done })] })
-  expect(logged.filter(({ message }) => message.includes('timeoutMs'))).toHaveLength(1)
 })

@@ -22,8 +22,8 @@ export async function listWorkers({ store, control, storage }: Context): Promise
   const pauses = await control.pauses()
   const traces = [
     ...pauses,
-    ...((await control.limits?.current()) ?? []),
-    ...((await storage.subscriptions?.list()) ?? []),
+    ...(await control.limits.current()),
+    ...(await storage.subscriptions.list()),
     ...(await store.backlogs('inbox')),
   ]
   const contractsOf = ({ processors = [] }: LiveInstance): string[] =>
@@ -115,12 +115,12 @@ export async function requireGroup(context: Context, group: string): Promise<voi
 async function requireContract({ store, control, storage }: Context, contract: string): Promise<void> {
   const known = [
     ...(await store.instances()).flatMap(({ handles, sends }) => [...handles, ...sends]),
-    ...((await storage.subscriptions?.list()) ?? []).map((one) => one.contract),
+    ...(await storage.subscriptions.list()).map((one) => one.contract),
     ...pausedContractsOf(await control.pauses()),
   ]
   if (known.includes(contract)) return
   for (const axis of axes)
-    if ((await store.work?.browse(axis, { contract }, { limit: 1 }))?.length === 1) return
+    if ((await store.work.browse(axis, { contract }, { limit: 1 })).length === 1) return
   throw new ArgumentError(
     `expected a contract of this service, found ${contract}: litebus messages --count-by contract lists them`,
   )

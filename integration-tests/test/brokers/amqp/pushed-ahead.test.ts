@@ -54,10 +54,11 @@ await describeWithServices(
         const ingress = createIngress({
           transport,
           source,
+          allowLossyDiscards: true,
           inbox: createInbox({
             contracts: [orderPlaced],
             store: {
-              axis: 'inbox',
+              ...inbox,
               async append(messages, options) {
                 const ids = messages.map(({ sourceId = '' }) => sourceId)
                 // A failed batch is repeated one by one; only the failure of a single write requeues.

@@ -39,13 +39,14 @@ await describeWithServices(
             createIngress({
               transport,
               source,
+              allowLossyDiscards: true,
               contracts: [orderPlaced],
               // The store fails only after the start.
               probe: () => (probes++ === 0 ? Promise.resolve() : usable()),
               inbox: createInbox({
                 contracts: [orderPlaced],
                 store: {
-                  axis: 'inbox',
+                  ...inbox,
                   async append(messages, options) {
                     await usable()
                     const results = await inbox.append(messages, options)

@@ -202,7 +202,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       credentials: { application: ['app'] },
     })
     expect((await operations.timers()).items).toMatchObject([{ key: 'a' }, { key: 'b' }])
-    expect(await bus.storage.timers?.countPending?.()).toEqual(new Map([['job', 2]]))
+    expect(await bus.storage.timers.countPending()).toEqual(new Map([['job', 2]]))
     await operations.act({ action: 'cancelTimer', contract: 'job', key: 'a' }, note)
     await operations.erase({ correlationId: 'b', cancelUnfinished: true }, note)
     await bus.advance(hour)
@@ -326,18 +326,5 @@ describe('uniqueKey is refused', () => {
     await expect(bus.publish(job, '', { uniqueKey: key })).rejects.toThrow('only for send')
     await expect(bus.send(remote, '', { uniqueKey: key })).rejects.toThrow('goes to the broker')
     await expect(bus.sendBatch(job, [...entriesOf([key]), { message: '' }])).rejects.toThrow('or for none')
-  })
-
-  it('by an older storage, whose unique timers still work', async () => {
-    const base = memoryStorage()
-    const timers = { ...base.timers }
-    delete timers.trigger
-    await using bus = createBus({ storage: { ...base, timers }, handlers: [recorder()], logger })
-    const schedule = () => bus.schedule(job, '', { key, afterMs: 0, unique: true })
-    expect((await schedule()).id).toBe((await schedule()).id)
-    await expect(bus.send(job, '', { uniqueKey: key })).rejects.toThrow('use a storage that has this feature')
-    await expect(bus.scheduleRecurring(job, '', { key, everyMs: hour, overlap: 'skip' })).rejects.toThrow(
-      'use a storage that has this feature',
-    )
   })
 })

@@ -11,7 +11,7 @@ import { withStartLine } from './describe-instance.ts'
 import { drainStores } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { partitionedHealth, together, withoutStragglers } from './partition-parts.ts'
-import { afterAll, afterAny, createStartStep, type StartStep } from './start-step.ts'
+import { afterAll, afterAny, createStartStep, type Precondition, type StartStep } from './start-step.ts'
 import { createStoreParts, type Stages } from './store-parts.ts'
 
 /** The lifecycle of one assembly. */
@@ -75,9 +75,21 @@ export function createLifecycle<TTransaction>(
   const stages = stores.map((store) => store.stages(topology))
   const joined = (own: HostedPart[]): HostedPart[] => (isPartitioned ? together(own) : own)
   const stage = (name: keyof Stages): HostedPart[] => joined(stages.flatMap((own) => own[name]))
+  const claimOf = (source: string): Precondition | undefined => {
+    const claims = watch?.claims
+    return (
+      claims && {
+        get isDone() {
+          return !claims.withholds(source)
+        },
+        done: claims.done,
+        probe: claims.probe,
+      }
+    )
+  }
   const ingress = enginePart(
     'ingress',
-    [...ingresses.values()].map((engine) => ({ engine })),
+    [...ingresses].map(([source, engine]) => ({ engine, after: claimOf(source) })),
     { after: afterAll([topology, stores[0]?.ready]), shutdownBudgetMs, logger, clock },
   )
   const handling = [...stage('handling'), ...joined(ingress)]
@@ -125,7 +137,7 @@ export function createLifecycle<TTransaction>(
     ...stage('schema'),
     ...(transportPart ? [transportPart] : []),
     ...joined(
-      stores.map(({ service }) => ({ name: 'service', stop: (budget) => service?.part.stop?.(budget) })),
+      stores.map(({ service }) => ({ name: 'service', stop: (budget) => service.part.stop?.(budget) })),
     ),
   ]
   const silentHost = (own: HostedPart[]): Host =>
@@ -194,7 +206,7 @@ export function createLifecycle<TTransaction>(
     const needed = stores.filter((_, index) => isLeftOut[index] !== true)
     // After an outage at start, the workers start only when the schema is ready.
     await untilDone(
-      Promise.all(needed.map(({ schema, service }) => Promise.all([schema?.done, service?.checked()]))),
+      Promise.all(needed.map(({ schema, service }) => Promise.all([schema?.done, service.checked()]))),
     )
     const isOver = (): boolean => stopping.signal.aborted || clock.monotonic() >= deadline
     const drain = (): Promise<number> =>
@@ -250,7 +262,7 @@ export function createLifecycle<TTransaction>(
     drainUntil,
     topologyFailure: () => (stopping.signal.aborted ? undefined : topology?.failure()),
     findPeers: async (partition) =>
-      (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service?.findPeers()) ?? [],
+      (await stores.find(({ runtime }) => runtime.plan.partition === partition)?.service.findPeers()) ?? [],
     isStarted: () => state.isStarted === true || state.isRun === true,
     lend: () => loan.start(),
   }

@@ -84,14 +84,13 @@ export function createMonitor<TTransaction>(
   { options, storage, groups, partition }: BusPlan<TTransaction>,
   health: () => Promise<HealthReport>,
   hasOpened: () => boolean,
-  homeControl: ControlLog | undefined,
+  homeControl: ControlLog,
 ): Monitor {
-  const { clock } = options
   const { operations: store, control, timers } = storage.given
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const hasGauges = (options.telemetry ?? noTelemetry) !== noTelemetry
   const isPartition = partition !== undefined
-  const source = store && { store, control, timers, clock, storage: storage.given, isPartition }
+  const source = { store, control, timers, storage: storage.given, isPartition }
   let down: HealthReport['parts'] = []
   let latest: Survey = { causes: [] }
   let inspected: Tally = {}
@@ -107,7 +106,7 @@ export function createMonitor<TTransaction>(
       .map(({ name, status, error }) => ({ name, status, ...(error !== undefined && { error }) }))
   }
   const warnOfHeldKeys = async (): Promise<void> => {
-    for (const { message, predecessor: job } of (await store?.work?.behindWorkflows?.()) ?? []) {
+    for (const { message, predecessor: job } of await store.work.behindWorkflows()) {
       if (job === undefined || holdingContracts.has(job.contractName)) continue
       holdingContracts.add(job.contractName)
       isolateLogger(options.logger).warn(
@@ -122,16 +121,15 @@ export function createMonitor<TTransaction>(
     }
   }
   const readSurvey = async (): Promise<Survey> => {
-    if (source === undefined) return { causes: [] }
     const { work } = source.store
     const situation = await readSituation(source)
-    const stalls = work ? await findStalls(work, situation) : []
+    const stalls = await findStalls(work, situation)
     await warnOfHeldKeys()
     return {
       causes: [...new Set(stalls.map(({ cause }) => cause))],
       ...(hasGauges && {
         problems: tallyOf(await liveProblems(source, situation, stalls)),
-        timings: (await work?.timings?.('inbox', timingWindowMs)) ?? [],
+        timings: await work.timings('inbox', timingWindowMs),
       }),
     }
   }
@@ -144,7 +142,7 @@ export function createMonitor<TTransaction>(
     }
   }
   const compareWithHome = async (): Promise<Kind[]> => {
-    if (!control || !homeControl || control === homeControl) return []
+    if (control === homeControl) return []
     const own = await controlsOf(control)
     // Reports a warning if the operators' controls, such as pauses, differ between this partition and the home
     // partition. If the home partition cannot be read, the controls count as equal. Each partition has its own
@@ -154,7 +152,7 @@ export function createMonitor<TTransaction>(
       : [{ check: 'workers', severity: 'warning' }]
   }
   const inspect: Task['run'] = async (once) => {
-    if (!hasGauges || source === undefined) return undefined
+    if (!hasGauges) return undefined
     const result = await once('problems', async () =>
       tallyOf([...(await findProblems(source, { skipsLive: true })), ...(await compareWithHome())]),
     )
@@ -204,11 +202,11 @@ export function createMonitor<TTransaction>(
         skipsDrain: true,
         run: inspect,
       },
-      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store?.work?.record('inbox') },
+      { name: 'the history of the inbox', everyMs: surveyMs, run: async () => store.work.record('inbox') },
       {
         name: 'the history of the outbox',
         everyMs: surveyMs,
-        run: async () => store?.work?.record('outbox'),
+        run: async () => store.work.record('outbox'),
       },
     ],
     downParts: () => down,

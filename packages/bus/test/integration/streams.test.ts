@@ -58,9 +58,9 @@ const isDegraded = async (bus: Service) => (await bus.health()).parts.some(({ de
 /** What the instances have registered for `doctor`. */
 async function problemsOf({ storage: { instances } }: Service): Promise<string> {
   const id = uuidV7()
-  const others = await instances?.announce({ id, sources: [], handles: [], sends: [] }, 1)
-  await instances?.withdraw(id)
-  return (others ?? []).flatMap(({ findings = [] }) => findings.map(({ problem }) => problem)).join()
+  const others = await instances.announce({ id, sources: [], handles: [], sends: [] }, 1)
+  await instances.withdraw(id)
+  return others.flatMap(({ findings = [] }) => findings.map(({ problem }) => problem)).join()
 }
 
 describe('a stream', () => {
@@ -224,13 +224,16 @@ describe('an event that moves to another stream', () => {
 })
 
 describe('a subscriber', () => {
-  test('reports a second database under its name, but not a second instance', async () => {
+  test('reports a copy of its database under its name, but not a second instance', async () => {
     await using world = arrange()
     const first = await world.subscriber('billing')
     await world.subscriber('billing')
     await world.clock.advance(85_000)
     expect(world.logged).toEqual([])
-    await world.subscriber('billing', { storage: memoryStorage({ clock: world.clock }) })
+    const copy = memoryStorage({ clock: world.clock })
+    const notesOf = (storage: typeof copy) => storage.forService({ service: 'billing' }).subscriptions.streams
+    for (const note of await notesOf(world.storage).list()) await notesOf(copy).set(note)
+    await world.subscriber('billing', { storage: copy })
     expect(world.logged.join()).toContain('another database')
     await world.clock.advance(85_000)
     expect(await isDegraded(first)).toBe(true)
@@ -241,7 +244,8 @@ describe('a subscriber', () => {
     ['keeps its deliveries while its database answers and only refuses writes', false, []],
   ])('%s', async (_title, failsProbe, during) => {
     await using world = arrange()
-    const { inbox, outbox, subscriptions } = world.storage.forService({ service: 'billing' })
+    const storage = world.storage.forService({ service: 'billing' })
+    const { inbox } = storage
     let isCut = false
     const refuse = () => Promise.reject(new StoreUnavailableError('cut off'))
     const cut: typeof inbox = {
@@ -249,7 +253,8 @@ describe('a subscriber', () => {
       append: (...given) => (isCut ? refuse() : inbox.append(...given)),
       probe: () => (isCut && failsProbe ? refuse() : inbox.probe()),
     }
-    const first = await world.subscriber('billing', { storage: { inbox: cut, outbox, subscriptions } })
+    const own: typeof storage = { ...storage, inbox: cut, forService: () => own }
+    const first = await world.subscriber('billing', { storage: own })
     await world.subscriber('billing')
     isCut = true
     await world.publish(await world.publisher(), 1, 2, 3)

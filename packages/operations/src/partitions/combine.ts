@@ -3,12 +3,11 @@ import { optionFaults, type RedriveAudit, type RedriveRecord } from '@litebus/co
 import type { OperationsStorage, PartitionView } from '../storage.ts'
 import { fanOut, type FanOut, type Reach } from './fan-out.ts'
 import { lowest } from './merge.ts'
-import { combineStores } from './messages.ts'
+import { combineStores, combineInboxes } from './messages.ts'
 import { combineQueries } from './queries.ts'
 import { combineReplays } from './replays.ts'
 import { combineControl, combineSubscriptions, listAt } from './service-state.ts'
 import { combineWork } from './work.ts'
-import { completeWork } from '../complete-storage.ts'
 
 /**
  * Shows a partitioned storage as one. `createOperations` and the console do so by themselves: call it to pass them options,
@@ -37,10 +36,7 @@ export function combine(reach: Reach): OperationsStorage {
   const queries = storages.to(({ operations }) => operations)
   const audit = stores.get(home)?.redriveAudit
   return {
-    inbox: combineStores(
-      storages.to(({ inbox }) => inbox),
-      'inbox',
-    ),
+    inbox: combineInboxes(storages.to(({ inbox }) => inbox)),
     outbox: combineStores(
       storages.to(({ outbox }) => outbox),
       'outbox',
@@ -53,7 +49,7 @@ export function combine(reach: Reach): OperationsStorage {
     operations: {
       ...combineQueries(queries),
       work: combineWork(
-        queries.to(({ work }) => work && completeWork(work)),
+        queries.to(({ work }) => work),
         home,
       ),
       replays: combineReplays(
@@ -73,7 +69,7 @@ export function combine(reach: Reach): OperationsStorage {
     },
     ...(audit && {
       redriveAudit: auditAt(
-        storages.to(({ redriveAudit }) => redriveAudit),
+        storages.to(() => audit),
         reach,
       ),
     }),
@@ -90,7 +86,7 @@ function auditAt(audits: FanOut<RedriveAudit>, { partitions: { home }, isStrict 
       await own.all((audit) => audit.append(records))
     },
     async setOutcome(...given) {
-      await own.all(async (audit) => audit.setOutcome?.(...given))
+      await own.all(async (audit) => audit.setOutcome(...given))
     },
     async *read(filter): AsyncIterable<RedriveRecord> {
       for (const audit of await list((one) => Promise.resolve([one]))) yield* audit.read(filter)

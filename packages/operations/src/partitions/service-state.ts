@@ -2,9 +2,10 @@
 import type { ControlLog, StreamNotes, SubscriptionStore } from '@litebus/core/adapter'
 import type { FanOut } from './fan-out.ts'
 import { mergeBy } from './merge.ts'
+import type { OperationsStorage } from '../storage.ts'
 
 /** A pause or limit is listed if any partition has it. The history is that of home. */
-export function combineControl(logs: FanOut<ControlLog>, home: string): ControlLog {
+export function combineControl(logs: FanOut<ControlLog>, home: string): OperationsStorage['control'] {
   const limits = logs.to((log) => log.limits)
   return {
     desiredState: async (processor) =>
@@ -41,6 +42,19 @@ export function combineSubscriptions(stores: FanOut<SubscriptionStore>): Subscri
   return {
     list: async () =>
       mergeBy(await stores.read((store) => store.list()), ({ contract, group }) => [contract, group]),
+    async read() {
+      const snapshots = await stores.read((store) => store.read())
+      return {
+        subscriptions: mergeBy(
+          snapshots.map(({ subscriptions }) => subscriptions),
+          ({ contract, group }) => [contract, group],
+        ),
+        lineages: mergeBy(
+          snapshots.map(({ lineages = [] }) => lineages),
+          ({ contract, group }) => [contract, group],
+        ),
+      }
+    },
     add: (rows) => stores.within(undefined).broadcast((store) => store.add(rows)),
     remove: (rows) => stores.within(undefined).broadcast((store) => store.remove(rows)),
     streams: {

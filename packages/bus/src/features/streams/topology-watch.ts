@@ -7,7 +7,7 @@ import {
   type TransportPublisher,
 } from '@litebus/core/adapter'
 import { isMissingPermission, withTimeoutOr } from '@litebus/core/internal'
-import { startTasks, type Task } from '../../background/tasks.ts'
+import { startTasks, tickMs, type Task } from '../../background/tasks.ts'
 import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'
 import { createReaderCheck } from './foreign-readers.ts'
@@ -15,6 +15,7 @@ import { guardedPublisher } from './guarded-publisher.ts'
 import { createLostQueues } from './lost-queues.ts'
 import { checkMs, readFacts } from './notes.ts'
 import { PublishedStream, recountMs } from './published-stream.ts'
+import { createQueueClaims, type QueueClaims } from './queue-claims.ts'
 import { createRecentCheck } from './recent-check.ts'
 import { shareCheck } from './shared-check.ts'
 
@@ -26,6 +27,8 @@ export interface TopologyWatch {
   flush(limitMs: number): Promise<void>
   /** The publisher for events and commands. */
   readonly publisher: TransportPublisher
+  /** The bus subscribes to a source that is withheld after the start only when `done` has resolved. */
+  readonly claims: Pick<QueueClaims, 'withholds' | 'probe'> & { readonly done: Promise<unknown> }
   /** The current problems. */
   findings(): readonly Finding[]
 }
@@ -34,7 +37,7 @@ export interface TopologyWatch {
 const marksAtOnce = 8
 
 interface WatchParts {
-  readonly findPeers: (() => Promise<readonly ServiceInstance[]>) | undefined
+  readonly findPeers: () => Promise<readonly ServiceInstance[]>
   readonly logger: Logger
 }
 
@@ -49,17 +52,19 @@ export function createTopologyWatch<TTransaction>(
   const telemetry = isolateTelemetry(options.telemetry ?? noTelemetry)
   const notes = plan.storage.streams
   const streamNames = valuesOf(options.publishes, 'stream')
-  const streams = notes ? streamNames.map((name) => new PublishedStream(name, notes, clock)) : []
+  const streams = streamNames.map((name) => new PublishedStream(name, notes, clock))
   const mayLook = mode !== 'assume'
+  const claims = createQueueClaims(plan, topology, { notes, findPeers })
+  const claimed = Promise.withResolvers<undefined>()
   const checkReaders =
-    findPeers && mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes) : undefined
+    mayLook && !options.sendOnly ? createReaderCheck(topology, findPeers, notes, claims.withholds) : undefined
   const found: Record<'objects' | 'queues' | 'abandoned' | 'readers', readonly Finding[]> = {
     objects: [],
     queues: [],
     abandoned: [],
     readers: [],
   }
-  const lostQueues = notes && createLostQueues(plan, topology, notes)
+  const lostQueues = createLostQueues(plan, topology, notes)
   let logged = new Set<string>()
   let inspectedOn: unknown
   let inspectedAt = Number.NEGATIVE_INFINITY
@@ -69,6 +74,7 @@ export function createTopologyWatch<TTransaction>(
   const findings = (): Finding[] => [
     ...streams.flatMap((stream) => stream.findings()),
     ...(topology.findings?.() ?? []),
+    ...claims.findings(),
     ...Object.values(found).flat(),
   ]
   const logFindings = (): void => {
@@ -86,7 +92,7 @@ export function createTopologyWatch<TTransaction>(
 
   /** A loss is recorded before it is repaired, and the notes are read last: each instance sees the loss or its note. */
   const compareStreams = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const connection = topology.connection?.()
     const startedAt = clock.monotonic()
     const known = await readFacts(notes)
@@ -107,7 +113,7 @@ export function createTopologyWatch<TTransaction>(
     (inspecting ??= compareStreams().finally(() => (inspecting = undefined)))
   /** Adopts the notes of other instances, and inspects if one has recorded a loss. */
   const readNotes = async (): Promise<void> => {
-    if (notes === undefined || streams.length === 0) return
+    if (streams.length === 0) return
     const since = inspectedAt
     const facts = await readFacts(notes)
     const sinceMs = clock.monotonic() - inspectedAt
@@ -146,11 +152,11 @@ export function createTopologyWatch<TTransaction>(
     return true
   }
   const create = async (): Promise<void> => {
-    await lostQueues?.findMissing()
+    await lostQueues.findMissing()
     await topology.apply()
   }
   const checkQueues = async (): Promise<void> => {
-    found.queues = (await lostQueues?.check()) ?? []
+    found.queues = await lostQueues.check()
   }
   const checkObjects = async (): Promise<void> => {
     try {
@@ -165,7 +171,7 @@ export function createTopologyWatch<TTransaction>(
           : changedObject(error.message, mode === 'create'),
       ]
       logFindings()
-      if (mode !== 'create') return lostQueues?.findMissing()
+      if (mode !== 'create') return lostQueues.findMissing()
       await inspect()
       if (!(await mayRepair())) return
       await create()
@@ -177,8 +183,7 @@ export function createTopologyWatch<TTransaction>(
     found.objects = []
   }
   const checkSubscriptions = async (signal: AbortSignal): Promise<void> => {
-    if (notes !== undefined && plan.handled.length > 0)
-      found.abandoned = await findAbandonedStreams(plan, notes, logger)
+    if (plan.handled.length > 0) found.abandoned = await findAbandonedStreams(plan, notes, logger)
     found.readers = (await checkReaders?.(signal)) ?? []
   }
   /** A step that fails, as without the database, does not prevent the others. */
@@ -226,16 +231,34 @@ export function createTopologyWatch<TTransaction>(
     }
     return { name: 'the broker check', everyMs: recountMs, run }
   }
+  const keepClaiming = (signal: AbortSignal): void => {
+    const ended = new AbortController()
+    const run = async (): Promise<void> => {
+      if (!(await claims.check())) return
+      ended.abort()
+      await checkSubscriptions(signal).catch(skip)
+      logger.info('this database now reads the queues of the service')
+      claimed.resolve(undefined)
+    }
+    startTasks(
+      [{ name: 'the claim of the queues', everyMs: tickMs, run }],
+      plan,
+      AbortSignal.any([signal, ended.signal]),
+    )
+  }
 
   return {
     async start(signal) {
+      await claims.load()
       await inspect()
       if (mayLook) await (mode === 'create' ? create() : topology.verify())
-      if (mayLook) await lostQueues?.noteExisting()
+      if (mayLook) await lostQueues.noteExisting()
       if (lacksStream()) await inspect()
       await checkQueues().catch(skip)
+      const isContested = !options.sendOnly && !(await claims.check())
       await checkSubscriptions(signal).catch(skip)
       logFindings()
+      if (isContested) keepClaiming(signal)
       // It is in no store's list, since it outlasts the outage of any partition.
       startTasks([taskOf(signal)], plan, signal)
     },
@@ -252,6 +275,7 @@ export function createTopologyWatch<TTransaction>(
       logger,
       telemetry,
     }),
+    claims: { ...claims, done: claimed.promise },
     findings,
   }
 }
