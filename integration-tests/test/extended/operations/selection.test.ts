@@ -117,7 +117,8 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     )
     await operations.act({ action: 'cancel', tenant: 'acme' }, by)
     expect((await operations.overview()).inbox).toMatchObject({ parked: 1101, cancelled: 1100 })
-    expect((await bus.storage.inbox.queueStatistics())?.parked ?? 1).toBe(1)
+    const { parked = 0, cancelled = 0 } = (await bus.storage.inbox.queueStatistics()) ?? {}
+    expect(parked - cancelled).toBe(1)
     await operations.act({ action: 'purge', why: 'cancelled' }, by)
     expect((await operations.auditTrail()).items).toMatchObject([
       { action: 'purge', count: 1100 },
