@@ -34,6 +34,8 @@ export async function checkDatabaseUrl(
   const fault = isMysqlUrl(text) ? undefined : (await loadPostgres()).readConnectionString(text).fault
   if (fault !== undefined) throw new UsageError(`${option}: ${fault}`)
   if (!isPostgresUrl(text)) throw new UsageError(`expected ${option} to be ${expected}, found something else`)
+  const faults = (await loadPostgres()).connectionFaults(option, text)
+  if (faults.length > 0) throw new UsageError(faults.join('; '))
 }
 
 /**

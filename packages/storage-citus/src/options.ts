@@ -1,7 +1,7 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import { adoptableLogger, optional, required, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import { postgresStorageDefaults as defaults, type PostgresConnection } from '@litebus/storage-postgres'
-import { connectionFault, warnOfIgnoredSettings } from '@litebus/storage-postgres/internal'
+import { connectionFaults, warnOfIgnoredSettings } from '@litebus/storage-postgres/internal'
 
 /** The address of a node of the cluster. */
 export interface NodeAddress {
@@ -84,8 +84,7 @@ const shape: OptionShape<CitusStorageOptions> = {
 /** Fills in the defaults and reports every fault at once. */
 export function resolveCitusOptions(given: CitusStorageOptions): ResolvedOptions {
   const { options, checks } = resolveOptions<CitusStorageOptions, Optional>('citusStorage', given, { shape })
-  const fault = connectionFault('connection', options.connection)
-  if (fault !== undefined) checks.faults.push(fault)
+  checks.faults.push(...connectionFaults('connection', options.connection))
   if (checks.faults.length > 0) throw new OptionsError('citusStorage', checks.faults)
   const logger = adoptableLogger(given.logger)
   warnOfIgnoredSettings(options.connection, logger)

@@ -9,13 +9,8 @@ import {
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
-import {
-  connectionFault,
-  connectionOf,
-  isConnection,
-  type PostgresConnection,
-} from './pool/connection-config.ts'
-import { warnOfIgnoredSettings } from './pool/ignored-settings.ts'
+import { connectionOf, type PostgresConnection } from './pool/connection-config.ts'
+import { connectionFaults, settingFaults, warnOfIgnoredSettings } from './pool/ignored-settings.ts'
 import { identifierFault } from './sql/names.ts'
 import type { PostgresPool } from './sql/postgres-client.ts'
 
@@ -103,9 +98,7 @@ function identifier(rule: DefaultedRule, maxBytes: number): DefaultedRule {
 }
 
 const connectionRule = optional.checked(optional.any(undefined), (checks, name, connection: unknown) => {
-  const fault =
-    connection === false || isConnection(connection) ? undefined : connectionFault(name, connection)
-  if (fault !== undefined) checks.faults.push(fault)
+  if (connection !== false || name !== 'listen') checks.faults.push(...connectionFaults(name, connection))
 })
 
 const shape: OptionShape<PostgresStorageOptions> = {
@@ -142,17 +135,10 @@ export function resolvePostgresOptions(given: PostgresStorageOptions): ResolvedO
     (resolved.pool === undefined) !== (resolved.connection === undefined),
     'expected either pool or connection, found ' + (resolved.pool === undefined ? 'neither' : 'both'),
   )
+  const { pool, connection = pool && connectionOf(pool), listen } = resolved
+  if (resolved.connection === undefined) checks.faults.push(...settingFaults('pool', connection ?? {}))
   if (checks.faults.length > 0) throw new OptionsError('postgresStorage', checks.faults)
   const logger = adoptableLogger(given.logger)
-  for (const name of ['connection', 'listen'] as const) {
-    const reason = isConnection(resolved[name]) ? connectionFault(name, resolved[name]) : undefined
-    if (reason !== undefined) {
-      logger.warn('a connection names no server: the PG environment variables or localhost are used', {
-        reason,
-      })
-    }
-  }
-  const { pool, connection = pool && connectionOf(pool), listen } = resolved
   for (const one of new Set([connection, listen])) if (one !== false) warnOfIgnoredSettings(one, logger)
   return {
     ...resolved,

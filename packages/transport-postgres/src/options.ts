@@ -7,6 +7,7 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import type { PostgresConnection, PostgresPool } from '@litebus/storage-postgres'
+import { connectionFaults } from '@litebus/storage-postgres/internal'
 
 /** Options of {@link postgresTransport}. All services must name the same database and schema. */
 export interface PostgresTransportOptions {
@@ -49,24 +50,15 @@ type Optional = 'pool' | 'connection' | 'listen'
 export type ResolvedOptions = Required<Omit<PostgresTransportOptions, Optional>> &
   Pick<PostgresTransportOptions, Optional>
 
-function isConnection(value: unknown): boolean {
-  if (typeof value === 'string') return value.trim() !== ''
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
+const connectionRule = optional.checked(optional.any(undefined), (checks, name, connection: unknown) => {
+  if (connection !== false || name !== 'listen') checks.faults.push(...connectionFaults(name, connection))
+})
 
 const shape: OptionShape<PostgresTransportOptions> = {
   pool: { members: ['connect'], optional: true },
-  connection: optional.that(
-    optional.any(undefined),
-    isConnection,
-    'to be a connection string or the settings of a pg pool, found another value',
-  ),
+  connection: connectionRule,
   schema: optional.text('litebus-transport'),
-  listen: optional.that(
-    optional.any(undefined),
-    (value: unknown) => value === false || isConnection(value),
-    'to be false, a connection string or the settings of a pg client, found another value',
-  ),
+  listen: connectionRule,
   leaseMs: optional.duration(30_000, { min: 1000 }),
   ownerTimeoutMs: optional.duration(10_000, { min: 1000 }),
   pollMs: optional.duration(1000, { min: 1 }),

@@ -13,7 +13,7 @@ export interface ParsedConnection {
   readonly isTlsOptional: boolean
   /** The names of the settings that have no effect. */
   readonly ignored: readonly string[]
-  /** Those among them that seem to ask for TLS, unless the certificate is verified or TLS is turned off. */
+  /** Those among them that seem to ask for more TLS than the connection would have. */
   readonly unmetTls: readonly string[]
 }
 
@@ -27,17 +27,21 @@ type Setting = readonly [name: string, value: string]
 export function parseConnectionString(given: string): ParsedConnection {
   const settings: Settings = {}
   const ignored = new Set<string>()
-  const tlsRequests = new Set<string>()
+  const tlsRequests = new Map<string, string>()
+  const databases = new Set<string>()
   let last: keyof Settings | undefined
   for (const [name, value] of settingsIn(unquoted(given.trim()))) {
     const known = settingOf(name)
+    if (known === 'database' || /^(?:db|database_?name)$/iu.test(name)) databases.add(value)
     if (known !== undefined) settings[(last = known)] = value
     if (known !== undefined && isUnderstood(known, value)) continue
     // A separator within a password makes the rest of it look like further settings.
     const shown = last === 'password' ? 'what stands directly after the password' : name.slice(0, 40)
     ignored.add(shown)
-    if (seemsToAskForTls(name, value)) tlsRequests.add(shown)
+    if (seemsToAskForTls(name, value)) tlsRequests.set(shown, `${name}=${value}`)
   }
+  if (databases.size > 1)
+    throw new ConnectionStringFault('the names of two databases: name the database once, in the path of the URL')
   // ADO.NET takes the path of a socket in place of the host.
   const { host, socketPath: socket } =
     settings.host?.startsWith('/') === true ? { socketPath: settings.host } : settings
@@ -54,7 +58,7 @@ export function parseConnectionString(given: string): ParsedConnection {
     throw new ConnectionStringFault('an invalid host: separate the settings with semicolons')
   if (/^[^:]+:\d+$/u.test(host ?? ''))
     throw new ConnectionStringFault('a port within the host: move it to the setting Port')
-  const { ssl, isTlsOptional = false, isUnverified = false } = tlsOf(settings, tlsRequests.size > 0)
+  const { ssl, isTlsOptional = false, meets } = tlsOf(settings)
   const options = {
     ...{ host, user, password, database, socketPath, charset, timezone, ssl },
     port: countOf('port', port),
@@ -67,7 +71,7 @@ export function parseConnectionString(given: string): ParsedConnection {
     options: Object.fromEntries(present),
     isTlsOptional,
     ignored: [...ignored],
-    unmetTls: isUnverified ? [...tlsRequests] : [],
+    unmetTls: [...tlsRequests].filter(([, request]) => !meets(request)).map(([name]) => name),
   }
 }
 

@@ -24,29 +24,28 @@ export function seemsToAskForTls(name: string, value: string): boolean {
   return /ssl|tls|encrypt|cert|secure/iu.test(name) && !isOff
 }
 
-/**
- * With `isAsked`, a string that would connect in clear text means `PREFERRED`, unless it turns TLS off. A stricter mode could
- * be refused by a server that the string does reach.
- *
- * @throws ConnectionStringFault
- */
-export function tlsOf(
-  settings: Settings,
-  isAsked: boolean,
-): {
+/** Settings of other clients that any encrypted connection satisfies: versions and ciphers, and waivers of verification. */
+const withoutVerification =
+  /^[^=]*(?:protocol|version|cipher)[^=]*=[^=]*$|^trustServerCertificate=true$|^[^=]*(?:verif|reject|check)[^=]*=(?:false|0)$/iu
+
+/** @throws ConnectionStringFault */
+export function tlsOf(settings: Settings): {
   readonly ssl?: SslOptions | string
   readonly isTlsOptional?: boolean
-  /** Set if it encrypts without verifying the certificate. */
-  readonly isUnverified?: boolean
+  /** Whether the connection does what an unknown setting, as `name=value`, seems to ask for, or turns TLS off expressly. */
+  readonly meets: (request: string) => boolean
 } {
+  const meets = (): boolean => true
   const { ssl, key } = settings
   // As in the URLs of `mysql2`: the options as JSON, or the name of a set of certificates.
-  if (ssl === 'Amazon RDS') return { ssl }
-  if (ssl?.startsWith('{') === true) return { ssl: jsonOf(ssl) }
+  if (ssl === 'Amazon RDS') return { ssl, meets }
+  if (ssl?.startsWith('{') === true) return { ssl: jsonOf(ssl), meets }
   if (ssl !== undefined && !/^(?:true|false|1|0)$/iu.test(ssl))
     throw new ConnectionStringFault('an unknown value of ssl or tls: use ssl-mode=VERIFY_IDENTITY')
-  const mode = namedMode(settings) ?? impliedMode(settings, isAsked)
-  if (mode === 'disabled') return {}
+  const mode = namedMode(settings) ?? impliedMode(settings)
+  if (mode === undefined) return { meets: () => false }
+  if (mode === 'disabled') return { meets }
+  const isVerified = mode === 'verifyCa' || mode === 'verifyIdentity'
   // Prisma names the certificate authority `sslcert`. A certificate of the client always comes with a key.
   const [ca, cert] = key === undefined ? [settings.ca ?? settings.cert] : [settings.ca, settings.cert]
   const files = Object.entries({ ca, cert, key }).flatMap(([name, path]) =>
@@ -55,11 +54,11 @@ export function tlsOf(
   return {
     ssl: {
       ...Object.fromEntries(files),
-      rejectUnauthorized: mode === 'verifyCa' || mode === 'verifyIdentity',
+      rejectUnauthorized: isVerified,
       verifyIdentity: mode === 'verifyIdentity',
     },
     isTlsOptional: mode === 'preferred',
-    isUnverified: mode === 'preferred' || mode === 'required',
+    meets: (request) => isVerified || withoutVerification.test(request),
   }
 }
 
@@ -73,9 +72,9 @@ function namedMode({ sslMode, sslAccept }: Settings): Mode | undefined {
   return (Object.keys(modes) as Mode[]).find((mode) => modes[mode].some((name) => named.includes(name)))
 }
 
-function impliedMode({ ssl, requireSsl, verify, ca, cert }: Settings, isAsked: boolean): Mode {
+function impliedMode({ ssl, requireSsl, verify, ca, cert }: Settings): Mode | undefined {
   const isImplied = isOn(requireSsl) || isOn(verify) || (ca ?? cert) !== undefined
-  if (ssl === undefined && !isImplied) return isAsked ? 'preferred' : 'disabled'
+  if (ssl === undefined && !isImplied) return undefined
   if (ssl !== undefined && !isOn(ssl)) return 'disabled'
   if (verify !== undefined) return isOn(verify) ? 'verifyIdentity' : 'required'
   // As in the client `mysql`. Cloud SQL relies on this, because its certificates do not name the address of the server.
