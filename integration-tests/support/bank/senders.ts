@@ -31,7 +31,7 @@ export async function startSenders(bank: Bank, random: () => number): Promise<Se
   const pool = scope.adopt(createPool(tracePaths(bank.notePath).connection(connection)), (opened) =>
     opened.end().catch(() => undefined),
   )
-  const storage = mysql2Storage(mysqlStorage({ connection }), pool)
+  const storage = mysql2Storage(mysqlStorage({ connection, isolation: 'read committed' }), pool)
   const bus = scope.use(
     createBus({
       ...bankService('accounts', storage, { prefix }),

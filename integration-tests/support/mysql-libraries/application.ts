@@ -23,7 +23,7 @@ export async function startApplication(
   const log: string[] = []
   const keep = (...line: unknown[]): void => void log.push(JSON.stringify(line))
   const opened = scope.adopt(await library.open(through, size), ({ close }) => close())
-  const storage = opened.storage(mysqlStorage({ connection: url, ...ofStorage }))
+  const storage = opened.storage(mysqlStorage({ connection: url, isolation: 'read committed', ...ofStorage }))
   const bus = scope.use(
     createBus({ storage, logger: { ...silentLogger, warn: keep, error: keep }, ...ofBus }),
   )

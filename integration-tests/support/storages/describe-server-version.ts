@@ -23,7 +23,7 @@ const progress = defineContract<{ order: number; stage: string }>({ name: 'progr
 async function openShop(connection: string, logger: ReturnType<typeof recordingLogger>) {
   await using scope = new AsyncDisposableStack()
   const pool = scope.adopt(createPool(connection), (own) => own.end())
-  const storage = mysql2Storage(mysqlStorage({ connection }), pool)
+  const storage = mysql2Storage(mysqlStorage({ connection, isolation: 'read committed' }), pool)
   const workflow = defineWorkflow({
     contract: checkout,
     storage,

@@ -55,7 +55,7 @@ export interface Cost {
 /** Fills a migrated database, and asks each question. Nothing else may use its server, whose counters this reads. */
 export async function measureHistory(url: string, count: number): Promise<Record<string, Cost>> {
   const start = await fillHistory(url, count)
-  await using storage = mysqlStorage({ connection: url })
+  await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
   const operations = createServiceOperations({ storage })
   // A running bus does this every minute.
   await queryMysql(url, 'DELETE FROM litebus_cell; DELETE FROM litebus_history')

@@ -26,7 +26,7 @@
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/lease.ts` for leasing,
  * `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
-import { ArgumentError, type Logger, type MessageStore, type Telemetry, type InboxStore } from '@litebus/core'
+import { ArgumentError, OptionsError, type Logger, type MessageStore, type Telemetry, type InboxStore } from '@litebus/core'
 import {
   adoptLogger,
   shareAbsence,
@@ -48,9 +48,10 @@ import { createStepStore } from './jobs/step-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
 import { createRerunCopies } from './operations/reruns.ts'
-import { resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
+import { isolationOf, resolveMysqlOptions, type MysqlStorageOptions } from './options.ts'
 import { createSagaStore } from './sagas/saga-store.ts'
 import type { SchemaManager } from './schema/schema-manager.ts'
+import { severalWritersRisk } from './schema/server.ts'
 import { findServices, type FoundService } from './service/find-services.ts'
 import { createInstanceRegistry } from './service/instances.ts'
 import { createServiceClaim } from './service/ownership.ts'
@@ -93,6 +94,8 @@ export interface MysqlStorage<TTransaction = MysqlTransaction> extends AsyncDisp
   transaction<T>(work: (transaction: TTransaction) => Promise<T>): Promise<T>
   /** Runs `work` in a savepoint of a transaction that the storage has opened. For any other, it returns undefined. */
   savepoint<T>(transaction: TTransaction, work: () => Promise<T>): Promise<T> | undefined
+  /** Rejects if `isolation` is missing, or `singleWriter` on a cluster with several writers. A bus calls this method. */
+  checkStart(): Promise<void>
   /** Rejects if the library that was handed over cannot lend transactions to handlers. A bus calls this method. */
   checkTransactions?(terms: {
     readonly isNeeded: boolean
@@ -142,7 +145,7 @@ const opened = Symbol.for('@litebus/storage-mysql/server')
  * ```ts
  * import { mysqlStorage } from '@litebus/storage-mysql'
  *
- * const storage = mysqlStorage({ connection: process.env.MYSQL_URL })
+ * const storage = mysqlStorage({ connection: process.env.MYSQL_URL, isolation: 'read committed' })
  * ```
  */
 export function mysqlStorage(options: MysqlStorageOptions): MysqlStorage {
@@ -197,6 +200,14 @@ function storageOf<TTransaction>(
     advanceTime: (ms) => advanceTime(installation.inbox, ms),
     transaction: transactions.transaction,
     savepoint: transactions.savepoint,
+    async checkStart() {
+      isolationOf(options)
+      const { cluster } = await installation.schema.inspect(database)
+      if (cluster !== undefined)
+        throw new OptionsError('mysqlStorage', [
+          `expected singleWriter: true on a node of ${cluster}, found it missing: all connections of the service must reach one node, or else ${severalWritersRisk}. Route them to one node, and then set that option`,
+        ])
+    },
     checkTransactions: transactions.check,
     degradedBy: transactions.degradedBy,
     forService({ service }) {

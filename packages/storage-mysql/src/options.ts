@@ -31,8 +31,9 @@ export interface MysqlStorageOptions {
   readonly tablePrefix?: string
   /**
    * The isolation level of the transactions that LiteBus opens for handlers, steps and `bus.transaction`, also with a pool
-   * or ORM. At `'read committed'`, as on PostgreSQL, `FOR UPDATE` on a missing row locks nothing.
-   * @defaultValue `'read committed'` on the storage's own connections, and the level of your pool or ORM otherwise; a warning names it
+   * or ORM. At `'read committed'`, as on PostgreSQL, `FOR UPDATE` on a missing row locks nothing. At `'repeatable read'`, a
+   * handler can miss what was committed while it waited for a lock. A bus does not start without this option.
+   * @defaultValue none
    */
   readonly isolation?: 'read committed' | 'repeatable read'
   /**
@@ -82,7 +83,7 @@ export interface MysqlStorageOptions {
   readonly maintenanceTimeoutMs?: number
   /**
    * Declares that all connections of the service reach the same node of a cluster with several writers, such as Galera. On
-   * such a cluster, the start and `doctor` otherwise warn that keys can lose their order.
+   * such a cluster, a bus does not start without it, since keys could lose their order.
    * @defaultValue false
    */
   readonly singleWriter?: boolean
@@ -142,4 +143,16 @@ export function resolveMysqlOptions(given: MysqlStorageOptions): ResolvedOptions
   const logger = adoptableLogger(given.logger)
   warnOfSettings(config, logger)
   return { ...rest, config, schema, tablePrefix, isolation, poolSize, logger }
+}
+
+/**
+ * The option `isolation`. It has no default, because each level breaks some programs that are correct at the other.
+ *
+ * @throws OptionsError if the option is missing.
+ */
+export function isolationOf({ isolation }: ResolvedOptions): NonNullable<ResolvedOptions['isolation']> {
+  if (isolation !== undefined) return isolation
+  throw new OptionsError('mysqlStorage', [
+    "expected the option isolation, found none: pass isolation: 'read committed' for handlers that behave as on PostgreSQL, or 'repeatable read' if they lock missing rows with FOR UPDATE",
+  ])
 }

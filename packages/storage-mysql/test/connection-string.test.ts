@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from '@jest/globals'
+import { connectionConfigOf } from '../src/pool/connection-config.ts'
 import { parseConnectionString } from '../src/pool/connection-string.ts'
 
 /** Any readable file will do, since only a login parses it. */
@@ -118,12 +119,20 @@ describe('a connection string', () => {
     'Server=db.example;Pwd=secret;Encrypt=true',
     'Server=db.example;CertificateFile=client.pfx',
     'mysql -h db.example --tls-version=TLSv1.3',
-  ])('means PREFERRED if it only seems to ask for TLS: %s', (text) => {
-    expect(parseConnectionString(text)).toMatchObject({
-      options: { ssl: encrypted },
-      isTlsOptional: true,
-      unmetTls: expect.arrayContaining([expect.any(String)]),
-    })
+    `${url}?ssl-mod=VERIFY_IDENTITY`,
+    `${url}?ssl-mode=REQUIRED&ssl_verify_cert=true`,
+    { host: 'db.example', sslMode: 'REQUIRED' },
+  ])('is refused if it only seems to ask for TLS: %j', (connection) => {
+    expect(connectionConfigOf(connection)).toMatch(/^(?!.*secret).*only TLS settings that take effect.*VERIFY_IDENTITY/)
+  })
+
+  it.each([
+    [`${url}?database=other`, 'two databases'],
+    [`${url}?db=other`, 'two databases'],
+    [{ host: undefined, database: 'shop' }, 'check the environment variable'],
+    [{ host: '', database: 'shop' }, 'check the environment variable'],
+  ])('is refused if it would reach another database than it names: %j', (connection, refusal) => {
+    expect(connectionConfigOf(connection)).toEqual(expect.stringContaining(refusal))
   })
 
   it.each([
@@ -136,6 +145,7 @@ describe('a connection string', () => {
     ['Server=db.example;Pwd=ssl=1', undefined],
     ['mysql -h db.example --skip-ssl', undefined],
     [`${url}?ssl-mode=VERIFY_IDENTITY&tls-version=TLSv1.3`, ofHost],
+    [`jdbc:${url}?useSSL=true&verifyServerCertificate=false&enabledTLSProtocols=TLSv1.2`, encrypted],
   ])('keeps the mode of %s', (text, ssl) => {
     const { options, unmetTls } = parseConnectionString(text)
     expect([options.ssl, unmetTls]).toEqual([ssl, []])

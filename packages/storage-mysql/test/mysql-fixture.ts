@@ -19,7 +19,7 @@ export async function openFixture(url: string, scope: Scope, leaseOnWrite = fals
   const pool = createPool({ uri: url, connectionLimit: 30 })
   scope.defer(() => pool.end())
   const another = () =>
-    Promise.resolve(scope.use(mysql2Storage(mysqlStorage({ connection: url, leaseOnWrite }), pool)))
+    Promise.resolve(scope.use(mysql2Storage(mysqlStorage({ connection: url, leaseOnWrite, isolation: 'read committed' }), pool)))
   const storage = await another()
   async function connect(): Promise<PoolConnection> {
     const connection = await pool.getConnection()
@@ -46,7 +46,7 @@ export async function openFixture(url: string, scope: Scope, leaseOnWrite = fals
       const { hostname: host, port } = new URL(url)
       const proxy = scope.use(await startTcpProxy({ host, port: Number(port) }))
       const { inbox, outbox } = scope.use(
-        mysqlStorage({ connection: proxy.through(url), ownerTimeoutMs: 2000 }),
+        mysqlStorage({ connection: proxy.through(url), ownerTimeoutMs: 2000, isolation: 'read committed' }),
       )
       return {
         inbox,

@@ -10,15 +10,9 @@ describe('the connection of a storage', () => {
     ['a misspelt name', { conectionString: 'postgres://db' }],
     ['a variable that is not set', { connectionString: undefined }],
     ['an empty variable', { host: '', max: 5 }],
-  ])('causes a warning if it is %s', (_, connection) => {
-    for (const options of [{ connection }, { connection: 'postgres://127.0.0.1/a', listen: connection }]) {
-      const warnings: string[] = []
-      postgresStorage({
-        ...(options as object),
-        logger: { ...silentLogger, warn: (text) => warnings.push(text) },
-      })
-      expect(warnings).toEqual([expect.stringContaining('names no server')])
-    }
+  ])('is refused if it is %s', (_, connection) => {
+    for (const options of [{ connection }, { connection: 'postgres://127.0.0.1/a', listen: connection }])
+      expect(() => postgresStorage(options as object)).toThrow('check the environment variable')
   })
 
   const warningsFor = (options: object) => {
@@ -31,31 +25,52 @@ describe('the connection of a storage', () => {
   it.each([
     ['host=127.0.0.1 user=app dbname=main database=shop', 'database'],
     [`${url}?dbname=shop`, 'dbname'],
-    [`${url}?username=admin&ssl_mode=require`, 'username, ssl_mode'],
+    [`${url}?username=admin`, 'username'],
+    [`${url}?ssl-mode=verify-full`, 'ssl-mode'],
     [`${url}?sslMode=require`, 'sslMode'],
     [`${url}?slmode=require`, 'slmode'],
     [`${url}?sslmode=requir`, 'sslmode'],
-    [`${url}?target_session_attrs=read-write&hostaddr=127.0.0.2`, 'target_session_attrs, hostaddr'],
-    [`${url}?channel_binding=require&require_auth=scram-sha-256`, 'channel_binding, require_auth'],
-    [`${url}?sslpassword=secret&gssencmode=require`, 'sslpassword, gssencmode'],
-    ['jdbc:postgresql://127.0.0.1/main?user=app&targetServerType=primary', 'targetServerType'],
-  ])('causes one warning if pg ignores a setting of %s', (connection, settings) => {
-    const expected = [{ settings, database: 'main', role: 'app' }]
-    expect(warningsFor({ connection })).toEqual(expected)
-    expect(warningsFor({ connection, listen: connection })).toEqual(expected)
-    expect(warningsFor({ connection: url, listen: { connectionString: connection } })).toEqual(expected)
+    [`${url}?sslmode=no-verify&sslaccept=strict`, 'sslaccept'],
+    [`${url}?encrypt=true`, 'encrypt'],
+    [`${url}?hostaddr=127.0.0.2`, 'hostaddr'],
+    [`${url}?require_auth=scram-sha-256`, 'require_auth'],
+    [`${url}?gssencmode=require`, 'gssencmode'],
+  ])('is refused if pg would not do what a setting says: %s', (connection, setting) => {
+    const refusal = new RegExp(`^(?!.*secret).*take effect, found ${setting}:`, 's')
+    expect(() => postgresStorage({ connection })).toThrow(refusal)
+    expect(() => postgresStorage({ connection: url, listen: { connectionString: connection } })).toThrow(refusal)
   })
 
-  it('causes that warning for the pool of the application too', () => {
-    const pool = new pg.Pool({ connectionString: `${url}?dbname=shop` })
-    expect(warningsFor({ pool })).toEqual([{ settings: 'dbname', database: 'main', role: 'app' }])
+  it.each([
+    [{ host: '127.0.0.1', sslmode: 'require' }, 'found sslmode'],
+    [{ host: '127.0.0.1', user: 'app', dbname: 'shop' }, 'found dbname'],
+    [{ connectionString: url, database: 'shop' }, 'found database'],
+  ])('is refused for such a member of an object, also in a pool: %j', (connection, refusal) => {
+    expect(() => postgresStorage({ connection })).toThrow(refusal)
+    expect(() => postgresStorage({ pool: new pg.Pool(connection) })).toThrow(refusal)
   })
+
+  it('causes one warning if it asks for the primary, as the strings of some providers do', () => {
+    const connection = `${url}?target_session_attrs=read-write`
+    expect(warningsFor({ connection, listen: connection })).toEqual([{ settings: 'target_session_attrs' }])
+  })
+
+  it.each([`${url}?sslmode=require&channel_binding=require`, 'host=127.0.0.1 channel_binding=require'])(
+    'passes channel binding on to pg: %s',
+    (connection) => {
+      expect(new pg.Client(clientConfig(connection))).toMatchObject({ enableChannelBinding: true })
+    },
+  )
 
   it.each([
     `${url}?schema=public&pgbouncer=true&connection_limit=1&pool_timeout=5&connect_timeout=3`,
     `${url}?sslmode=verify-full&application_name=shop&options=-c%20jit%3Doff&host=127.0.0.1&port=5432`,
     `${url}?dbname=main&username=app&target_session_attrs=any&channel_binding=prefer&gssencmode=disable`,
-    { connectionString: `${url}?channel_binding=require`, enableChannelBinding: true },
+    `${url}?sslmode=require&channel_binding=require`,
+    `${url}?sslmode=require&supa=base-pooler.x&pool=5&sslaccept=strict`,
+    `${url}?sslmode=disable&sslaccept=accept_invalid_certs`,
+    'jdbc:postgresql://127.0.0.1/main?user=app&ssl=true&sslfactory=org.postgresql.ssl.NonValidatingFactory',
+    { connectionString: url, database: 'main', ssl: true },
   ])('causes no warning if its ignored settings change neither server nor login: %j', (connection) => {
     expect(warningsFor({ connection })).toEqual([])
   })

@@ -39,7 +39,7 @@ export async function runDemo(
   const billing = resources.use(
     createBus({
       service: 'billing',
-      storage: mysqlStorage({ connection, tablePrefix: `${prefix}billing_` }),
+      storage: mysqlStorage({ connection, tablePrefix: `${prefix}billing_`, isolation: 'read committed' }),
       transport: memoryTransport({ broker }),
       handlers: [defineHandler({ contract: orderPlaced, handle: () => undefined })],
       // This instance only receives: the handler runs in worker processes, so that one of them can be killed.

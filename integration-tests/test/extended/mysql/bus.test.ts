@@ -18,7 +18,7 @@ await describeMysql('a bus', (server) => {
 
   it('refuses sending from SQL, and partitions', async () => {
     await using database = await server.migratedDatabase()
-    await using storage = mysqlStorage({ connection: database.url })
+    await using storage = mysqlStorage({ connection: database.url, isolation: 'read committed' })
     expect(() => createBus({ storage, handlers: [idle], fromSql: [task] })).toThrow(/fromSql.*MySQL/)
     expect(() =>
       createBus({
@@ -35,7 +35,7 @@ await describeMysql('a bus', (server) => {
   it('continues the trace of a request in its handler', async () => {
     await using database = await server.migratedDatabase()
     await using sdk = sdkTelemetry()
-    const storage = mysqlStorage({ connection: database.url })
+    const storage = mysqlStorage({ connection: database.url, isolation: 'read committed' })
     await using bus = createBus({ storage, handlers: [idle], telemetry: sdk.telemetry })
     await bus.start()
     await sdk.request(() => bus.transaction((transaction) => bus.send(task, 'one', { transaction })))
@@ -59,7 +59,7 @@ await describeMysql('a bus', (server) => {
       },
     })
     await using bus = createBus({
-      storage: mysqlStorage({ connection: database.url }),
+      storage: mysqlStorage({ connection: database.url, isolation: 'read committed' }),
       handlers: [handler, defineHandler({ contract: failureOf(task), handle: () => undefined })],
       logger: { ...silentLogger, error: (text) => errors.push(text) },
     })

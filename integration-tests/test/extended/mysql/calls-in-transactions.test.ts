@@ -132,7 +132,7 @@ await describeMysql('a call in a transaction of the application', (server, flavo
     url = scope.use(await server.migratedDatabase()).url
     pool = scope.adopt(createPool(url), (one) => one.end())
     await pool.query('CREATE TABLE seat (id INT PRIMARY KEY AUTO_INCREMENT)')
-    const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
+    const storage = mysql2Storage(mysqlStorage({ connection: url, isolation: 'read committed' }), pool)
     const logger = { ...silentLogger, warn: (text: string) => void log.push(text) }
     bus = scope.use(createBus({ storage, handlers, sends: [paid], publishes: [noted], logger }))
     await bus.start()
@@ -246,7 +246,7 @@ await describeMysql('a call in a transaction of the application', (server, flavo
         if (at !== -1) bytes.write('absent', at)
       }
       await using proxy = await startTcpProxy({ host, port: Number(port), tap: () => hide })
-      const storage = mysql2Storage(mysqlStorage({ connection: proxy.through(url) }), pool)
+      const storage = mysql2Storage(mysqlStorage({ connection: proxy.through(url), isolation: 'read committed' }), pool)
       await using sender = createBus({ storage, sends: [note], sendOnly: true, logger: silentLogger })
       await sender.start()
       await using caller = await begin()

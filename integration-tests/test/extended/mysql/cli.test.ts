@@ -28,7 +28,7 @@ await describeMysql('the CLI with a URL', (server) => {
     })
     await using bus = createBus({
       service: 'shop',
-      storage: mysqlStorage({ connection: database.url }),
+      storage: mysqlStorage({ connection: database.url, isolation: 'read committed' }),
       handlers: [handler],
       logger: silentLogger,
     })
@@ -102,7 +102,7 @@ await describeMysql('the CLI with a URL', (server) => {
   it('finds a service under its own prefix, in the database that --schema names', async () => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await server.migratedDatabase('old_'))
-    await failIn('shop', mysqlStorage({ connection: url, tablePrefix: 'old_' }))
+    await failIn('shop', mysqlStorage({ connection: url, tablePrefix: 'old_', isolation: 'read committed' }))
     const env = {
       LITEBUS_DATABASE_URL: scope.use(await server.createDatabase()).url.replace('mysql:', 'jdbc:mariadb:'),
       LITEBUS_SCHEMA: new URL(url).pathname.slice(1),
@@ -115,7 +115,7 @@ await describeMysql('the CLI with a URL', (server) => {
 
   it('names the services before each command that selects none, also after a migration of the default tables', async () => {
     await using database = await server.migratedDatabase('litebus_shop_')
-    await failIn('shop', mysqlStorage({ connection: database.url }))
+    await failIn('shop', mysqlStorage({ connection: database.url, isolation: 'read committed' }))
     for (const command of ['migrate', 'blocked-keys', 'erase --key k --dry-run'])
       expect((await litebus(['--database', database.url, ...command.split(' ')])).err).toMatch(
         /^Warning: no service is selected.*--service shop/u,
@@ -135,7 +135,7 @@ await describeMysql('the CLI with a URL', (server) => {
       const warnings: string[] = []
       await mysqlStorage({
         connection,
-        logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
+        logger: { isolation: 'read committed', ...silentLogger, warn: (text) => void warnings.push(text) },
       }).close()
       expect(warnings).toEqual([expect.stringContaining('ssl-mode=VERIFY_IDENTITY')])
       for (const command of ['status', 'migrate']) {
@@ -158,8 +158,8 @@ await describeMysql('the CLI with a URL', (server) => {
     await using scope = new AsyncDisposableStack()
     const { url } = scope.use(await server.createDatabase())
     const other = scope.use(await testDatabase('PostgreSQL', 'litebus_mail'))
-    const causationId = await failIn('shop', mysqlStorage({ connection: url }))
-    await failIn('billing', mysqlStorage({ connection: url }), { causationId })
+    const causationId = await failIn('shop', mysqlStorage({ connection: url, isolation: 'read committed' }))
+    await failIn('billing', mysqlStorage({ connection: url, isolation: 'read committed' }), { causationId })
     await failIn('mail', other.open(), { causationId })
     const config = join(scope.use(await mkdtempDisposable(join(tmpdir(), 'litebus-'))).path, 'mail.json')
     await writeFile(config, JSON.stringify({ database: other.url, service: 'mail' }))

@@ -54,13 +54,17 @@ await describeWithServices('a node of a cluster', ['startMysqlNode'], ({ startMy
     ['Galera', 'MariaDB', galera],
     ['Group Replication in multi-primary mode', 'MySQL', () => group('OFF')],
   ] as const)(
-    'is named by the start and by doctor, until singleWriter is set: %s',
+    'is refused by the start and named by doctor, until singleWriter is set: %s',
     async (name, flavour, settings) => {
       await using node = await start(flavour, await settings())
       const notice = expect.stringMatching(
         new RegExp(`${name}.*must reach one node.*out of order.*two instances at once`),
       )
-      expect(await noticesOf(node.url)).toEqual([notice, notice])
+      await using refused = mysqlShop({ connection: node.url })
+      await expect(refused.bus.start()).rejects.toMatchObject({ code: 'OPTIONS_INVALID', message: notice })
+      const flags = ['--database', node.url, '--service', 'shop']
+      expect(await litebus(['migrate', ...flags])).toMatchObject({ code: 0 })
+      expect(await litebus(['doctor', ...flags])).toMatchObject({ code: 0, out: expect.stringContaining('one node') })
       expect(await noticesOf(node.url, { singleWriter: true })).toEqual([])
     },
   )

@@ -20,7 +20,7 @@ it.each([false, true])(
     subscribe('net.client.socket', onSocket)
     scope.defer(() => void unsubscribe('net.client.socket', onSocket))
     await using bus = createBus({
-      storage: mysqlStorage({ connection: url }),
+      storage: mysqlStorage({ connection: url, isolation: 'read committed' }),
       handlers: [defineHandler({ contract: job, handle: () => undefined })],
       telemetry: { ...noTelemetry, unrecorded: (work) => suppression.run(true, work) },
       sendOnly,

@@ -16,7 +16,7 @@ async function doctor(
   connection: string,
   application: readonly string[] = ['another'],
 ): Promise<readonly Finding[]> {
-  await using storage = mysqlStorage({ connection, statementTimeoutMs: 3000 })
+  await using storage = mysqlStorage({ connection, statementTimeoutMs: 3000, isolation: 'read committed' })
   const findings = await createOperations({ storage, credentials: { application } }).doctor()
   for (const { problem, remedy } of findings)
     expect(problem + remedy).not.toMatch(/vacuum|pg_|postgres|pgbouncer/i)
@@ -35,7 +35,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
       // MariaDB's anonymous accounts would take precedence over those of the tests.
       await node.ctl(['CREATE DATABASE shop', "DELETE FROM user WHERE user = ''", 'FLUSH PRIVILEGES'])
       url = node.url.replace(/mysql$/, 'shop')
-      await using storage = mysqlStorage({ connection: url })
+      await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
       await storage.schema.migrate()
     })
     afterEach(() =>
@@ -205,7 +205,7 @@ await describeWithServices('doctor', ['startMysqlNode'], ({ startMysqlNode }) =>
 
     test('does not recommend the transport of PostgreSQL to a service without a transport', async () => {
       const sends = [defineContract<string>({ name: 'charge', version: 1, receiver: 'billing' })]
-      const storage = mysqlStorage({ connection: url, tablePrefix: 'orders_' })
+      const storage = mysqlStorage({ connection: url, tablePrefix: 'orders_', isolation: 'read committed' })
       await using bus = createBus({ service: 'orders', storage, sends, migrate: true, logger: silentLogger })
       await bus.start()
       expect(await createOperations({ storage: bus.storage }).doctor()).toContainEqual(

@@ -26,7 +26,7 @@ await describeMysql('a lock of another session', (server) => {
       handle: (_, { signal }) => (signals.push(signal), finished.promise),
     })
     const bus = scope.use(
-      createBus({ ...common, storage: mysqlStorage({ connection: url }), handlers: [handler] }),
+      createBus({ ...common, storage: mysqlStorage({ connection: url, isolation: 'read committed' }), handlers: [handler] }),
     )
     const finish = (): void => {
       finished.resolve(undefined)
@@ -90,7 +90,7 @@ await describeMysql('a lock of another session', (server) => {
         }
       },
     })
-    const storage = mysqlStorage({ connection: proxy.through(database.url) })
+    const storage = mysqlStorage({ connection: proxy.through(database.url), isolation: 'read committed' })
     await using bus = createBus({ ...common, storage, handlers: [workflow] })
     await bus.start()
     const { id } = await bus.send(job, null)

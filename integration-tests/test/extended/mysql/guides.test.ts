@@ -11,7 +11,7 @@ const programs = (await standaloneExamples())
 const onMysql = (code: string): string => `
   import { mysqlStorage } from '@litebus/storage-mysql'
   let storages = 0
-  const onMysql = () => mysqlStorage({ connection: process.env.MYSQL_URL, tablePrefix: \`guide\${++storages}_\` })
+  const onMysql = () => mysqlStorage({ connection: process.env.MYSQL_URL, tablePrefix: \`guide\${++storages}_\`, isolation: 'read committed' })
   ${code.replaceAll('createTestBus({', 'createTestBus({ storage: onMysql(),').replaceAll('memoryStorage()', 'onMysql()')}`
 
 let project: ExampleProject

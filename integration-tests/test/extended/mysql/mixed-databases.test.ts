@@ -21,7 +21,7 @@ await describeServiceBrokers(
       const charge = defineContract<string>({ name: 'charge', version: 1, receiver: billingName })
       const key = { orderingKey: 'Žofie 🐎' }
       const shipped: string[] = []
-      const onMysql = mysqlStorage({ connection: ofShop.url })
+      const onMysql = mysqlStorage({ connection: ofShop.url, isolation: 'read committed' })
       const onPostgres = postgresStorage({ connection: ofBilling.url })
 
       // Each order crosses the broker four times: as the event `placed`, the event `paid`, and then as two commands.

@@ -37,7 +37,7 @@ await describeMysql('the statements of the application', (server) => {
     const options = { uri: url, multipleStatements: true, maxPreparedStatements: 1 }
     const connect = () => scope.adopt(createPool(options), (one) => one.end())
     ;[plain, pool] = [connect(), connect()]
-    const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
+    const storage = mysql2Storage(mysqlStorage({ connection: url, isolation: 'read committed' }), pool)
     bus = scope.use(createBus({ storage, sends: [ship], logger: silentLogger }))
     await bus.start()
   })

@@ -17,7 +17,7 @@ await describeMysql('a replay', (server) => {
     ['rolls back', ['other', 'old']],
   ])('waits for an open transaction with a newer event, which %s', async (end, expected) => {
     await using database = await server.migratedDatabase()
-    const open = () => mysqlStorage({ connection: database.url })
+    const open = () => mysqlStorage({ connection: database.url, isolation: 'read committed' })
     {
       await using first = createBus({ storage: open(), handlers: [handlerOf('mail')], logger })
       await first.start()
@@ -55,7 +55,7 @@ await describeMysql('a replay', (server) => {
 
   test('of a long history gives a running relay the newest message of each key once', async () => {
     await using database = await server.migratedDatabase()
-    await using storage = mysqlStorage({ connection: database.url })
+    await using storage = mysqlStorage({ connection: database.url, isolation: 'read committed' })
     const history = Array.from({ length: 2300 }, (_, n) => ({
       ...{ id: uuidV7(), contractName: 'moved', contractVersion: 1, body: new Uint8Array([1]) },
       ...{ topic: 'stream:orders', orderingKey: n < 2200 ? `key ${String(n % 200)}` : 'hot' },

@@ -28,7 +28,7 @@ await describeMysql('the users of the manual', (server) => {
         .replaceAll(`'${role}'`, user)
         .replaceAll(' shop.', ` ${new URL(url).pathname.slice(1)}.`)
       await queryMysql(database.url, sql)
-      const storage = scope.use(mysqlStorage({ connection: url }))
+      const storage = scope.use(mysqlStorage({ connection: url, isolation: 'read committed' }))
       return { url, storage, operations: createServiceOperations({ storage }) }
     }
     const [migration, application] = [await logInAs('migration'), await logInAs('application')]
@@ -46,7 +46,7 @@ await describeMysql('the users of the manual', (server) => {
       handle: (text) => (isDown && text === 'first' ? reject({ code: 'DOWN' }) : void handled.push(text)),
     })
     await using bus = createBus({
-      storage: mysqlStorage({ connection: application.url }),
+      storage: mysqlStorage({ connection: application.url, isolation: 'read committed' }),
       handlers: [handler],
       logger,
     })

@@ -127,7 +127,7 @@ await describeWithServices('a source whose replica is cut off', ['startMysqlNode
         "SELECT id FROM information_schema.processlist WHERE user = 'app' AND info LIKE 'COMMIT%'"
       return {
         ...cluster,
-        open: () => mysqlStorage({ connection: cluster.url, ...patient }),
+        open: () => mysqlStorage({ connection: cluster.url, isolation: 'read committed', ...patient }),
         countWaitingCommits: async () => (await cluster.onSource(commits)).length,
         restart: () => cluster.source.kill().then(() => cluster.source.start()),
       }

@@ -29,7 +29,7 @@ async function startService(scope: AsyncDisposableStack, url: string, service: '
       await transaction.query('INSERT INTO shipment VALUES (?, ?, ?)', [service, id, attempt])
     },
   })
-  const own = mysqlStorage({ connection: url })
+  const own = mysqlStorage({ connection: url, isolation: 'read committed' })
   const pool = scope.adopt(createPool(url), (one) => one.end())
   const logger = { ...silentLogger, warn: note, error: note }
   const options = { service, handlers: [handler], logger }
@@ -112,7 +112,7 @@ await describeWithServices('an instance on a read-only server', ['startMysqlNode
       // Nothing calls the services, so they have to notice the new source by themselves.
       for (const { service } of services) {
         await using sender = createBus({
-          ...{ service, storage: mysqlStorage({ connection: cluster.url }) },
+          ...{ service, storage: mysqlStorage({ connection: cluster.url, isolation: 'read committed' }) },
           ...{ sends: [ship], logger: silentLogger },
         })
         await sender.prepare()

@@ -49,7 +49,7 @@ await describeWithServices(
       let cluster: MysqlCluster
       beforeAll(async () => {
         cluster = servers.use(await startMysqlCluster(startMysqlNode, flavour))
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'litebus_shop_' })
+        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'litebus_shop_', isolation: 'read committed' })
         await storage.schema.migrate()
       }, 240_000)
       afterAll(() => servers.disposeAsync())
@@ -58,7 +58,7 @@ await describeWithServices(
         await using scope = new AsyncDisposableStack()
         const pool = scope.adopt(createPool(cluster.url), (one) => one.end())
         const storage = scope.use(
-          mysql2Storage(mysqlStorage({ connection: cluster.url, tablePrefix: 'other_' }), pool),
+          mysql2Storage(mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' }), pool),
         )
         await storage.schema.migrate()
         // It is not started, so nothing else commits.
@@ -95,7 +95,7 @@ await describeWithServices(
       })
 
       it('lets doctor report the commits that wait for the replica, for as long as they do', async () => {
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_' })
+        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' })
         await storage.schema.migrate()
         const operations = createOperations({ storage, credentials: { application: ['another'] } })
         const findings = async () =>
@@ -118,7 +118,7 @@ await describeWithServices(
       })
 
       it('confirms no duplicate that a restart has made visible, until the replica has it', async () => {
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_' })
+        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' })
         await storage.schema.migrate()
         const bus = createBus({ storage, sends: [work], logger })
         const send = () => bus.send(work, 'restart', once('restart'))
@@ -157,7 +157,7 @@ await describeWithServices(
             effects.push(name)
           },
         })
-        const storage = () => mysqlStorage({ connection: cluster.url })
+        const storage = () => mysqlStorage({ connection: cluster.url, isolation: 'read committed' })
         const transport = () => amqpTransport({ url: broker, logger })
         const shop = scope.use(
           createBus({

@@ -125,7 +125,7 @@ await describeWithServices('the neighbours of an instance', ['startMysqlNode'], 
           await transaction.query('INSERT INTO effect VALUES (?)', [id])
         },
       })
-      const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
+      const storage = mysql2Storage(mysqlStorage({ connection: url, isolation: 'read committed' }), pool)
       const bus = scope.use(
         createBus({ service: 'billing', storage, handlers: [handler], logger: silentLogger }),
       )

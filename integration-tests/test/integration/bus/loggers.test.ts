@@ -11,7 +11,7 @@ import { postgres } from '../../../support/services/index.ts'
 
 const ship = defineContract<number>({ name: 'ship', version: 1 })
 /** Causes a warning when a storage or transport is created. Nothing connects to it. */
-const connection = 'postgres://app@127.0.0.1:1/main?dbname=shop'
+const connection = 'postgres://app@127.0.0.1:1/main?target_session_attrs=read-write'
 const warning = expect.stringContaining('settings that pg ignores')
 
 function recording() {

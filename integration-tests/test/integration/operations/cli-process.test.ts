@@ -20,7 +20,7 @@ it("prints only JSON although the bus in the storage's module logs to standard o
   const folder = scope.adopt(await mkdtemp(join(tmpdir(), 'module-')), (path) =>
     rm(path, { recursive: true }),
   )
-  const options = { connection: `${database.url}?channel_binding=require`, schema: database.flags.at(-1) }
+  const options = { connection: `${database.url}?target_session_attrs=read-write`, schema: database.flags.at(-1) }
   await writeFile(
     join(folder, 'app.mjs'),
     `import { createBus } from '${sourceOf('bus/src/index.ts').href}'
@@ -32,7 +32,7 @@ it("prints only JSON although the bus in the storage's module logs to standard o
     export const bus = createBus({ storage, sends, logger: { debug: log, info: log, warn: log, error: log } })`,
   )
   const { stdout, stderr } = await litebus('status', '--json', '--storage', join(folder, 'app.mjs'))
-  expect(stderr).toContain('channel_binding')
+  expect(stderr).toContain('target_session_attrs')
   expect(JSON.parse(stdout)).toEqual(expect.any(Object))
 })
 

@@ -60,7 +60,7 @@ export function createStoreParts<TTransaction>(
   const current = describeInstance(runtime, monitor, instanceId)
   const service = createServicePart(instances, plan, { subscriptions, current, logger })
   const schema = schemaStep(runtime, service)
-  const ready = plan.sharesSubscriptions || plan.partition !== undefined ? schema : undefined
+  const ready = waitsForSchema(plan) ? schema : undefined
   /** The senders of any runtime can write to this store. */
   const lastWriteAt = (): number => Math.max(...runtimes.map(({ senders }) => senders.writes.lastAt))
   let left: Backlog | undefined
@@ -185,13 +185,18 @@ function countWorkers<TTransaction>({
   return total
 }
 
+/** Whether the engines may start only after the schema step. */
+function waitsForSchema<TTransaction>({ sharesSubscriptions, partition, storage }: Runtime<TTransaction>['plan']): boolean {
+  return sharesSubscriptions || partition !== undefined || storage.given.checkStart !== undefined
+}
+
 function schemaStep<TTransaction>(
   { plan, subscriptions, logger, features }: Runtime<TTransaction>,
   service: ServicePart,
 ): StartStep | undefined {
-  const { storage, sharesSubscriptions, partition } = plan
+  const { storage, sharesSubscriptions } = plan
   const { clock, migrate } = plan.options
-  if (!sharesSubscriptions && partition === undefined && !(migrate && storage.given.schema)) return undefined
+  if (!waitsForSchema(plan) && !(migrate && storage.given.schema)) return undefined
   return createStartStep({
     name: 'schema',
     resource: storage.resource,

@@ -91,6 +91,7 @@ export function serviceStorage<TTransaction>(
       return inherited && inbox.ownsTransaction(inherited) ? inherited : undefined
     },
     async open(migrate) {
+      await given.checkStart?.()
       await claim?.locate()
       if (migrate) await schema?.migrate()
       await claim?.record()

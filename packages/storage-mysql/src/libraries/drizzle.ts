@@ -57,7 +57,7 @@ export function drizzleStorage<TTransaction extends object>(
         })
         return work(tx)
       }
-      return invoke(db, 'transaction', sealed, isolation && { isolationLevel: isolation })
+      return invoke(db, 'transaction', sealed, { isolationLevel: isolation })
     },
   })
 }

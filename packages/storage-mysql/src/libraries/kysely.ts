@@ -40,7 +40,7 @@ export function kyselyStorage<TTransaction extends object>(
     send: sendInKysely,
     transaction(work, { isolation }) {
       const plain = db.transaction()
-      const builder = isolation === undefined ? plain : call(plain, 'setIsolationLevel', isolation)
+      const builder = call(plain, 'setIsolationLevel', isolation)
       return invoke(builder, 'execute', (trx: TTransaction) => bypassQueue(trx).then(() => work(trx)))
     },
   })

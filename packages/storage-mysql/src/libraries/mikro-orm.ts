@@ -59,7 +59,7 @@ export function mikroOrmStorage<TManager extends MikroOrmManager>(
           await bypassQueue(context)
           await work(em)
         },
-        isolation && { isolationLevel: isolation },
+        { isolationLevel: isolation },
       ),
   })
 }

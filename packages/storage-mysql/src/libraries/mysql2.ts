@@ -40,7 +40,7 @@ export function mysql2Storage(storage: MysqlStorage, pool: Pool): MysqlStorage<P
     async transaction(work, { isolation }) {
       const connection = await pool.getConnection()
       try {
-        if (isolation !== undefined) await connection.query(`SET TRANSACTION ISOLATION LEVEL ${isolation}`)
+        await connection.query(`SET TRANSACTION ISOLATION LEVEL ${isolation}`)
         await connection.beginTransaction()
         await work(connection)
         await connection.commit()

@@ -74,7 +74,7 @@ export function prismaStorage<TTransaction extends object>(
     transaction: (work, { isolation }) =>
       invoke(prisma, '$transaction', work, {
         ...limits,
-        ...(isolation && { isolationLevel: levels[isolation] }),
+        isolationLevel: levels[isolation],
       }),
   })
 }

@@ -46,7 +46,7 @@ export function sequelizeStorage<TTransaction extends object>(
     send: (transaction, sql) =>
       invoke(sequelize, 'query', sql, { transaction, type: 'RAW', logging: false, retry: { max: 0 } }),
     transaction(work, { isolation }) {
-      const level = isolation && { isolationLevel: isolation.toUpperCase() }
+      const level = { isolationLevel: isolation.toUpperCase() }
       // Version 7 would otherwise reuse a transaction that it finds in the async context.
       return invoke(
         sequelize,

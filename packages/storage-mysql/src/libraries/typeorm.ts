@@ -47,7 +47,7 @@ export function typeOrmStorage<TManager extends object>(
     keyOf: (manager) => how.keyOf(manager),
     send: (manager, sql) => invoke(manager, 'query', sql),
     transaction: (work, { isolation }) =>
-      invoke(dataSource, 'transaction', ...(isolation === undefined ? [] : [isolation.toUpperCase()]), work),
+      invoke(dataSource, 'transaction', isolation.toUpperCase(), work),
   })
 }
 

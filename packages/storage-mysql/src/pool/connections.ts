@@ -14,7 +14,7 @@ import { StoreUnavailableError, systemClock, type Telemetry } from '@litebus/cor
 import { withTimeout } from '@litebus/core/adapter'
 import { errnoOf, errors, ifServerSays, isFull } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
-import type { ResolvedOptions } from '../options.ts'
+import { isolationOf, type ResolvedOptions } from '../options.ts'
 import type { Answer, Run } from '../sql/rows.ts'
 import type { Isolation } from '../transaction/library.ts'
 import { answerOf, asBytes, plainResults, query, type DriverConnection } from './driver.ts'
@@ -120,9 +120,10 @@ export function runAllOn({ driver }: OwnConnection, statements: readonly string[
 
 /** Creates the pools. They connect when they are first used. */
 export function createConnections(
-  { config, connectTimeoutMs, statementTimeoutMs, isolation = 'read committed', logger }: ResolvedOptions,
+  options: ResolvedOptions,
   telemetry: Telemetry,
 ): Connections {
+  const { config, connectTimeoutMs, statementTimeoutMs, logger } = options
   const closing = new AbortController()
   const logins = new Logins(config, connectTimeoutMs, closing.signal, telemetry)
   const kill = createKill(logger)
@@ -195,7 +196,7 @@ export function createConnections(
     size: config.options.connectionLimit || lentSize,
     idleMs,
     remedy: 'raise connectionLimit in the option connection, or shorten the transactions',
-    open: () => open({}, isolation),
+    open: () => open({}, isolationOf(options)),
   })
 
   /** Returns false if the session may still be committing. */

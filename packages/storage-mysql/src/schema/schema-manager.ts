@@ -13,7 +13,7 @@ import { errors, ifBusy, ifServerSays } from '../errors/server-errors.ts'
 import { nameOf } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { integer, type Row, type Run } from '../sql/rows.ts'
-import { examineServer, severalWritersRisk, type ServerFacts } from './server.ts'
+import { examineServer, type ServerFacts } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
 
 /** Installs the schema of one service, and returns the SQL of its migrations. */
@@ -135,10 +135,6 @@ export function createSchema(parts: SchemaParts): Schema {
   async function examine(): Promise<ServerFacts> {
     const facts = await inspect(database)
     if (facts.faults.length > 0) return facts
-    if (facts.cluster !== undefined)
-      warnOnce(
-        `the server is a node of ${facts.cluster}, so all connections of the service must reach one node, or else ${severalWritersRisk}: route them to one node, and declare that with the option singleWriter: true of mysqlStorage`,
-      )
     if (facts.untransactional.length > 0)
       warnOnce(
         'a rollback does not undo writes to some tables of this database, such as MyISAM tables, so their rows can exist without their messages: convert them to InnoDB',

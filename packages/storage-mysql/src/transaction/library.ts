@@ -9,8 +9,7 @@ export type Isolation = 'read committed' | 'repeatable read'
 /** How a transaction is to be opened. */
 interface Opening {
   readonly purpose: Purpose
-  /** Undefined leaves the level to the library and the session. */
-  readonly isolation: Isolation | undefined
+  readonly isolation: Isolation
   /** Names the worker of a handler. */
   readonly owner: string | undefined
   /** For a nested transaction, the gate of the transaction in whose work it is opened. */

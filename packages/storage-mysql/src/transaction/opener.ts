@@ -109,8 +109,6 @@ export function createOpener<TTransaction extends object>(
               `expected to ${doing}, found that the pool has lent a connection to a server that is read-only: that connection was closed. If this goes on, connect the pool to the source`,
             )
           }
-          if (options.isolation === undefined && !warned.has(levelText))
-            warnOnce(levelText, { isolation: await watch.level(run) })
           return { joined, session }
         },
       }).catch((error: unknown) => {
@@ -128,6 +126,3 @@ export function createOpener<TTransaction extends object>(
     },
   }
 }
-
-const levelText =
-  "the isolation level of handlers and of bus.transaction depends on whether a pool was handed over, and on its settings. At REPEATABLE READ, a handler can miss what was committed while it waited for a lock: choose the level by passing isolation: 'read committed' or 'repeatable read' to mysqlStorage"

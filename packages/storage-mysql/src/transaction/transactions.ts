@@ -10,6 +10,7 @@ import {
 } from '@litebus/core/adapter'
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
+import { isolationOf } from '../options.ts'
 import { connectionLost } from '../pool/driver.ts'
 import type { Run } from '../sql/rows.ts'
 import { asStore, createJoin, type Join } from './join.ts'
@@ -92,6 +93,12 @@ export function createTransactions<TTransaction extends object>(
     work: (handle: TTransaction) => Promise<void>,
     lending: Lending,
   ): ReturnType<typeof lend> {
+    try {
+      isolationOf(options)
+    } catch (error) {
+      // A worker without a bus has no start at which this could be refused.
+      throw notBegun(lending.doing, error)
+    }
     const endTurn =
       outerTransaction() === undefined ? await opener.awaitTurn(lending.owner, lending.signal) : undefined
     try {
@@ -129,7 +136,7 @@ export function createTransactions<TTransaction extends object>(
         if (!(await complete(asStore(connections, doing, run)))) throw new LeaseLost()
       }
     }
-    const opening = { purpose, owner, isolation: options.isolation, outer: outerTransaction()?.gate }
+    const opening = { purpose, owner, isolation: isolationOf(options), outer: outerTransaction()?.gate }
     const failure = await untilAborted(
       Promise.resolve(library.transaction(inTransaction, opening)),
       signal,

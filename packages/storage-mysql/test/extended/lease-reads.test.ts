@@ -86,7 +86,7 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
      * server's background work, the sweeps, and the first eight calls, from which the store learns that sweeps are slow.
      */
     async function measure() {
-      await using storage = mysqlStorage({ connection: url })
+      await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
       const { inbox } = storage
       const costs = new Map<string, { rows: number; pages: number }>()
       for (const [kind, terms] of Object.entries(requests)) {
@@ -127,7 +127,7 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
 
     it('gives a tenant its turn behind many tenants that have only delayed rows', async () => {
       await admin.query(`TRUNCATE ${queue}`)
-      await using storage = mysqlStorage({ connection: url })
+      await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
       const delayed = Array.from({ length: 600 }, (_, n) =>
         messageOf({ tenantId: `b${String(n % 30)}`, visibility: { afterMs: 3_600_000 } }),
       )
@@ -140,7 +140,7 @@ await describeWithServices('a lease call', ['startMysqlNode'], ({ startMysqlNode
     it('finds a row that commits late with the next call, although the rows of others make its scans slow', async () => {
       await admin.query(`TRUNCATE ${queue}`)
       await admin.query(ballast(State.waiting, Line.normal, past))
-      await using storage = mysqlStorage({ connection: url })
+      await using storage = mysqlStorage({ connection: url, isolation: 'read committed' })
       const { inbox } = storage
       const request = { ...plain, contracts: ['late'] }
       for (let call = 0; call < 10; call += 1) await inbox.lease(request)

@@ -20,7 +20,7 @@ const packetBytes = 2 ** 20
 
 /** Resolves with the cipher of a new connection, which is empty without TLS. */
 async function cipherOf(connection: MysqlStorageOptions['connection']): Promise<string | undefined> {
-  await using storage = mysqlStorage({ connection })
+  await using storage = mysqlStorage({ connection, isolation: 'read committed' })
   const [rows] = await storage.transaction((transaction) =>
     transaction.query("SHOW STATUS LIKE 'Ssl_cipher'"),
   )

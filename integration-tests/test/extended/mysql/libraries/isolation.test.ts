@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, type MessageBus } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
 import { defineJob, defineTransactionalHandler, silentLogger } from '@litebus/core'
 import { mysqlStorage, type MysqlStorageOptions } from '@litebus/storage-mysql'
 import { startApplication } from '../../../../support/mysql-libraries/application.ts'
@@ -30,7 +31,7 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
   const database = useShopDatabase(server)
 
   /** An application that finds the level of a transaction by whether it sees a row that is committed after its first read. */
-  async function start(library: TestedLibrary, isolation: Level | undefined) {
+  async function start(library: TestedLibrary, isolation: Level) {
     const { url, query } = database()
     async function levelOf(transaction: unknown): Promise<Level> {
       const name = newName()
@@ -58,7 +59,7 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
     const application = await startApplication(url, library, {
       handlers,
       sends: [ship],
-      ofStorage: isolation === undefined ? {} : { isolation },
+      ofStorage: { isolation },
     })
     const bus: MessageBus<unknown> = application.bus
     const resultOf = async (job: typeof inHandler) =>
@@ -86,13 +87,6 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
       expect(log).toEqual([])
     })
 
-    it('is that of release 1.5 otherwise, and is logged once', async () => {
-      await using application = await start(library, undefined)
-      const level = library === ownConnections ? 'read committed' : 'repeatable read'
-      expect(await application.levels()).toEqual(all(level))
-      expect(application.log).toEqual([expect.stringMatching(`passing isolation.*${level.toUpperCase()}`)])
-    })
-
     it('decides whether a nested transaction that fails after a send is warned of', async () => {
       for (const isolation of ['read committed', 'repeatable read'] as const) {
         await using application = await start(library, isolation)
@@ -108,15 +102,23 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
     })
   })
 
-  it('is not logged by a bus that opens no transaction', async () => {
-    const log: string[] = []
-    await using bus = createBus({
-      storage: mysqlStorage({ connection: database().url }),
-      sends: [ship],
-      logger: { ...silentLogger, warn: (text) => log.push(text) },
-    })
-    await bus.start()
-    await bus.send(ship, newName())
-    expect(log).toEqual([])
+  const refusal = { code: 'OPTIONS_INVALID', message: expect.stringContaining("pass isolation: 'read committed'") }
+
+  it.each([{ service: 'shop' }, { migrate: false }])('has to be chosen before a bus starts: %j', async (options) => {
+    const storage = mysqlStorage({ connection: database().url })
+    await using bus = createBus({ storage, sends: [ship], logger: silentLogger, ...options })
+    await expect(bus.start()).rejects.toMatchObject(refusal)
+  })
+
+  it('has to be chosen for a test bus, and for a transaction without a bus', async () => {
+    await using storage = mysqlStorage({ connection: database().url })
+    await expect(storage.transaction(() => Promise.resolve())).rejects.toMatchObject(refusal)
+    await expect(createTestBus({ storage, sends: [ship] })).rejects.toMatchObject(refusal)
+  })
+
+  it('is not needed by tools', async () => {
+    await using storage = mysqlStorage({ connection: database().url, tablePrefix: 'tools_' })
+    const { installed, expected } = await storage.schema.migrate()
+    expect(installed).toBe(expected)
   })
 })

@@ -31,7 +31,7 @@ await describeMysql('what only one library has', (server) => {
   it('without a library, bus.transaction lends a connection of mysql2 until it ends', async () => {
     const { url, stored } = database()
     await using bus = createBus({
-      storage: mysqlStorage({ connection: url }),
+      storage: mysqlStorage({ connection: url, isolation: 'read committed' }),
       logger: silentLogger,
       sends: [ship],
     })
@@ -65,7 +65,7 @@ await describeMysql('what only one library has', (server) => {
       const { url } = database()
       await using scope = new AsyncDisposableStack()
       const pool = scope.adopt(createPool(url), (one) => one.promise().end())
-      const storage = scope.use(mysqlStorage({ connection: url }))
+      const storage = scope.use(mysqlStorage({ connection: url, isolation: 'read committed' }))
       expect(() => mysql2Storage(storage, pool as never)).toThrow('pool.promise()')
     })
   })
@@ -203,7 +203,7 @@ await describeMysql('what only one library has', (server) => {
       const { client: plain, adapter } = connectPrisma(url)
       scope.defer(() => plain.$disconnect())
       const { client } = await prepare(plain)
-      const storage = prismaStorage<PrismaClient>(mysqlStorage({ connection: url }), client, adapter)
+      const storage = prismaStorage<PrismaClient>(mysqlStorage({ connection: url, isolation: 'read committed' }), client, adapter)
       const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship] }))
       await bus.start()
       return { client, bus }

@@ -135,7 +135,7 @@ await describeMysql('the start of a bus', (server) => {
     const pool = scope.adopt(createPool(url), (one) => one.end())
     let connections = 0
     pool.on('connection', () => void (connections += 1))
-    const storage = mysql2Storage(mysqlStorage({ connection: url }), pool)
+    const storage = mysql2Storage(mysqlStorage({ connection: url, isolation: 'read committed' }), pool)
     const bus = scope.use(createBus({ storage, handlers: [transactional], logger: silentLogger }))
     await bus.start()
     await bus.drain()
@@ -148,7 +148,7 @@ await describeMysql('the start of a bus', (server) => {
     await using scope = new AsyncDisposableStack()
     const connect = () => drizzle({ client: scope.adopt(createPool(url), (pool) => pool.end()) })
     const db = withReplicas(connect(), [connect()])
-    const storage = drizzleStorage(mysqlStorage({ connection: url }), db)
+    const storage = drizzleStorage(mysqlStorage({ connection: url, isolation: 'read committed' }), db)
     const bus = scope.use(createBus({ storage, sends: [ship], logger: silentLogger }))
     await bus.start()
     const name = newName()

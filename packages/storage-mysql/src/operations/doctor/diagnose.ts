@@ -97,7 +97,7 @@ async function checkCluster(
       isNote: true,
       problem: `The server is a node of ${cluster}. All connections of the service must reach one node, or else ${severalWritersRisk}.`,
       remedy:
-        'Route the connections of all instances, of their pools and of operators to one node. Then pass singleWriter: true to mysqlStorage, which ends this warning while all running instances have it.',
+        'Route the connections of all instances, of their pools and of operators to one node. Then pass singleWriter: true to mysqlStorage, without which a bus does not start. This warning ends while all running instances have it.',
     },
   ]
 }
