@@ -74,6 +74,7 @@ describe('of all counters and histograms', () => {
       ...common,
       transport,
       source: 'billing',
+      allowLossyDiscards: true,
       inbox,
       contracts: [orderPlaced],
     })
@@ -210,6 +211,7 @@ describe('an acknowledgement that the broker does not get', () => {
         accept: () => (refusals-- > 0 ? Promise.resolve('notSent') : delivery.accept()),
       })),
       source: 'billing',
+      allowLossyDiscards: true,
       inbox: createInbox({
         store: {
           ...store,
