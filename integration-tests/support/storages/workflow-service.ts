@@ -1,10 +1,5 @@
 /* A service with one job that has steps, its child and a message that it can send. */
-import {
-  defineWorkflow,
-  type BusOptions,
-  type RevisedWorkflowContext,
-  type WorkflowOptions,
-} from '@litebus/bus'
+import { defineWorkflow, type BusOptions, type WorkflowContext, type WorkflowOptions } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
@@ -26,7 +21,7 @@ export const note = defineContract<string>({ name: 'note', version: 1 })
 export const by = { actor: 'on-call', reason: 'test' }
 export const succeeded = (result: unknown) => ({ state: 'succeeded', result })
 
-export type Flow = (context: RevisedWorkflowContext, n: number) => Promise<unknown>
+export type Flow = (context: WorkflowContext, n: number) => Promise<unknown>
 export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'contract' | 'handle'> = {}) =>
   defineWorkflow({ contract: parent, maxAttempts: 2, ...options, handle: (n, context) => flow(context, n) })
 

@@ -35,26 +35,22 @@ export interface RunOnceReport extends Backlog {
   readonly unfinished: readonly { readonly messageId: string; readonly contractName: string }[]
 }
 
-/** The part of a {@link LiteBus} that sends, starts and stops. */
-export interface Bus<TTransaction> extends Host {
+/**
+ * The subset of {@link MessageBus} to implement if you write a fake bus or a wrapper around a bus. Later
+ * releases add no required members to this type, so your implementation keeps compiling.
+ */
+export interface LiteBus<TTransaction> extends Host, Timers<TTransaction> {
+  /**
+   * The storage that the bus uses. If the option `service` is set, the bus derives a separate storage for that
+   * service from the option `storage`, and this property holds the derived one.
+   */
+  readonly storage: BusStorage<TTransaction>
   /** Stores a command or job in your transaction, or else in a new transaction. The receiver gets the message after the commit. */
   send<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
     message: Payload<TInput> | PayloadOf<TContract>,
     options?: SendOptions<TTransaction>,
   ): Promise<SendReceipt>
-}
-
-/**
- * The subset of {@link MessageBus} to implement if you write a fake bus or a wrapper around a bus. Later
- * releases add no required members to this type, so your implementation keeps compiling.
- */
-export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransaction> {
-  /**
-   * The storage that the bus uses. If the option `service` is set, the bus derives a separate storage for that
-   * service from the option `storage`, and this property holds the derived one.
-   */
-  readonly storage: BusStorage<TTransaction>
   /** Like `send`, for an event. Every subscriber gets the event, and it is no error if there is no subscriber. */
   publish<T, TInput = T, TContract extends MessageContract<unknown> = never>(
     contract: MessageContract<T> | ContractWithInput<unknown, TInput> | TContract,
@@ -65,14 +61,7 @@ export interface LiteBus<TTransaction> extends Bus<TTransaction>, Timers<TTransa
    * Runs `work` in a transaction, and commits unless `work` throws. The messages and timers that `work` writes join the
    * transaction. Inside another transaction or a transactional handler, the call creates a savepoint instead.
    */
-  transaction<T>(
-    work: (transaction: TTransaction) => Promise<T>,
-    // In `works.map(bus.transaction)`, `map` passes the array index as `options`. Numbers have a member
-    // `toFixed`, so declaring that member here makes such a call compile. Adding `| number` to the type would
-    // do that too, but a wrapper of this method could then no longer read a property of `options` without a
-    // type error.
-    options?: TransactionOptions & { readonly toFixed?: unknown },
-  ): Promise<T>
+  transaction<T>(work: (transaction: TTransaction) => Promise<T>, options?: TransactionOptions): Promise<T>
   /**
    * Starts the bus if necessary, receives until its sources are idle, handles and publishes all messages that are due,
    * runs retention, and returns what is left. The call does not wait for retries, or for longer than `timeoutMs`
@@ -120,12 +109,10 @@ export interface MessageBus<TTransaction = any>
    *
    * @throws ArgumentError if the contract does not come from `defineJob`, or if its jobs belong to another service.
    */
-  // The type is written as a method and then extracted with `['find']`, because TypeScript checks the parameters of
-  // methods less strictly. This lets an implementation of `jobOf` declare its parameter as `id: string`, although the
-  // type here is `string | JobKey`.
-  readonly jobOf: {
-    find<TResult>(contract: JobContract<unknown, TResult, unknown, never>, id: string | JobKey): Job<TResult>
-  }['find']
+  readonly jobOf: <TResult>(
+    contract: JobContract<unknown, TResult, unknown, never>,
+    id: string | JobKey,
+  ) => Job<TResult>
   /**
    * Reads an instance of one of this service's sagas. Returns undefined before the saga instance has started,
    * and after its state has been deleted.

@@ -9,7 +9,7 @@ import {
 } from '@litebus/core'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport, type MemoryQueueOptions } from '@litebus/transport-memory'
-import { createBus, type Bus, type BusOptions } from '../src/index.ts'
+import { createBus, type LiteBus, type BusOptions } from '../src/index.ts'
 
 /** A contract whose schema requires a numeric `n`. */
 export const contractNamed = (name: string) =>
@@ -41,12 +41,12 @@ export function fixture(queue: Partial<MemoryQueueOptions> = {}) {
     clock,
     queues: [{ name: 'billing', ...queue }, { name: 'mail' }, { name: 'dead' }],
   })
-  const buses: Bus<MemoryTransaction>[] = []
+  const buses: LiteBus<MemoryTransaction>[] = []
   const handled: string[] = []
   const logged: string[] = []
   const counted: string[] = []
   const log = (text: string, fields?: LogFields) => void logged.push(`${text} ${JSON.stringify(fields)}`)
-  const stop = async (bus: Bus<MemoryTransaction>) =>
+  const stop = async (bus: LiteBus<MemoryTransaction>) =>
     (await Promise.all([bus.stop(), clock.advance(30_000)]))[0]
   let sequence = 0
   return {

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { expect, it, jest } from '@jest/globals'
-import { jobOf, sendBatch, type RevisedWorkflowContext } from '@litebus/bus'
+import { jobOf, sendBatch, type WorkflowContext } from '@litebus/bus'
 import {
   defineContract,
   defineJob,
@@ -292,7 +292,7 @@ it.each([{}, { transactionHost: false }])(
     class Resuming {
       @Inject(LiteBusService) bus!: LiteBusService
       @OnWorkflow(placed, { backoff: { initialDelayMs: 0 } })
-      async issue(_: Order, { transactionalStep }: RevisedWorkflowContext) {
+      async issue(_: Order, { transactionalStep }: WorkflowContext) {
         for (const name of 'ab') {
           await transactionalStep(name, async ({ attempt }) => {
             await this.bus.send(invoiced, { id: 'equal' })
@@ -319,7 +319,7 @@ it('cleans up after the cancellation of a workflow, and gives it its revision', 
   class Renting {
     @Inject(LiteBusService) bus!: LiteBusService
     @OnWorkflow(rent, { revision: 2, onCancel: 'throw', onChange: 'wait', onWait: 'releaseKey' })
-    async rent(_: Order, { sleep, transactionalStep, revision }: RevisedWorkflowContext) {
+    async rent(_: Order, { sleep, transactionalStep, revision }: WorkflowContext) {
       try {
         await sleep('use', 60_000)
       } finally {
@@ -341,7 +341,7 @@ it('refuses a transaction around a workflow', async () => {
   class Wrapped {
     @Transactional()
     @OnWorkflow(placed)
-    issue(_: Order, { sleep }: RevisedWorkflowContext) {
+    issue(_: Order, { sleep }: WorkflowContext) {
       return sleep('nap', 1000)
     }
   }

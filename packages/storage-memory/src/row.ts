@@ -8,7 +8,7 @@ import type {
   RefundedRun,
   SignalRecord,
   StepRecord,
-  WorkflowRecordWithPath,
+  WorkflowRecord,
 } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 
@@ -80,7 +80,7 @@ export interface Row {
 }
 
 /** What is recorded for the job of a workflow. */
-interface Workflow extends WorkflowRecordWithPath {
+interface Workflow extends WorkflowRecord {
   /** The names of the signals that it refuses, by the step that has closed them. */
   closedSignals?: Map<string, readonly string[]>
 }

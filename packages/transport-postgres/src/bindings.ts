@@ -1,4 +1,4 @@
-import type { GroupSubscription, StreamStateWithRetired } from '@litebus/core/adapter'
+import type { GroupSubscription, StreamState } from '@litebus/core/adapter'
 import type { Connection } from './connection.ts'
 import { causeOf } from './errors.ts'
 import { deadQueueOf } from './rows.ts'
@@ -42,10 +42,7 @@ export async function readBindings(connection: Connection): Promise<Bindings> {
 }
 
 /** Counts the bindings of a stream. */
-export async function readStream(
-  connection: Connection,
-  destination: string,
-): Promise<StreamStateWithRetired> {
+export async function readStream(connection: Connection, destination: string): Promise<StreamState> {
   const rows = (await readRows(connection)).filter(({ contract }) => contract === destination)
   const retired = rows.filter(({ movedFrom }) => movedFrom === retiredMark).length
   return { exists: rows.length > 0, subscribers: rows.filter(routes).length, ...(retired > 0 && { retired }) }

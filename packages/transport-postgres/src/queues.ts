@@ -35,23 +35,16 @@ export interface PostgresQueues {
    *
    * @throws InvalidOperationError if the queue has a reader.
    */
-  purge(
-    name: string,
-    // `toFixed` admits the index that `map` passes.
-    by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>> & { readonly toFixed?: unknown },
-  ): Promise<number>
+  purge(name: string, by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>>): Promise<number>
   /**
    * Deletes a queue with its messages and dead letters, and returns their number. If it is interrupted, call it again.
    * The publishers of its stream report no loss.
    *
    * @throws InvalidOperationError if the queue has a reader.
    */
-  remove(
-    name: string,
-    by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>> & { readonly toFixed?: unknown },
-  ): Promise<number>
-  /** The calls of `purge` and `remove` with their `by`, newest first. `postgresTransport` always has it. */
-  audit?(): Promise<readonly QueueDeletion[]>
+  remove(name: string, by?: Partial<Pick<QueueDeletion, 'actor' | 'reason'>>): Promise<number>
+  /** The calls of `purge` and `remove` with their `by`, newest first. */
+  audit(): Promise<readonly QueueDeletion[]>
 }
 
 /** Creates the administration of queues. */

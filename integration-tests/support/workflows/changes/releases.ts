@@ -1,7 +1,7 @@
 /* A workflow for orders, and the changes that a release can make to it. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
-import { defineWorkflow, isStepError, type RevisedWorkflowContext, type StepContext } from '@litebus/bus'
+import { defineWorkflow, isStepError, type WorkflowContext, type StepContext } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, postpone, reject } from '@litebus/core'
 import { z } from 'zod'
 
@@ -71,7 +71,7 @@ export function releaseOf(change: string, isNew: boolean, world: World) {
     schema: z.object({ by: z.string(), ...(is('stricter signal schema') && { role: z.string() }) }),
   })
 
-  async function handle({ id, total, items }: Order, context: RevisedWorkflowContext): Promise<string> {
+  async function handle({ id, total, items }: Order, context: WorkflowContext): Promise<string> {
     const { step, transactionalStep, sleep, receive, run } = context
     const guarded = (name: string) => is(name) && context.revision >= 2
     const effect = (text: string, { stepId, now }: StepContext) => {

@@ -1,7 +1,7 @@
 import { ArgumentError, jsonSerializer } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
 import { descriptionFormat, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
-import type { Bus } from '../bus-types.ts'
+import type { LiteBus } from '../bus-types.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { jsonSchemaOf } from './json-schema.ts'
 import { operationsOf, type Operation } from './operations.ts'
@@ -47,7 +47,7 @@ const descriptions: Readonly<Record<ChannelKind, string>> = {
  * @throws ArgumentError if neither the bus nor the options name the service.
  */
 export function asyncApiOf<TTransaction>(
-  bus: Bus<TTransaction>,
+  bus: LiteBus<TTransaction>,
   options: AsyncApiOptions = {},
 ): AsyncApiDocument {
   const plan = (Object(bus) as Record<symbol, (() => BusPlan<unknown>) | undefined>)[planKey]?.()

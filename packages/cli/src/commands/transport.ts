@@ -82,7 +82,7 @@ export function addTransportCommands(program: Command, terminal: Terminal, act: 
     .action(() =>
       act(parent.opts(), async (settings, json) => {
         await using transport = await openPostgresQueues(settings)
-        const entries = (await transport.queues.audit?.()) ?? []
+        const entries = await transport.queues.audit()
         if (json) terminal.out(toJson({ entries }))
         else
           terminal.out(

@@ -42,11 +42,10 @@ export interface StreamState {
   readonly isMarked?: boolean | undefined
   /** A subscriber also gets the events that were published before it subscribed. @defaultValue false */
   readonly keepsEvents?: boolean
-}
-
-/** The state of a stream on a broker that records which subscriptions were removed on purpose. */
-export interface StreamStateWithRetired extends StreamState {
-  /** Their number. A subscription counts either here or in `subscribers`, so the sum falls only at a loss. */
+  /**
+   * The number of subscriptions that were removed on purpose, if the broker records that. A subscription counts either
+   * here or in `subscribers`, so the sum falls only at a loss.
+   */
   readonly retired?: number
 }
 

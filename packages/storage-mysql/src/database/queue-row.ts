@@ -8,7 +8,7 @@ import {
   type RefundedRun,
   type RerunTerms,
   type SagaJob,
-  type WorkflowRecordWithPath,
+  type WorkflowRecord,
 } from '@litebus/core/adapter'
 import { Line, State } from '../schema/tables.ts'
 import {
@@ -37,7 +37,7 @@ interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   hasWriter?: boolean | undefined
   /** Its first member is `name`, by which `selection-sql.ts` finds it. */
   current?: (Omit<CurrentStep, 'until'> & { readonly until?: number | undefined }) | undefined
-  workflow?: WorkflowRecordWithPath | undefined
+  workflow?: WorkflowRecord | undefined
   /** The `seq` of the job that its end wakes. */
   parent?: number | undefined
   /** See `WorkflowLifetime`. */

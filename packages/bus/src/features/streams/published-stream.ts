@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Finding, StreamNotes, StreamStateWithRetired } from '@litebus/core/adapter'
+import type { Finding, StreamNotes, StreamState } from '@litebus/core/adapter'
 import { isAcknowledged, reportMs, type Fact, type Facts } from './notes.ts'
 
 /** Longer than a subscriber needs to reconnect (30 seconds by default) and then check its subscription. */
@@ -12,7 +12,7 @@ export const recountMs = 5000
 export class PublishedStream {
   readonly name: string
   /** The result of the last inspection; undefined if the broker does not tell. */
-  state: StreamStateWithRetired | undefined
+  state: StreamState | undefined
   /** A sign of a loss in the outcome of a publish. No event is published until it is recorded. */
   symptom: 'missing' | 'unrouted' | undefined
   readonly #notes: StreamNotes
@@ -49,7 +49,7 @@ export class PublishedStream {
    * Records what has changed. `known` must be older than `state`: otherwise a stream that another instance has just
    * created would look lost.
    */
-  async compare(state: StreamStateWithRetired | undefined, known: Facts = {}): Promise<void> {
+  async compare(state: StreamState | undefined, known: Facts = {}): Promise<void> {
     const { symptom } = this
     const exists = state?.exists ?? symptom !== 'missing'
     const before = known.subscribers?.value ?? 0
@@ -146,6 +146,6 @@ export class PublishedStream {
 }
 
 /** The subscriptions that exist or were removed on purpose. */
-function accountedFor(state: StreamStateWithRetired | undefined): number | undefined {
+function accountedFor(state: StreamState | undefined): number | undefined {
   return state?.subscribers === undefined ? undefined : state.subscribers + (state.retired ?? 0)
 }

@@ -10,24 +10,18 @@ export type TransactionOf<TStorage> = TStorage extends { readonly inbox: Message
 
 /** The functions that declare handlers, for one type of transaction. */
 export interface HandlersFor<TTransaction> {
-  // These members are methods instead of function properties, because TypeScript checks the parameters of methods
-  // less strictly. This matters when a release adds members to the handler's context, which changes the parameter
-  // types below. An implementation that was written with the earlier parameter types then still compiles.
   /** Declares a plain handler. */
-  defineHandler<T, TReturned = never>(
-    this: void,
+  readonly defineHandler: <T, TReturned = never>(
     handler: Parameters<typeof defineHandler<T, TTransaction, TReturned>>[0],
-  ): MessageHandler<T, TTransaction>
+  ) => MessageHandler<T, TTransaction>
   /** Declares a handler that runs in the transaction that completes its message. */
-  defineTransactionalHandler<T, TReturned = never>(
-    this: void,
+  readonly defineTransactionalHandler: <T, TReturned = never>(
     handler: Parameters<typeof defineTransactionalHandler<T, TTransaction, TReturned>>[0],
-  ): MessageHandler<T, TTransaction>
+  ) => MessageHandler<T, TTransaction>
   /** Declares a handler that takes several messages in one transaction. */
-  defineBatchHandler<T>(
-    this: void,
+  readonly defineBatchHandler: <T>(
     options: Parameters<typeof defineBatchHandler<T, TTransaction>>[0],
-  ): MessageHandler<T, TTransaction>
+  ) => MessageHandler<T, TTransaction>
 }
 
 /**

@@ -15,19 +15,13 @@ export interface WorkflowRecord {
   terms: WorkflowTerms
   /** When its cancellation was stored. */
   cancelledAt?: number | undefined
-  /** Whether an operator has corrected it, or has rerun it from a step. */
-  isRepaired?: boolean | undefined
-  /** Its payload as its schema has returned it. */
-  accepted?: AcceptedPayload | undefined
-}
-
-/** A `WorkflowRecord` with the path of `WorkflowLifetime.saveRepairedPath`. */
-export interface WorkflowRecordWithPath extends Omit<WorkflowRecord, 'isRepaired'> {
   /**
-   * The path takes the place of `true`. So a repair removes it, even if a package that knows no paths makes that repair,
-   * and the workers of such a package still take the job for repaired.
+   * Whether an operator has corrected it, or has rerun it from a step. The path of `WorkflowLifetime.saveRepairedPath`
+   * takes the place of `true`, so the next repair removes that path.
    */
   isRepaired?: boolean | RepairedPath | undefined
+  /** Its payload as its schema has returned it. */
+  accepted?: AcceptedPayload | undefined
 }
 
 /** What a waiting job can be woken by. */
@@ -42,7 +36,7 @@ export interface WakeFacts {
 const copyResultsMs = 60_000
 
 /** The record of a job after `WorkflowLifetime.open`. A workflow with a lower revision than its job changes nothing. */
-export function withOpening<T extends WorkflowRecordWithPath>(
+export function withOpening<T extends WorkflowRecord>(
   record: T | undefined,
   steps: readonly StepRecord[],
   { terms, accepted }: WorkflowOpening,
@@ -56,10 +50,7 @@ export function withOpening<T extends WorkflowRecordWithPath>(
 }
 
 /** The result of `WorkflowLifetime.open`. */
-export function openedJobOf(
-  record: WorkflowRecordWithPath | undefined,
-  steps: readonly StepRecord[],
-): OpenedJob {
+export function openedJobOf(record: WorkflowRecord | undefined, steps: readonly StepRecord[]): OpenedJob {
   const { terms, cancelledAt, isRepaired = false, accepted } = record ?? {}
   return {
     steps,

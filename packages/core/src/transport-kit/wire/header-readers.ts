@@ -74,16 +74,7 @@ export function textOf(value: HeaderValue): string | undefined {
   return typeof value === 'object' ? undefined : String(value)
 }
 
-/** Strict UTF-8 decoding is several times slower, so use it only for a replacement character or a byte order mark. */
 function textOfBytes(bytes: Uint8Array): string | undefined {
-  const buffer = Buffer.isBuffer(bytes)
-    ? bytes
-    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  const text = buffer.toString('utf8')
-  return text.includes('\ufffd') || text.startsWith('\ufeff') ? strictTextOf(bytes) : text
-}
-
-function strictTextOf(bytes: Uint8Array): string | undefined {
   try {
     return decoder.decode(bytes)
   } catch {

@@ -18,7 +18,7 @@ import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
 import { classNamesOf, findClass, type ErrorClass } from '../definition/error-classes.ts'
 import { RunEnd, StepResult } from '../run/run-end.ts'
-import type { StepCall, WorkflowParts } from '../run/run-parts.ts'
+import type { StepCall, RunParts } from '../run/run-parts.ts'
 import { identifyingFieldsOf, type StoredFailure } from '../definition/step-error.ts'
 import type { NewStep } from '../log/step-log.ts'
 import { tryWork } from './step-work.ts'
@@ -43,7 +43,7 @@ export interface FinalFailure {
 
 /** Calls the work of a step until it returns a value, or its failure is final. Each attempt is stored. */
 export async function runAttempts<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   first: NewStep,
   given: StepCall<TTransaction>,
   call: Call,
@@ -114,7 +114,7 @@ export async function runAttempts<TTransaction>(
  * decides on a retry.
  */
 async function judge<TTransaction>(
-  { attempts, telemetry }: WorkflowParts<TTransaction>,
+  { attempts, telemetry }: RunParts<TTransaction>,
   terms: Omit<FailedAttempt, keyof NoValue>,
   call: Call,
   attempt: () => Promise<StepOutcome<unknown> | NoValue>,
@@ -148,7 +148,7 @@ async function judge<TTransaction>(
  * again, so that the attempt does not count.
  */
 async function storingFirst<TTransaction, T>(
-  { log }: WorkflowParts<TTransaction>,
+  { log }: RunParts<TTransaction>,
   before: NewStep,
   begun: NewStep,
   attempt: (onStart: () => void) => Promise<T>,
@@ -173,7 +173,7 @@ function interruption(step: string): Error {
  * count. A value that the work returns after the timeout is ignored.
  */
 async function tryAttempt<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   step: NewStep & { readonly attempts: number },
   {
     work,
@@ -238,7 +238,7 @@ function fieldsOf(name: string, { result, error }: NoValue, classes?: readonly E
 }
 
 function warnOfLostClass<TTransaction>(
-  { errors, warn }: WorkflowParts<TTransaction>,
+  { errors, warn }: RunParts<TTransaction>,
   step: string,
   error: unknown,
 ): void {

@@ -32,7 +32,7 @@ export async function tryWork<TTransaction>(
     // An ORM may replace an error that is thrown in its transaction, so the step's result is taken from
     // `reached`.
     if (reached.result !== undefined) throw reached.result
-    const wait = terms && (await host?.waitAfter(error))
+    const wait = terms && (await host.waitAfter(error))
     throw wait === undefined ? error : new RunEnd(() => wait)
   }
 }

@@ -14,7 +14,7 @@ import type { BusPlan } from '../../../plan/plan.ts'
 import type { Call } from '../calls/call.ts'
 import { expectedSteps } from '../log/expected-steps.ts'
 import { Replay, type Change } from '../run/replay.ts'
-import type { StepRules, WorkflowParts } from '../run/run-parts.ts'
+import type { StepRules, RunParts } from '../run/run-parts.ts'
 import { changeGraceMs } from '../run/run.ts'
 import { createSteps } from '../run/steps.ts'
 import { workflowRules } from '../run/workflow-rules.ts'
@@ -138,7 +138,7 @@ export async function dryRun<TTransaction>(
 }
 
 interface Observed<TTransaction> {
-  readonly parts: WorkflowParts<TTransaction>
+  readonly parts: RunParts<TTransaction>
   readonly rules: StepRules<TTransaction>
   readonly findChange: () => Change | undefined
   readonly resized: readonly string[]
@@ -149,7 +149,7 @@ interface Observed<TTransaction> {
  * names of the stored steps, and loses each name when the function calls that step.
  */
 function observe<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   checked: CheckedJob<TTransaction>,
   uncalled: Set<string>,
   endsEarly: boolean,

@@ -1,6 +1,12 @@
-import type { BackoffOptions, JobContract, MessageContract } from '@litebus/core'
+import type {
+  BackoffOptions,
+  JobContract,
+  MessageBusContext,
+  MessageContract,
+  MessageSender,
+} from '@litebus/core'
 import type { RejectResult, RetryResult } from '@litebus/core/adapter'
-import type { ChildOptions, ChildOutcome, ResumableContext, StepContext, StepValue } from './types.ts'
+import type { ChildOptions, ChildOutcome, StepContext, StepValue } from './types.ts'
 
 /** The options of each call of a workflow. */
 export interface CallOptions {
@@ -144,11 +150,13 @@ declare const madeByLiteBus: unique symbol
  * Do not build this context by hand in tests, because minor versions of LiteBus add members to it. Use a test bus.
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
-  ResumableContext<TTransaction>,
-  'step' | 'transactionalStep' | 'sleep' | 'run' | 'runAll'
+  MessageBusContext<TTransaction>,
+  keyof MessageSender<TTransaction> | 'transaction'
 > {
   /** Keeps applications from implementing this interface. The property does not exist at run time. */
   readonly [madeByLiteBus]: true
+  /** The option `revision` that the workflow had when it first ran this job. */
+  readonly revision: number
   /**
    * Waits for some milliseconds, or until a date. The end time is stored when the workflow first reaches this
    * call, and does not change afterwards.
@@ -199,11 +207,5 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
   }
 }
 
-/**
- * The context that a workflow gets. `revision` is not a member of {@link WorkflowContext}, so that code which
- * builds a value of that type keeps compiling.
- */
-export interface RevisedWorkflowContext<TTransaction = unknown> extends WorkflowContext<TTransaction> {
-  /** The option `revision` that the workflow had when it first ran this job. */
-  readonly revision: number
-}
+/** Another name for {@link WorkflowContext}. */
+export type RevisedWorkflowContext<TTransaction = unknown> = WorkflowContext<TTransaction>

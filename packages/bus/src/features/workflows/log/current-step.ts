@@ -57,7 +57,7 @@ export async function recordingCurrentStep<TTransaction>(
  */
 function failureAt(name: unknown, rules: Pick<StepRules<unknown>, 'staysFailed'>): CurrentStep | undefined {
   return typeof name === 'string' && name.length <= maxNameLength && isStorableText(name)
-    ? { name, activity: rules.staysFailed?.(name) === true ? 'failedFinally' : 'failed' }
+    ? { name, activity: rules.staysFailed(name) ? 'failedFinally' : 'failed' }
     : undefined
 }
 

@@ -5,7 +5,7 @@ import { callShape, checkOptions, checkTimeout } from '../calls/arguments.ts'
 import { isAborted, type Call, type StepOutcome } from '../calls/call.ts'
 import type { Named } from '../calls/methods.ts'
 import { invalidStep } from '../run/run-end.ts'
-import type { WorkflowParts } from '../run/run-parts.ts'
+import type { RunParts } from '../run/run-parts.ts'
 import type { StoredSignal } from './send-signal.ts'
 import type { NewStep } from '../log/step-log.ts'
 import type { Received, ReceiveOptions } from '../definition/workflow-types.ts'
@@ -30,7 +30,7 @@ type Choices = readonly (readonly [key: string | undefined, contract: MessageCon
 
 /** Creates the method `receive` for one run. */
 export function receiveMethod<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   named: Named,
 ): (name: string, signals: unknown, options: unknown) => Promise<Received<unknown>> {
   /** The latest `receive` call for each signal name. */
@@ -101,7 +101,7 @@ export function receiveMethod<TTransaction>(
 
 /** Stores the outcome of a `receive`: the signal, or the timeout if `signal` is undefined. */
 async function endWait<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   choices: Choices,
   step: NewStep,
   signal: SignalRecord | undefined,
@@ -119,7 +119,7 @@ async function endWait<TTransaction>(
 
 /** Reads and decrypts the oldest signal with one of these names that no call has received. */
 async function readSignal<TTransaction>(
-  { id, cipher, workflows, reach }: WorkflowParts<TTransaction>,
+  { id, cipher, workflows, reach }: RunParts<TTransaction>,
   names: readonly string[],
 ): Promise<SignalRecord | undefined> {
   const [signal] = await reach(workflows.readSignals(id, { names, limit: 1 }))
@@ -138,7 +138,7 @@ function choicesOf(step: string, given: unknown): Choices {
 
 /** Waits for the oldest signal that no other call has received. Returns undefined at the timeout. */
 async function awaitSignal<TTransaction>(
-  parts: WorkflowParts<TTransaction>,
+  parts: RunParts<TTransaction>,
   step: NewStep & { readonly signals: readonly string[]; readonly dueAt: number },
   { waitFor }: Call,
   isLast: boolean,
@@ -205,7 +205,7 @@ async function withAccepted(choices: Choices, text: string): Promise<string> {
 }
 
 async function decode<TTransaction>(
-  { needsVersion }: WorkflowParts<TTransaction>,
+  { needsVersion }: RunParts<TTransaction>,
   choices: Choices,
   value: string | undefined,
 ): Promise<Received<unknown>> {
