@@ -1,4 +1,4 @@
-import { sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
+import { internalsOf } from '@litebus/core/internal'
 import type { SendsOptions } from '@litebus/operations'
 import { divertOutput } from './divert-output.ts'
 import { withIdleBus } from './load-bus.ts'
@@ -14,10 +14,7 @@ export async function withSendingBus<T>(
     return await withIdleBus(
       path,
       async (bus) => {
-        const { [sendDraftsKey]: draftsOf } = Object(bus) as {
-          [sendDraftsKey]?: () => Promise<SendDrafts | undefined>
-        }
-        const { encryption } = (await draftsOf?.()) ?? {}
+        const { encryption } = (await internalsOf(bus)?.sendDrafts()) ?? {}
         output.restore()
         return work({ bus, ...(encryption && { encryption }) })
       },

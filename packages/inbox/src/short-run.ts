@@ -1,5 +1,14 @@
 import type { AnyMessageHandler, Clock } from '@litebus/core'
-import type { ShortRun } from '@litebus/core/internal'
+
+/** One call of `runOnce`. Each call has its own processor. */
+export interface ShortRun {
+  /** The monotonic time at which the handlers of this run are aborted. */
+  readonly abortsAt: number
+  /** Milliseconds from the start of the run to `abortsAt`. */
+  readonly lengthMs: number
+  /** How many of those milliseconds this run has spent waiting for the previous run to end. */
+  readonly waitedMs: number
+}
 
 /**
  * Returns whether the time limit of a contract's handler fits into a run, but no longer into this one. A limit is often far

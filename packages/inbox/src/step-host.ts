@@ -1,6 +1,6 @@
 import { postpone, type Clock } from '@litebus/core'
 import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
-import { stepHostKey, withWiring, type StepAttempts, type StepHost } from '@litebus/core/internal'
+import { withWiring, type StepHost } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { Outcome } from './dispatch-in-transaction.ts'
 import type { HandlerCall } from './handler-call.ts'
@@ -49,7 +49,7 @@ export function stepHostOf(
 ): StepHost {
   const { contractVersion: version, text, body } = envelope.message
   return {
-    attempts: (dispatch as { readonly [stepHostKey]?: StepAttempts })[stepHostKey],
+    attempts: dispatch.stepHost,
     acceptsSteps: handler.acceptsSteps === true,
     hasBegun: envelope.hasSteps === true,
     payload: {

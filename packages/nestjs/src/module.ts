@@ -1,7 +1,7 @@
-import { checkWorkflowsKey, sendDraftsKey } from '@litebus/core/internal'
 /* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
 import { createBus } from '@litebus/bus'
 import { OptionsError } from '@litebus/core'
+import { busInternalsKey } from '@litebus/core/internal'
 import type {
   DynamicModule,
   OnApplicationBootstrap,
@@ -10,6 +10,7 @@ import type {
   OnModuleInit,
 } from '@nestjs/common'
 import { ModulesContainer } from '@nestjs/core'
+import { forwardedInternals } from './forwarded-internals.ts'
 import { LiteBusHealthIndicator } from './health.ts'
 import { busFactoryToken, BusRuntime, type BusFactory } from './runtime.ts'
 import { LiteBusService, MessageBusService } from './service.ts'
@@ -46,9 +47,7 @@ export class LiteBusModule {
           inject: [BusRuntime],
           useFactory: (runtime: BusRuntime) =>
             Object.assign(new MessageBusService(() => runtime.bus()), {
-              [checkWorkflowsKey]: runtime.checkWorkflows.bind(runtime),
-              [sendDraftsKey]: async () =>
-                ((await runtime.preview()) as { [sendDraftsKey]?: () => unknown })[sendDraftsKey]?.(),
+              [busInternalsKey]: forwardedInternals(runtime),
             }),
         },
         { provide: MessageBusService, useExisting: LiteBusService },

@@ -14,13 +14,13 @@ import {
 } from '@litebus/core/adapter'
 import { cipherOf, encryptionRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
 import {
-  createProcessor,
   processorStoreRule,
   processorTuningShape,
   type Dispatcher,
   type Processor,
   type ProcessorTuning,
 } from '@litebus/processing'
+import { createWiredProcessor, type ProcessorWiring } from '@litebus/processing/internal'
 import { breakerShape, resolveBreakerOptions, type CircuitBreakerOptions } from './breaker-options.ts'
 import type { RoutingOptions } from './route.ts'
 import { createTransportDispatcher } from './transport-dispatcher.ts'
@@ -94,6 +94,14 @@ type Optional =
  * valid.
  */
 export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOptions<TTransaction>): Processor {
+  return createWiredOutboxProcessor(given, {})
+}
+
+/** Like `createOutboxProcessor`, with the settings that only a bus can make. */
+export function createWiredOutboxProcessor<TTransaction>(
+  given: OutboxProcessorOptions<TTransaction>,
+  wiring: ProcessorWiring,
+): Processor {
   const { options } = resolveOptions<typeof given, Optional>('outbox processor', given, { shape })
   const {
     transport,
@@ -114,7 +122,8 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
   }
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
   warnOfUndefinedProcessorFilters('outbox processor', given)
-  if (transport === undefined) return createProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher })
+  if (transport === undefined)
+    return createWiredProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher }, wiring)
 
   const cipher = cipherOf(tuning.encryption, tuning.clock).logTo(tuning.logger)
   const { degradedBy, ...publishing } = createTransportDispatcher({
@@ -131,10 +140,13 @@ export function createOutboxProcessor<TTransaction>(given: OutboxProcessorOption
     random: tuning.random,
     logger: isolateLogger(tuning.logger),
   })
-  const processor = createProcessor({
-    ...tuning,
-    ...(tuning.encryption && { encryption: cipher }),
-    dispatcher: publishing,
-  })
+  const processor = createWiredProcessor(
+    {
+      ...tuning,
+      ...(tuning.encryption && { encryption: cipher }),
+      dispatcher: publishing,
+    },
+    wiring,
+  )
   return Object.assign(processor, { degradedBy })
 }

@@ -1,5 +1,6 @@
 import type { BackoffOptions, Failure, StoredMessage } from '@litebus/core'
 import type { ContractSelector, Hold, LeasedEnvelope } from '@litebus/core/adapter'
+import type { StepAttempts } from '@litebus/core/internal'
 
 /** The context of one dispatch. */
 export interface DispatchContext {
@@ -23,6 +24,8 @@ export interface DispatchContext {
    * If the result is not `succeeded`, it must return that result without completing the message.
    */
   completing?(): Promise<DispatchOutcome>
+  /** Lets the steps of a workflow use the processor's retry policy and time limit. Only LiteBus packages read it. */
+  readonly stepHost?: StepAttempts
 }
 
 /**

@@ -2,7 +2,6 @@ import type { Clock } from '@litebus/core'
 import type { Lease, LeasedEnvelope, LeaseGuard } from '@litebus/core/adapter'
 import {
   bodyBytes,
-  stepHostKey,
   withTimeoutOr,
   type AttemptDecision,
   type FailedAttempt,
@@ -336,7 +335,7 @@ class WorkContext implements DispatchContext {
     return this.#work.completing()
   }
 
-  get [stepHostKey](): StepAttempts {
+  get stepHost(): StepAttempts {
     return this.#work.stepAttempts()
   }
 

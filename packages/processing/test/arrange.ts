@@ -3,7 +3,8 @@ import type { Clock, Logger } from '@litebus/core'
 import type { LeasedEnvelope, NewMessage } from '@litebus/core/adapter'
 import { uuidV7 } from '@litebus/core'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
-import { createProcessor, type Dispatcher, type Processor, type ProcessorOptions } from '../src/index.ts'
+import type { Dispatcher, Processor, ProcessorOptions } from '../src/index.ts'
+import { createWiredProcessor, type ProcessorWiring } from '../src/internal.ts'
 
 export interface Bench<C extends Clock = ManualClock> {
   readonly clock: C
@@ -15,6 +16,7 @@ export interface Bench<C extends Clock = ManualClock> {
   readonly processor: (
     dispatch: Dispatcher['dispatch'],
     options?: Partial<ProcessorOptions<MemoryTransaction>>,
+    wiring?: ProcessorWiring,
   ) => Processor
   readonly stateOf: (id: string) => Promise<string | undefined>
 }
@@ -49,20 +51,23 @@ export function benchOn<C extends Clock>(clock: C): Bench<C> {
       await storage.inbox.append(messages)
       return messages.map(({ id }) => id)
     },
-    processor(dispatch, options = {}) {
-      return createProcessor({
-        store: storage.inbox,
-        clock,
-        logger,
-        random: () => 0.5,
-        ...options,
-        dispatcher: {
-          dispatch: (envelope, context) => {
-            seen.push(envelope)
-            return dispatch(envelope, context)
+    processor(dispatch, options = {}, wiring = {}) {
+      return createWiredProcessor(
+        {
+          store: storage.inbox,
+          clock,
+          logger,
+          random: () => 0.5,
+          ...options,
+          dispatcher: {
+            dispatch: (envelope, context) => {
+              seen.push(envelope)
+              return dispatch(envelope, context)
+            },
           },
         },
-      })
+        wiring,
+      )
     },
     stateOf: async (id) => (await storage.inbox.get(id))?.state,
   }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { sleep } from '@litebus/core/adapter'
-import { withWiring } from '@litebus/core/internal'
 import type { MemoryTransaction } from '@litebus/storage-memory'
 import type { ProcessorOptions } from '../src/index.ts'
 import { benchOn, succeed } from './arrange.ts'
@@ -32,7 +31,7 @@ function fleet() {
         return { ...(await storage.inbox.lease(request)), ...change }
       },
     }
-    const subject = processor(succeed, withWiring({ ...options, store }, { sharedPolling }))
+    const subject = processor(succeed, { ...options, store }, { sharedPolling })
     scope.defer(async () => {
       await Promise.all([subject.stop(), clock.advance(1000)])
     })

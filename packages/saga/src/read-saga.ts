@@ -1,11 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { EncryptionOptions, MessageContract, InboxStore, SagaInstance } from '@litebus/core'
+import type { MessageContract, InboxStore, SagaInstance } from '@litebus/core'
 import { readSagaInstance } from '@litebus/core/adapter'
-import { busEncryption, cipherOf, decryptedSagas, missingKeyOf } from '@litebus/core/internal'
+import { cipherOf, decryptedSagas, internalsOf, missingKeyOf } from '@litebus/core/internal'
 
-/** A bus has the symbol and the method. A decorator of one has at most the method. */
+/** A bus has its internals and this method. A decorator of a bus has at most the method. */
 interface SagaReader<TState> {
-  readonly [busEncryption]?: EncryptionOptions
   readSaga?(saga: object, key: string, options: object): Promise<SagaInstance<TState> | undefined>
 }
 
@@ -22,12 +21,13 @@ export async function readSaga<TState>(
   if ('partitions' in bus.storage && reader.readSaga && delegating.getStore() !== bus)
     return delegating.run(bus, () => reader.readSaga?.(saga, key, { tenantId }))
   const { sagas } = bus.storage.inbox
-  const store = decryptedSagas(sagas, cipherOf(reader[busEncryption]))
+  const internals = internalsOf(bus)
+  const store = decryptedSagas(sagas, cipherOf(internals?.encryption()))
   return readSagaInstance(store, saga.state, { key, tenantId }).catch((error: unknown) => {
     // Only the method of a decorator reaches the keys. It comes last, because that of a facade may call this function.
     if (
       missingKeyOf(error) === undefined ||
-      busEncryption in reader ||
+      internals !== undefined ||
       !reader.readSaga ||
       delegating.getStore() === bus
     )

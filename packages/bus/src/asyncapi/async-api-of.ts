@@ -1,13 +1,13 @@
 import { ArgumentError, jsonSerializer } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
-import { descriptionFormat, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
+import { descriptionFormat, internalsOf, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
 import type { LiteBus } from '../bus-types.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { jsonSchemaOf } from './json-schema.ts'
 import { operationsOf, type Operation } from './operations.ts'
 
-/** The key under which a bus has a function that returns its plan. */
-export const planKey: unique symbol = Symbol('litebus.plan')
+/** Identifies this copy of the package; see `BusInternals.planFor`. */
+export const thisCopy: symbol = Symbol('litebus.bus')
 
 /** Options of {@link asyncApiOf}. */
 export interface AsyncApiOptions {
@@ -50,7 +50,7 @@ export function asyncApiOf<TTransaction>(
   bus: LiteBus<TTransaction>,
   options: AsyncApiOptions = {},
 ): AsyncApiDocument {
-  const plan = (Object(bus) as Record<symbol, (() => BusPlan<unknown>) | undefined>)[planKey]?.()
+  const plan = internalsOf<unknown, BusPlan<unknown>>(bus)?.planFor?.(thisCopy)
   if (plan === undefined)
     throw new ArgumentError(
       'expected a bus from createBus of this copy of @litebus/bus, found another value; in NestJS, use asyncApiOfApp',

@@ -1,7 +1,7 @@
 import type { ServiceInstance } from '@litebus/core/adapter'
-import type { Wiring } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import type { InboxProcessorOptions } from '@litebus/inbox'
+import type { InboxProcessorWiring } from '@litebus/inbox/internal'
 import type { HandlerGroup } from '../plan/groups.ts'
 import type { Task } from './tasks.ts'
 
@@ -10,7 +10,7 @@ export interface Feature<TTransaction> {
   /** Overrides options of a group's processor. */
   readonly workerOptions?: (group: HandlerGroup<TTransaction>) => Partial<InboxProcessorOptions<TTransaction>>
   /** Adds to the wiring of that processor. */
-  readonly workerWiring?: (group: HandlerGroup<TTransaction>) => Wiring
+  readonly workerWiring?: (group: HandlerGroup<TTransaction>) => InboxProcessorWiring
   /** Runs after the migration, and is repeated if it fails. */
   readonly onOpen?: () => Promise<void>
   /** A check that runs before the migration, in `start` and in `prepare`. */

@@ -10,11 +10,7 @@ import type { Subscriptions } from './subscriptions.ts'
 
 /** The contract versions that some instances handle in a group. */
 export function handledIn(group: string, instances: readonly ServiceInstance[]): ContractSelector[] {
-  return instances.flatMap(
-    ({ leases, groups = [defaultGroup], handles }): ContractSelector[] =>
-      leases?.filter((selector) => selector.group === group) ??
-      (groups.includes(group) ? handles.map((name) => ({ name })) : []),
-  )
+  return instances.flatMap(({ leases = [] }) => leases.filter((selector) => selector.group === group))
 }
 
 /** The rows that replace a message: none if it is ignored, and undefined if it waits for another instance. */

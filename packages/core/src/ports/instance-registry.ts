@@ -27,7 +27,10 @@ export interface Finding {
   }
 }
 
-/** What one running bus does with a storage. */
+/**
+ * What one running bus does with a storage. A reader of the PostgreSQL transport is registered too, with only the required
+ * members.
+ */
 export interface ServiceInstance {
   /** UUID of this run. */
   readonly id: string
@@ -69,7 +72,7 @@ export interface ServiceInstance {
   readonly subscriptions?: readonly GroupSubscription[]
   /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. @defaultValue unknown */
   readonly workflows?: readonly { readonly contract: string; readonly group: string; readonly name: string }[]
-  /** The contract versions that its workers lease, with their groups. @defaultValue all versions of `handles` in all `groups` */
+  /** The contract versions that its workers lease, with their groups. @defaultValue none */
   readonly leases?: readonly (ContractSelector & { readonly group: string })[]
   /** The contract versions that its workers complete without handling. @defaultValue none */
   readonly ignores?: readonly { readonly group: string; readonly name: string; readonly version: number }[]

@@ -2,8 +2,8 @@
  * The audit of sends. The audit of actions has no entry without a change to an existing message, so a send is recorded in
  * the redrive audit: as `intended` before its write, and as `settled` once it has created a job. No job is thus unaudited.
  *
- * The entries have a place of their own, so they never count as redrives of a message. An earlier release lists them as
- * redrives, which is why the stored reason also says what was done.
+ * The entries have a place of their own, so they never count as redrives of a message. The stored reason also says what was
+ * done.
  */
 import type { RedriveRecord } from '@litebus/core/adapter'
 import type { Context } from '../options.ts'

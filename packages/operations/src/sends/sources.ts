@@ -15,7 +15,7 @@ import {
   type ServiceInstance,
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
-import { cipherOf, copyForGroup, sagaPrefix, sendDraftsKey, type SendDrafts } from '@litebus/core/internal'
+import { cipherOf, copyForGroup, internalsOf, sagaPrefix, type SendDrafts } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import type { SendableContract, SendsOptions } from './types.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
@@ -67,7 +67,7 @@ export async function readSources(
 }
 
 async function draftsOf(bus: object, instances: readonly ServiceInstance[]): Promise<SendDrafts> {
-  const drafts = await (bus as { [sendDraftsKey]?: () => Promise<SendDrafts | undefined> })[sendDraftsKey]?.()
+  const drafts = await internalsOf(bus)?.sendDrafts()
   if (drafts === undefined)
     throw new ArgumentError(
       'expected a bus from createBus, or the MessageBusService of NestJS, found another value',

@@ -1,7 +1,7 @@
 import type { MessageStore } from '@litebus/core'
 import { isDeepStrictEqual } from 'node:util'
 import { sleep, type LimitOverride, type ProcessorLimits, type ProcessorReport } from '@litebus/core/adapter'
-import { pollingClock, wiringOf } from '@litebus/core/internal'
+import { pollingClock } from '@litebus/core/internal'
 import type { ResolvedProcessorOptions } from '../processor-options.ts'
 
 /**
@@ -43,7 +43,10 @@ export interface OperatorControl {
  * option is missing, nothing is ever paused, and the configured limits always apply.
  */
 export function createOperatorControl(
-  options: Pick<ResolvedProcessorOptions<never>, 'control' | 'group' | 'name' | 'clock' | 'logger'> &
+  options: Pick<
+    ResolvedProcessorOptions<never>,
+    'control' | 'readsPauses' | 'group' | 'name' | 'clock' | 'logger'
+  > &
     ProcessorLimits & { readonly store: Pick<MessageStore, 'axis'> },
   onChange: (what: 'pause' | 'limits' | 'contracts') => void,
 ): OperatorControl {
@@ -88,8 +91,7 @@ export function createOperatorControl(
     limits: configuredLimits,
     report: (): ReturnType<OperatorControl['report']> => ({
       limits: operator.limits,
-      canPauseContracts:
-        control?.pausedContracts !== undefined && wiringOf(control).readsPauses?.() !== false,
+      canPauseContracts: control?.pausedContracts !== undefined && options.readsPauses?.() !== false,
       ...(operator.pausedContracts.length > 0 && { pausedContracts: operator.pausedContracts }),
       ...(override && { override, configuredLimits }),
     }),

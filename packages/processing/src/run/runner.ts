@@ -1,13 +1,6 @@
 import type { Clock } from '@litebus/core'
 import type { ProcessorLimits } from '@litebus/core/adapter'
-import {
-  hasTenantRate,
-  inFreshContext,
-  markRun,
-  onNextTick,
-  onNextTurn,
-  wiringOf,
-} from '@litebus/core/internal'
+import { hasTenantRate, inFreshContext, markRun, onNextTick, onNextTurn } from '@litebus/core/internal'
 import type { DispatchOutcome } from '../dispatcher.ts'
 import type { HeldWork } from '../held-work.ts'
 import type { ProcessorMetrics } from '../observe/metrics.ts'
@@ -25,6 +18,7 @@ import { createOverdueShare } from './execution-budget.ts'
 import type { RunQueue } from './run-queue.ts'
 import { formBatch, isolate, mayHaveCommitted, splitBatch, type RunningBatch } from './running-batch.ts'
 import type { SlotShare } from './shared-slots.ts'
+import type { ProcessorWiring } from '../processor-wiring.ts'
 
 /** Runs queued rows, at most `concurrency` at a time. */
 export interface Runner {
@@ -44,7 +38,7 @@ export interface Runner {
   readonly giveUp: (work: HeldWork) => void
 }
 
-interface RunnerOptions extends DispatchOptions {
+interface RunnerOptions extends DispatchOptions, Pick<ProcessorWiring, 'isTooLateFor'> {
   /** The limits in effect. */
   readonly limits: () => ProcessorLimits
   /** Present if the processor shares its `concurrency` with other processors. */
@@ -84,7 +78,7 @@ export function createRunner(options: RunnerOptions): Runner {
   const { limits, slots, queue, concluder, clock, metrics, errorLog } = options
   const { conclude } = concluder
   const { batches } = options.dispatcher
-  const { isTooLateFor } = wiringOf(options.dispatcher)
+  const { isTooLateFor } = options
   const overdueShare = createOverdueShare(() => limits().concurrency)
   const runningBatches = new Set<RunningBatch>()
   const isolated = new Set<string>()

@@ -11,7 +11,7 @@ interface JobHeader {
   readonly revision?: number
   /** In microseconds. */
   readonly cancelledAt?: number
-  /** The path takes the place of `true`, so the trigger of a correction removes it. Earlier releases read it as true. */
+  /** The path takes the place of `true`, so the trigger of a correction removes it. */
   readonly isRepaired?: true | RepairedPath
   readonly isRewound: boolean
   /** The version of the accepted payload. */

@@ -174,7 +174,7 @@ async function sortOutRepeats(
  * every batch. It delays only repeats whose original is not leased yet.
  *
  * Repeats rarely wait the full minute, because `sortOutRepeats` shortens their delay when the original is leased.
- * (That does not happen if the original is cancelled, or is leased by an earlier version of this package.)
+ * (That does not happen if the original is cancelled.)
  * `sortOutRepeats` can see only a committed delay, so this statement locks the original to keep it from being leased
  * before the commit.
  */

@@ -5,9 +5,6 @@ import type { SendOptions } from './message-sender.ts'
 import type { EncryptionOptions } from '../../engine-kit/encryption/encryption-options.ts'
 import type { SubscriptionSnapshot } from '../../ports/service-store.ts'
 
-/** The key of the method of a bus that resolves to its {@link SendDrafts}. */
-export const sendDraftsKey: unique symbol = Symbol.for('litebus.sendDrafts')
-
 /** Runs the sends of a bus up to their write. It uses neither the storage nor the transport of that bus. */
 export interface SendDrafts {
   /** The option of the bus. */

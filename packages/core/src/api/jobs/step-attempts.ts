@@ -4,11 +4,6 @@ import type { EncodedPayload } from '../contracts/accepted-payload.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'
 
-/**
- * The key under which a processor puts {@link StepAttempts} on the context that it passes to its dispatcher.
- */
-export const stepHostKey: unique symbol = Symbol.for('litebus.stepHost')
-
 /** An attempt of a step that has thrown, or has returned `retry`, `postpone` or `reject`. */
 export interface FailedAttempt {
   /** The name of the step. */

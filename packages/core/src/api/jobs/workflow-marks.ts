@@ -11,12 +11,6 @@ import { processWide } from '../../util/process/process-wide.ts'
 export const workflowTerms: WeakMap<object, WorkflowTerms> = processWide('workflowTerms', () => new WeakMap())
 
 /**
- * The key of the method that `checkWorkflows` calls on a bus. Because the bus brings this method, the check always
- * uses the engine that would run the workflows, even if the CLI has another copy of `@litebus/bus`.
- */
-export const checkWorkflowsKey: unique symbol = Symbol.for('litebus.checkWorkflows')
-
-/**
  * Has an entry for each send middleware that joins a transaction of the application. The entry tells whether the calling
  * code is in such a transaction. `checkWorkflows` runs no send middleware, so it asks here.
  */

@@ -4,9 +4,6 @@ import type { SagaHost } from '../../api/sagas/any-saga.ts'
 
 type SagaTurnStore = ReturnType<SagaHost['inbox']>['sagas']
 
-/** The key under which a bus has its `encryption`. */
-export const busEncryption: unique symbol = Symbol.for('litebus.encryption')
-
 /** Reads instances, and decrypts their bodies. */
 export function decryptedSagas(store: Pick<SagaStore, 'read'>, cipher: Cipher): Pick<SagaStore, 'read'> {
   return { read: async (key) => decrypted(await store.read(key), cipher) }

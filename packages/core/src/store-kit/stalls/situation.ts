@@ -50,26 +50,26 @@ export async function readSituation({ store, control, timers }: SituationSource)
 
 /** Whether an instance handles the messages of an inbox group, or publishes those of an outbox group. */
 export function isServedBy(
-  { groups = [], sends, processors }: ServiceInstance,
+  { groups = [], processors = [] }: ServiceInstance,
   axis: Axis,
   group: string,
 ): boolean {
   if (axis === 'inbox') return groups.includes(group)
-  return processors?.some((one) => one.axis === axis && one.group === group) ?? sends.length > 0
+  return processors.some((one) => one.axis === axis && one.group === group)
 }
 
 /** Whether an instance has a handler in a group for a contract, or for one version of it. */
-export function canHandle(instance: ServiceInstance, group: string, name: string, version?: number): boolean {
-  const { leases, handles } = instance
-  return (
-    leases?.some(
-      (one) =>
-        one.group === group &&
-        one.name === name &&
-        (version === undefined || one.versions?.includes(version) !== false),
-    ) ??
-    (isServedBy(instance, 'inbox', group) &&
-      (handles.length === 0 || handles.includes(name) || name.startsWith('litebus.')))
+export function canHandle(
+  { leases = [] }: ServiceInstance,
+  group: string,
+  name: string,
+  version?: number,
+): boolean {
+  return leases.some(
+    (one) =>
+      one.group === group &&
+      one.name === name &&
+      (version === undefined || one.versions?.includes(version) !== false),
   )
 }
 

@@ -12,7 +12,6 @@ import {
   type PortRule,
   type MemberTree,
 } from './option-rules.ts'
-import { wiringKey } from './wiring.ts'
 
 /** Settings of {@link readOptions}. */
 export interface ReadOptions {
@@ -75,7 +74,7 @@ export function optionFaults<T extends object>(
   if (open) return faults
   const known = Object.keys(rules)
   for (const name of Object.keys(options)) {
-    if (known.includes(name) || name === wiringKey) continue
+    if (known.includes(name)) continue
     faults.push(unknownName(`option ${prefix}`, name, known))
   }
   return faults

@@ -1,0 +1,36 @@
+/**
+ * What another LiteBus package sets on a processor, in addition to its options. The objects are empty, and only their identity
+ * matters: processors that are given the same object share a resource, as described for each member.
+ */
+export interface ProcessorWiring {
+  /** Processors with the same object share `maxHeldBytes`. */
+  readonly sharedBudget?: object
+  /**
+   * Processors with the same object share `concurrency`, and take turns. If `concurrency` is 3 or more, a
+   * single processor uses at most `concurrency - 1` slots, so that one remains for the others.
+   */
+  readonly sharedConcurrency?: object
+  /**
+   * Processors that are given the same object coordinate their polling. If traffic is spread thinly over their
+   * stores, each lease call would return only a message or so. So while several of them get small batches, each
+   * pauses longer between its lease calls, and gets more messages per call.
+   */
+  readonly sharedPolling?: object
+  /**
+   * An object that serves as a key. If a new processor is given the same key as an earlier one, it continues with what
+   * is left of that processor's `timeoutBudget`, instead of a full budget.
+   */
+  readonly timeoutBudgetKey?: object
+  /**
+   * Tells the store, in each lease request, that the handlers support these workflow features: cancellation, aborted
+   * calls and `revision`. Without the flag, a store that several processes share gives this processor no jobs that
+   * use those features.
+   *
+   * The bus sets the flag, because a standalone processor cannot run workflows.
+   */
+  readonly keepsWorkflowLifetime?: true
+  /** Set during `runOnce`. Returns true if too little time is left to lease or start the messages of a contract. */
+  readonly isTooLateFor?: (contractName: string) => boolean
+  /** Returns false if the option `control` was not allowed to read the paused contracts at its latest attempt. */
+  readonly readsPauses?: () => boolean
+}
