@@ -28,13 +28,13 @@ export async function operatedBus(
     options,
     reruns,
     operations: createServiceOperations(options),
-    /** A test bus is not listed. This lists an instance with its handlers, as an earlier release would describe itself. */
+    /** A test bus is not listed. This lists an instance with its handlers. */
     async announce() {
       const handles = given.handlers?.map(({ contract }) => contract.name) ?? []
       const instance = {
         id: crypto.randomUUID(),
-        host: 'old',
         groups: ['default'],
+        leases: handles.map((name) => ({ name, group: 'default' })),
         sources: [],
         handles,
         sends: [],

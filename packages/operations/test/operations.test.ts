@@ -35,7 +35,14 @@ const approval = {
 it('gives each unfinished message its reason', async () => {
   const { storage, operations, add, lease, fail } = arrange()
   await storage.instances.announce(
-    { id: uuidV7(), groups: ['default'], handles: ['job'], sources: [], sends: [] },
+    {
+      id: uuidV7(),
+      groups: ['default'],
+      leases: [{ group: 'default', name: 'job' }],
+      handles: ['job'],
+      sources: [],
+      sends: [],
+    },
     60_000,
   )
   const expected = [

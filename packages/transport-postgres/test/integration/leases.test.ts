@@ -195,7 +195,7 @@ it.each(['purge', 'remove'] as const)(
     await pool.query('update transport_outbox_queue set lease_expires_at = now() where group_name = $1', [
       groupOf(queue.name),
     ])
-    expect(await Promise.all([queue.name].map(queue.admin.queues[kind].bind(undefined)))).toEqual([1])
+    expect(await queue.admin.queues[kind](queue.name)).toBe(1)
   },
 )
 
