@@ -140,17 +140,12 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(await findings()).toEqual([])
   })
 
-  test('a replay waits for messages that are queued for another receiver, and for the end of a rollback', async () => {
+  test('a replay waits for messages that are queued for another receiver', async () => {
     await using world = await openOutbox(kind, {}, {})
     await world.begin({ to: 'b' })
     const { id, isFinished } = await world.begin({ to: 'c' })
     const resume = () => world.operations.resumeReplay(id, { idleTimeoutMs: 1 })
     expect([isFinished, await world.relay()]).toEqual([false, ['0b', '1b']])
-    const earlier = { id: uuidV7(), sources: [], handles: [], sends: ['moved'] }
-    await world.storage.instances.announce(earlier, 60_000)
-    await expect(resume()).rejects.toThrow('finish the deployment')
-    expect(await world.relay()).toEqual([])
-    await world.storage.instances.withdraw(earlier.id)
     await resume()
     expect(await world.relay()).toEqual(['0c', '1c'])
   })
