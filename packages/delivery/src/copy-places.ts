@@ -1,7 +1,7 @@
 import { isLiteBusError, type Logger, type Transport } from '@litebus/core'
 
 /** The source whose retry and dead-letter destinations are checked. */
-export interface CopyingSource {
+interface CopyingSource {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'probe'>
   /** Queue, topic or subscription. */

@@ -38,7 +38,7 @@ interface AwaitedArrival {
 }
 
 /** Options of {@link createDeploymentWait}. */
-export interface DeploymentWaitOptions {
+interface DeploymentWaitOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf' | 'publisher'>
   /** Queue, topic or subscription. */

@@ -59,7 +59,7 @@ export interface Handoff {
 }
 
 /** Options of a handoff. */
-export interface HandoffOptions {
+interface HandoffOptions {
   /** The broker. */
   readonly transport: Transport
   /** Paused while a handoff is failing; suspended when the hold limit is reached. */

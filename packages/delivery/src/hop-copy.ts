@@ -89,7 +89,7 @@ export function hopCopy(message: InboundMessage, messageId: string, hop: Hop): O
 }
 
 /** The redrive of a dead letter. */
-export interface RedriveHop {
+interface RedriveHop {
   /** Where it goes. */
   readonly destination: string
   /** Identifies the redrive independently of the message, so that redrive loops can be detected. */

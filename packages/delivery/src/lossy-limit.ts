@@ -1,7 +1,7 @@
 import { TopologyMismatchError, type Transport } from '@litebus/core'
 
 /** A source, and whether its messages may be lost to a limit of deliveries. */
-export interface LossyLimit {
+interface LossyLimit {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf'>
   /** Queue, topic or subscription. */
@@ -30,7 +30,7 @@ export function lossyLimitFaults({ transport, source, allowLossyLimit }: LossyLi
 }
 
 /** A source whose dead-letter setup is to be verified. */
-export interface SeenPlaces extends LossyLimit {
+interface SeenPlaces extends LossyLimit {
   /** Whether dead letters go to the broker's native dead-letter queue. */
   readonly parks: boolean
 }

@@ -28,7 +28,7 @@ export interface Parking {
 }
 
 /** Dependencies of {@link parkDelivery}. */
-export interface ParkingContext {
+interface ParkingContext {
   /** The broker. */
   readonly transport: Pick<Transport, 'capabilitiesOf'>
   /** Queue, topic or subscription. */

@@ -43,7 +43,7 @@ interface HoldStep {
 }
 
 /** Options of outage handling. */
-export interface StoreOutageOptions {
+interface StoreOutageOptions {
   /** The subscription. */
   readonly intake: Pick<Intake, 'pause' | 'resume' | 'suspend'>
   /** The store, or the inbox in front of it: no error is logged while another part has reported it as missing. */

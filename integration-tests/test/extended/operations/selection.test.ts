@@ -177,7 +177,7 @@ it('the commands read ids and options alike, and name what would match', async (
   }
   const operations = createServiceOperations({ storage: service.storage })
   for (const [body, place] of Object.entries({
-    '{\n "a": x}': '2, column 7',
+    '{\n "a" 1}': '2, column 6',
     '{"a":1,}': '1, column 8',
     '[1': '1, column 3',
   }))

@@ -8,7 +8,7 @@ import { migrationScript, recordSql, upgradeStatements } from './migration-plan.
 import { expectedVersion, migrations } from './migrations.ts'
 
 /** The parts from which a movable store is installed. */
-export interface SchemaSource {
+interface SchemaSource {
   /** The last migration. */
   readonly version: number
   /** The script that installs an ordinary store. */

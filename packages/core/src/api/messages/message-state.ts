@@ -27,7 +27,7 @@ export const messageStates: readonly MessageState[] = Object.freeze([
 ] as const)
 
 /** The public status names of an axis. */
-export type MessageStatus =
+type MessageStatus =
   'Pending' | 'Processing' | 'Publishing' | 'Completed' | 'Published' | 'Failed' | 'DeadLettered'
 
 const inboxStatus: Readonly<Record<MessageState, MessageStatus>> = {

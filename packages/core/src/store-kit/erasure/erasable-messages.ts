@@ -9,7 +9,7 @@ import type { ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
 import { addedIdsOf, isSelected, isSelectedDelivery } from './erasure-rules.ts'
 
 /** A stored message, as far as an erasure examines it. */
-export interface ErasableMessage {
+interface ErasableMessage {
   /** Of its body, the first line of a report and the header of an encrypted payload are enough. */
   readonly message: StoredMessage
   /** Present if its payload is deleted. It is empty after an erasure. */

@@ -19,7 +19,7 @@ export interface CausedMessage {
 }
 
 /** A message that has just become a dead letter. */
-export interface FailedRow {
+interface FailedRow {
   /** The message. */
   readonly message: StoredMessage
   /** The attempts that it has used. */
@@ -37,7 +37,7 @@ export interface SagaJob extends SagaKey {
 }
 
 /** How a job has ended. A job that was cancelled or purged has neither a result nor a failure. */
-export interface JobEnd {
+interface JobEnd {
   /** The result of a success. It is empty if the handler has returned none. */
   readonly result?: string | undefined
   /** The version of that result. */

@@ -25,7 +25,7 @@ export interface WorkflowRecord {
 }
 
 /** What a waiting job can be woken by. */
-export interface WakeFacts {
+interface WakeFacts {
   /** Whether the job has a signal with one of these names that no step has received. */
   hasSignal(names: readonly string[]): boolean
   /** Whether a child is unfinished, and will wake the job when it ends. */

@@ -5,7 +5,7 @@ import type { Failure } from '../../engine-kit/policies/failure.ts'
 import type { FireOptions } from '../../ports/timer-store.ts'
 
 /** The inbox, within the transaction that fires timers. */
-export interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
+interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
   /** The rows of a message, one for each handler group. */
   readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
   /** Appends rows. After a conflict, the transaction has to be usable. */

@@ -12,7 +12,7 @@ export const statesOfOutcomes: Readonly<Record<MessageOutcome, readonly MessageS
 }
 
 /** What a store knows about the cancellation of a row. */
-export interface CancellationFacts {
+interface CancellationFacts {
   /** Whether a cancellation has ended it for good. */
   readonly isCancelled: boolean
   /** Whether its workflow was given a cancellation to clean up after. */

@@ -5,7 +5,7 @@ import { unrecordedWhile } from '../../util/telemetry/unrecorded.ts'
 import { sleep } from '../../util/time/waits.ts'
 
 /** Options of {@link runRetentionLoop}; `TAges` holds the ages after which data is deleted. */
-export interface RetentionLoopOptions<TAges extends object = object> {
+interface RetentionLoopOptions<TAges extends object = object> {
   /** True: use the store's default ages. False: another service runs retention. Absent: not configured. */
   readonly retention: boolean | TAges | undefined
   /** The store to clean. One whose data is lost when the process ends needs no warning. */

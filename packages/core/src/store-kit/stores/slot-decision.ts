@@ -14,7 +14,7 @@ export interface KnownMessage {
 }
 
 /** The decision for one message of an append. */
-export type SlotDecision =
+type SlotDecision =
   | { readonly kind: 'insert' }
   | { readonly kind: 'existing'; readonly receipt: StoredReceipt }
   | { readonly kind: 'conflict'; readonly on: 'key' | 'id' }

@@ -10,7 +10,7 @@ import { transportInstruments } from '../../util/telemetry/instruments.ts'
 import { unrecorded } from '../../util/telemetry/unrecorded.ts'
 
 /** Options of {@link recordedPublisher}. */
-export interface RecordedPublisherOptions {
+interface RecordedPublisherOptions {
   /** Value of `messaging.system`. */
   readonly system: string
   /** Its `sendAttributesOf` applies to spans. Metrics keep their labels. @defaultValue none */

@@ -184,7 +184,7 @@ function required<T>(value: T | undefined, name: string): T {
 }
 
 /** The application headers of a delivery. */
-export interface ApplicationHeaders {
+interface ApplicationHeaders {
   /** The headers as text. */
   readonly headers: Record<string, string>
   /** Number of headers that exceed a bound or are not text. */

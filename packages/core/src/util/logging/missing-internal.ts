@@ -1,7 +1,7 @@
 import type { Logger } from '../../ports/logger.ts'
 
 /** A private part of an SDK that an adapter uses. */
-export interface SdkInternal {
+interface SdkInternal {
   /** The SDK's package name. */
   readonly sdk: string
   /** Name of the private part. */

@@ -8,7 +8,7 @@ import type { Telemetry } from '../../ports/telemetry.ts'
 import type { Transport } from '../../ports/transport.ts'
 
 /** Options of {@link reportMissingBroker}. */
-export interface MissingBrokerOptions {
+interface MissingBrokerOptions {
   /** The broker. */
   readonly transport: Pick<Transport, 'system' | 'probe'>
   /** Where the warning goes. */

@@ -1,5 +1,5 @@
 /** The members of a TCP or TLS socket that are needed here. */
-export interface ClosingSocket {
+interface ClosingSocket {
   /** Emitted when this side has ended. */
   once(event: 'finish', listener: () => void): unknown
   /** Missing on other streams. */
