@@ -37,5 +37,7 @@ publicHoistPattern:
   - 'turbo'
   - 'typescript-eslint'
 permissions:
+  '@prisma/orm-postgres':
+    skills: false
   arktype:
     skills: false

@@ -56,20 +56,13 @@ describe('the options of mysqlStorage', () => {
   })
 
   it.each([
-    [`${url}?sslpassword=secret`, 'only if the server offers TLS, and', 'sslpassword'],
-    [`${url}?useSSL=true&verifyServerCertificate=yes`, 'encrypts, but', 'verifyServerCertificate'],
-  ])(
-    'warn that %s does not verify the certificate, and name the setting that does',
-    (connection, effect, name) => {
-      const logger = recordingLogger()
-      resolveMysqlOptions({ connection, logger })
-      const warning = new RegExp(
-        `${effect} does not verify the certificate.*ssl-mode=VERIFY_IDENTITY.*"${name}"`,
-      )
-      expect(logger.lines).toEqual([expect.stringMatching(warning)])
-      expect(logger.lines.join()).not.toContain('secret')
-    },
-  )
+    [`${url}?sslpassword=secret`, 'sslpassword'],
+    [`${url}?useSSL=true&verifyServerCertificate=yes`, 'verifyServerCertificate'],
+  ])('refuse %s, and name the setting that verifies the certificate', (connection, name) => {
+    expect(() => resolveMysqlOptions({ connection })).toThrow(
+      new RegExp(`^(?!.*secret).*found ${name}: write ssl-mode=VERIFY_IDENTITY`, 's'),
+    )
+  })
 
   it('do not warn of a string whose settings all apply', () => {
     const logger = recordingLogger()

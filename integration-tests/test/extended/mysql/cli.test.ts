@@ -127,17 +127,17 @@ await describeMysql('the CLI with a URL', (server) => {
     const { hostname: host, port, username: user, password, pathname } = new URL(database.url)
     const name = pathname.slice(1)
     for (const connection of [
-      ` "${database.url}?ssl_verify_cert=true" `,
-      `jdbc:${database.url}?requireSSL=yes`,
-      `Server=${host}; Port=${port}; Database=${name}; Uid=${user}; Encrypt=true; Pwd=${password}`,
-      `mysql -h ${host} -P ${port} -u ${user} --tls-version=TLSv1.3 --password=${password} ${name}`,
+      ` "${database.url}?reconnect=true" `,
+      `jdbc:${database.url}?autoReconnect=true`,
+      `Server=${host}; Port=${port}; Database=${name}; Uid=${user}; Pooling=true; Pwd=${password}`,
+      `mysql -h ${host} -P ${port} -u ${user} --compress --password=${password} ${name}`,
     ]) {
       const warnings: string[] = []
       await mysqlStorage({
         connection,
-        logger: { isolation: 'read committed', ...silentLogger, warn: (text) => void warnings.push(text) },
+        logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
       }).close()
-      expect(warnings).toEqual([expect.stringContaining('ssl-mode=VERIFY_IDENTITY')])
+      expect(warnings).toEqual([expect.stringContaining('that the storage ignores')])
       for (const command of ['status', 'migrate']) {
         const { code, err } = await litebus(['--database', connection, '--service', 'shop', command])
         expect([connection, code, err.split(String(warnings[0])).length]).toEqual([connection, 0, 2])

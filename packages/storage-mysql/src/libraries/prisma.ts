@@ -1,4 +1,5 @@
 /* `@litebus/storage-mysql/prisma` */
+import { ArgumentError } from '@litebus/core'
 import { maxTimerMs } from '@litebus/core/adapter'
 import { storageFor, type MysqlStorage } from '../mysql-storage.ts'
 import { hook, invoke, memberOf } from '../transaction/hooks.ts'
@@ -47,6 +48,8 @@ export function prismaStorage<TTransaction extends object>(
   prisma: PrismaDatabase<TTransaction>,
   adapter: PrismaAdapter,
 ): MysqlStorage<TTransaction> {
+  if (memberOf(prisma, '$transaction') === undefined && memberOf(prisma, 'contract') !== undefined)
+    throw new ArgumentError('expected a PrismaClient of Prisma 7, found a client of Prisma 8, which LiteBus supports only on PostgreSQL')
   hook(adapter, 'connect', async (connect) => {
     const connected = (await connect()) as { underlyingDriver(): unknown }
     const pool = connected.underlyingDriver()

@@ -4,9 +4,10 @@ import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
+import { isPrisma8Transaction, runInPrisma8, type Prisma8Transaction } from './prisma-8.ts'
 import { notifyWatches, watchEvents } from './transaction-watch.ts'
 
-/** The `tx` of `prisma.$transaction(async (tx) => …)`. */
+/** The `tx` of `prisma.$transaction(async (tx) => …)` up to Prisma 7. */
 export interface PrismaTransaction {
   /** Runs SQL. */
   $queryRawUnsafe<T = unknown>(query: string, ...values: never[]): PromiseLike<T>
@@ -19,19 +20,21 @@ export interface PrismaTransaction {
 /**
  * Stores that take the interactive transactions of Prisma. Handlers open their own and call `context.completeIn(tx)`.
  */
-export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTransaction>(
+export function prismaStorage<TTransaction extends PrismaTransaction | Prisma8Transaction = PrismaTransaction | Prisma8Transaction>(
   storage: PostgresStorage,
 ): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
-    expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma',
+    expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma, or of db.transaction in Prisma 8',
     isTransaction: (handle) =>
-      typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function',
+      isPrisma8Transaction(handle) || (typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function'),
+    hasEnded: (handle) => isPrisma8Transaction(handle) && handle.invalidated,
     escapeCause:
       'a client extension whose $allOperations calls $transaction does this; use a client without it, and set the tenant inside the transaction',
-    isCommittedWhole: (handle) => scopesOf(handle).open.length <= 1,
+    // Prisma 8 does not show whether a `tx` is that of a nested transaction.
+    isCommittedWhole: (handle) => !isPrisma8Transaction(handle) && scopesOf(handle).open.length <= 1,
     watch: watchPrisma,
     clientOf: (handle) => (text, values) =>
-      handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
+      isPrisma8Transaction(handle) ? runInPrisma8(handle, text, values) : handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
   })
 }
 
@@ -58,7 +61,7 @@ const watchedEngines = new WeakSet<Engine>()
  * Prisma defers a statement until the next tick, so the rollback of a nested transaction can overtake it. There is no
  * rollback event, so the first call from a nested transaction wraps the engine's `transaction` method.
  */
-function watchPrisma(handle: PrismaTransaction): TransactionWatch | undefined {
+function watchPrisma(handle: object): TransactionWatch | undefined {
   const { id, open } = scopesOf(handle)
   const nested = open.slice(1)
   if (nested.length === 0) return undefined
@@ -80,3 +83,4 @@ function watchPrisma(handle: PrismaTransaction): TransactionWatch | undefined {
 }
 
 export type { LibraryStorage } from './library.ts'
+export type { Prisma8Transaction } from './prisma-8.ts'

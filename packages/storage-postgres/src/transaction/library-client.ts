@@ -1,3 +1,4 @@
+import { isLiteBusError } from '@litebus/core'
 import { processWide } from '@litebus/core/internal'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
@@ -107,6 +108,7 @@ const mostErrors = 20
 
 /** Extracts the server's error from a library's error; libraries nest it under different properties. */
 function serverErrorOf(error: unknown): unknown {
+  if (isLiteBusError(error)) return error
   const errors = [error]
   for (const found of errors) {
     if (typeof found !== 'object' || found === null) continue
