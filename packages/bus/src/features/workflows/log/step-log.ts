@@ -1,4 +1,4 @@
-import { InvalidOperationError, isLiteBusError, type Clock, type HandlerContext } from '@litebus/core'
+import { isLiteBusError, type Clock, type HandlerContext } from '@litebus/core'
 import {
   classifyFailure,
   sleep,
@@ -13,6 +13,9 @@ import type { RunStore } from '../../../plan/storage.ts'
 import { withoutAccepted } from '../children/child-results.ts'
 import { invalidStep, RunEnd } from '../run/run-end.ts'
 import type { OpenTransaction } from '../definition/types.ts'
+
+const missingTransaction =
+  'expected the option transaction on a handler with transactional steps or child jobs, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work), or pass transactionHost in NestJS, and then redrive the job'
 
 const maxSteps = 1000
 const bytesPerChild = 36
@@ -49,6 +52,7 @@ interface LogParts<TTransaction> {
   readonly key: DataKey | undefined
   readonly open: OpenTransaction<TTransaction> | undefined
   readonly lendsTransactions: boolean
+  readonly warn: (text: string) => void
   readonly writer: StepRecord['writer']
   /** The limit on the total size of the values of all steps, since each run holds them all in memory. */
   readonly maxBytes: number
@@ -192,12 +196,11 @@ export class StepLog<TTransaction> {
     terms: TransactionTerms = {},
   ): Promise<StepRecord> {
     const { store, lease, group, context, open, lendsTransactions, unavailable } = this.#parts
-    if (open === undefined && !lendsTransactions)
-      throw RunEnd.failed(
-        new InvalidOperationError(
-          'expected the option transaction on a handler with steps, since this ORM opens its own, found none; add it, as in (work) => prisma.$transaction(work), or pass transactionHost in NestJS',
-        ),
-      )
+    if (open === undefined && !lendsTransactions) {
+      // The log of a dead letter has only its code.
+      this.#parts.warn(missingTransaction)
+      throw invalidStep(missingTransaction)
+    }
     const { signal = context.signal, failsWithCommit = false } = terms
     const committed = Promise.withResolvers<boolean>()
     const reached: { isOpen?: true; hasFailed?: boolean; record?: StepRecord | undefined } = {}
