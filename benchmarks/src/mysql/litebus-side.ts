@@ -20,7 +20,8 @@ export async function liteBus(
   isTransactional: boolean,
   ofStorage: object,
 ): Promise<Queue> {
-  const open: (options: { connection: string }) => unknown = connection.startsWith('mysql:')
+  const isMysql = connection.startsWith('mysql:')
+  const open: (options: { connection: string }) => unknown = isMysql
     ? (await import('@litebus/storage-mysql')).mysqlStorage
     : (await import('@litebus/storage-postgres')).postgresStorage
   const handler = isTransactional
@@ -34,7 +35,11 @@ export async function liteBus(
     : defineHandler({ contract, handle: onStart })
   const create = () =>
     createBus({
-      storage: open({ connection, ...ofStorage }) as BusStorage<Transaction>,
+      storage: open({
+        connection,
+        ...(isMysql && { isolation: 'read committed' }),
+        ...ofStorage,
+      }) as BusStorage<Transaction>,
       handlers: [handler],
       logger,
     })

@@ -14,6 +14,11 @@ const steps: readonly UpgradeStep[] = [
     error: 'set allowLossyDiscards: true',
     apply: (code) => code.replace('createIngress({', 'createIngress({ allowLossyDiscards: true,'),
   },
+  {
+    appliesTo: (code) => code.includes('mysqlStorage({') && !code.includes('isolation:'),
+    error: 'expected the option isolation',
+    apply: (code) => code.replaceAll('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',"),
+  },
 ]
 
 /** The error of an unchanged program, if it needs a step. */

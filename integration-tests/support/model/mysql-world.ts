@@ -22,7 +22,12 @@ export async function prepareMysql(url: string, services: readonly string[]): Pr
   const { mysqlStorage } = await import('@litebus/storage-mysql')
   await queryMysql(url, 'CREATE TABLE model_row (id INT); CREATE TABLE model_account (id INT PRIMARY KEY)')
   for (const service of services) {
-    await using storage = mysqlStorage({ connection: url, tablePrefix: `${service}_`, logger: silentLogger, isolation: 'read committed' })
+    await using storage = mysqlStorage({
+      connection: url,
+      tablePrefix: `${service}_`,
+      logger: silentLogger,
+      isolation: 'read committed',
+    })
     await storage.schema.migrate()
   }
 }
@@ -73,7 +78,16 @@ export async function mysqlWorld(url: string, leaseOnWrite: boolean): Promise<Wo
           .setNoDelay()
           .connect(Number(port || 3306), hostname)
       const options = { connection: { uri: url, stream }, tablePrefix: `${service}_`, logger: silentLogger }
-      return waitingOn(clock, mysqlStorage({ isolation: 'read committed', ...timeouts, suspectPatienceMs, leaseOnWrite, ...options }))
+      return waitingOn(
+        clock,
+        mysqlStorage({
+          isolation: 'read committed',
+          ...timeouts,
+          suspectPatienceMs,
+          leaseOnWrite,
+          ...options,
+        }),
+      )
     },
     writeRow: (_, transaction, row) => query(transaction, 'INSERT INTO model_row VALUES (?)', [row]),
     readRows: () => column('SELECT id FROM model_row'),

@@ -67,7 +67,9 @@ export function useShop(
     const { wrap } = tracePaths((path, json = '') => {
       if (path === 'claim') claimed.push(JSON.parse(json) as string)
     })
-    const storage = wrap(opened.storage(mysqlStorage({ connection: url, leaseOnWrite, isolation: 'read committed' })))
+    const storage = wrap(
+      opened.storage(mysqlStorage({ connection: url, leaseOnWrite, isolation: 'read committed' })),
+    )
     const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship], ...options }))
     await bus.start()
     const send: Shop['send'] = (transaction, name, validation) => {

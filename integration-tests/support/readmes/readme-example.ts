@@ -29,4 +29,8 @@ function exampleOf(program: string) {
 export const readmeExample = exampleOf(code)
 
 /** The same program with `mysqlStorage` in place of `postgresStorage`, as the guide to MySQL advises. */
-export const readmeExampleOnMysql = exampleOf(code.replaceAll('postgres', 'mysql').replace('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',"))
+export const readmeExampleOnMysql = exampleOf(
+  code
+    .replaceAll('postgres', 'mysql')
+    .replace('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',"),
+)

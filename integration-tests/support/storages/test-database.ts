@@ -133,7 +133,10 @@ async function onMysql(
     flags: ['--database', url, '--table-prefix', tablePrefix],
     table: (name) => `${tablePrefix}${name}`,
     open: (options) => mysqlStorage({ connection: url, isolation: 'read committed', ...options }),
-    openTables: () => scope.use(mysqlStorage({ connection: url, tablePrefix, logger: silentLogger, isolation: 'read committed' })),
+    openTables: () =>
+      scope.use(
+        mysqlStorage({ connection: url, tablePrefix, logger: silentLogger, isolation: 'read committed' }),
+      ),
     query: (statement, values) => queryMysql(url, ...forMysql(statement, values)),
     async queryIn(transaction, statement, values) {
       await (transaction as { query(text: string, values: unknown[]): Promise<unknown> }).query(

@@ -26,7 +26,14 @@
  * Where to read on: `schema/tables.ts` for the tables, `append/write-batch.ts` for sending, `lease/lease.ts` for leasing,
  * `database/unit.ts` for the store's transactions, and `transaction/gate.ts` for those of the application.
  */
-import { ArgumentError, OptionsError, type Logger, type MessageStore, type Telemetry, type InboxStore } from '@litebus/core'
+import {
+  ArgumentError,
+  OptionsError,
+  type Logger,
+  type MessageStore,
+  type Telemetry,
+  type InboxStore,
+} from '@litebus/core'
 import {
   adoptLogger,
   shareAbsence,

@@ -123,7 +123,9 @@ describe('a connection string', () => {
     `${url}?ssl-mode=REQUIRED&ssl_verify_cert=true`,
     { host: 'db.example', sslMode: 'REQUIRED' },
   ])('is refused if it only seems to ask for TLS: %j', (connection) => {
-    expect(connectionConfigOf(connection)).toMatch(/^(?!.*secret).*only TLS settings that take effect.*VERIFY_IDENTITY/)
+    expect(connectionConfigOf(connection)).toMatch(
+      /^(?!.*secret).*only TLS settings that take effect.*VERIFY_IDENTITY/,
+    )
   })
 
   it.each([

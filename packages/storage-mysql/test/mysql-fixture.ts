@@ -19,7 +19,11 @@ export async function openFixture(url: string, scope: Scope, leaseOnWrite = fals
   const pool = createPool({ uri: url, connectionLimit: 30 })
   scope.defer(() => pool.end())
   const another = () =>
-    Promise.resolve(scope.use(mysql2Storage(mysqlStorage({ connection: url, leaseOnWrite, isolation: 'read committed' }), pool)))
+    Promise.resolve(
+      scope.use(
+        mysql2Storage(mysqlStorage({ connection: url, leaseOnWrite, isolation: 'read committed' }), pool),
+      ),
+    )
   const storage = await another()
   async function connect(): Promise<PoolConnection> {
     const connection = await pool.getConnection()

@@ -38,7 +38,9 @@ describe('the connection of a storage', () => {
   ])('is refused if pg would not do what a setting says: %s', (connection, setting) => {
     const refusal = new RegExp(`^(?!.*secret).*take effect, found ${setting}:`, 's')
     expect(() => postgresStorage({ connection })).toThrow(refusal)
-    expect(() => postgresStorage({ connection: url, listen: { connectionString: connection } })).toThrow(refusal)
+    expect(() => postgresStorage({ connection: url, listen: { connectionString: connection } })).toThrow(
+      refusal,
+    )
   })
 
   it.each([

@@ -246,7 +246,10 @@ await describeMysql('a call in a transaction of the application', (server, flavo
         if (at !== -1) bytes.write('absent', at)
       }
       await using proxy = await startTcpProxy({ host, port: Number(port), tap: () => hide })
-      const storage = mysql2Storage(mysqlStorage({ connection: proxy.through(url), isolation: 'read committed' }), pool)
+      const storage = mysql2Storage(
+        mysqlStorage({ connection: proxy.through(url), isolation: 'read committed' }),
+        pool,
+      )
       await using sender = createBus({ storage, sends: [note], sendOnly: true, logger: silentLogger })
       await sender.start()
       await using caller = await begin()

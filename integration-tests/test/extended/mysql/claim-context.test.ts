@@ -16,7 +16,13 @@ await describeMysql('a claim', (server) => {
     const [paths, users] = [new Set<string>(), [] as unknown[]]
     const { wrap, connection } = tracePaths((path) => void paths.add(path))
     await using bus = createBus({
-      storage: wrap(mysqlStorage({ connection: connection(database.url), leaseOnWrite: true, isolation: 'read committed' })),
+      storage: wrap(
+        mysqlStorage({
+          connection: connection(database.url),
+          leaseOnWrite: true,
+          isolation: 'read committed',
+        }),
+      ),
       handlers: [defineHandler({ contract: job, handle: () => void users.push(request.user()) })],
       logger,
     })

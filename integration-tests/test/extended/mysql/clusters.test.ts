@@ -64,7 +64,10 @@ await describeWithServices('a node of a cluster', ['startMysqlNode'], ({ startMy
       await expect(refused.bus.start()).rejects.toMatchObject({ code: 'OPTIONS_INVALID', message: notice })
       const flags = ['--database', node.url, '--service', 'shop']
       expect(await litebus(['migrate', ...flags])).toMatchObject({ code: 0 })
-      expect(await litebus(['doctor', ...flags])).toMatchObject({ code: 0, out: expect.stringContaining('one node') })
+      expect(await litebus(['doctor', ...flags])).toMatchObject({
+        code: 0,
+        out: expect.stringContaining('one node'),
+      })
       expect(await noticesOf(node.url, { singleWriter: true })).toEqual([])
     },
   )

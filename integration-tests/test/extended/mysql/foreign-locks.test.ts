@@ -26,7 +26,11 @@ await describeMysql('a lock of another session', (server) => {
       handle: (_, { signal }) => (signals.push(signal), finished.promise),
     })
     const bus = scope.use(
-      createBus({ ...common, storage: mysqlStorage({ connection: url, isolation: 'read committed' }), handlers: [handler] }),
+      createBus({
+        ...common,
+        storage: mysqlStorage({ connection: url, isolation: 'read committed' }),
+        handlers: [handler],
+      }),
     )
     const finish = (): void => {
       finished.resolve(undefined)

@@ -70,7 +70,12 @@ await describeMysql('the shortcuts of the storage', (server) => {
     const taken: [Path, string | undefined][] = []
     const { wrap, connection } = tracePaths((path, json) => void taken.push([path, json]))
     const storage = wrap(
-      mysqlStorage({ connection: connection(database.url), idlePollMs: never, isolation: 'read committed', ...ofStorage }),
+      mysqlStorage({
+        connection: connection(database.url),
+        idlePollMs: never,
+        isolation: 'read committed',
+        ...ofStorage,
+      }),
     )
     const handled: string[] = []
     const run = async (text: string, { attempt }: { attempt: number }): Promise<void> => {
@@ -106,7 +111,8 @@ await describeMysql('the shortcuts of the storage', (server) => {
     }
     return { bus, storage, handled, taken, pathsOf, sendUntil }
   }
-  const otherProcess = () => scope.use(mysqlStorage({ connection: database.url, isolation: 'read committed' }))
+  const otherProcess = () =>
+    scope.use(mysqlStorage({ connection: database.url, isolation: 'read committed' }))
 
   describe.each([
     ['a plain', false],
@@ -184,7 +190,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
     ['the row that has ended', 'min'],
     ['the next row of its key', 'max'],
   ])('signals work again if it could not continue a key, because of a lock on %s', async (_, which) => {
-    const { inbox } = scope.use(mysqlStorage({ connection: database.url, idlePollMs: never, isolation: 'read committed' }))
+    const { inbox } = scope.use(
+      mysqlStorage({ connection: database.url, idlePollMs: never, isolation: 'read committed' }),
+    )
     const other = otherProcess()
     const request = { owner: 'w', limit: 1, leaseMs: 30_000, maxAttempts: 3 }
     const next = { ...aMessage(), orderingKey: 'key' }
@@ -222,7 +230,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
     ['its own row would take the last slot', { freeSlots: 1, idlePollMs: never, busySeconds: 0 }],
     ['its worker has had no time to peek', { freeSlots: 5, idlePollMs: 10, busySeconds: 0.02 }],
   ])('prefers the urgent row of another process if %s', async (_, { freeSlots, idlePollMs, busySeconds }) => {
-    const storage = scope.use(mysqlStorage({ connection: database.url, idlePollMs, isolation: 'read committed' }))
+    const storage = scope.use(
+      mysqlStorage({ connection: database.url, idlePollMs, isolation: 'read committed' }),
+    )
     const request = { owner: 'w', limit: freeSlots, leaseMs: 30_000, maxAttempts: 3, freeSlots }
     const urgent = { ...aMessage(), priority: 'high' as const }
     await storage.inbox.lease(request)
@@ -272,7 +282,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
     })
 
     it('gives the handler the message that a lease call would read', async () => {
-      const storage = scope.use(mysqlStorage({ connection: database.url, isolation: 'read committed', ...ofStorage }))
+      const storage = scope.use(
+        mysqlStorage({ connection: database.url, isolation: 'read committed', ...ofStorage }),
+      )
       const { inbox } = storage
       const message = {
         ...aMessage(),
@@ -391,7 +403,9 @@ await describeMysql('the shortcuts of the storage', (server) => {
   })
 
   it('finds a row that commits late with its next lease call, although the network is slow', async () => {
-    const { inbox } = scope.use(mysqlStorage({ connection: await withLatency(database.url, 9), isolation: 'read committed' }))
+    const { inbox } = scope.use(
+      mysqlStorage({ connection: await withLatency(database.url, 9), isolation: 'read committed' }),
+    )
     const request = { owner: 'w', limit: 5, leaseMs: 30_000, maxAttempts: 3 }
     const other = otherProcess()
     // The store judges its scans by the last eight.

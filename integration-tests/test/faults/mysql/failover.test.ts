@@ -49,7 +49,11 @@ await describeWithServices(
       let cluster: MysqlCluster
       beforeAll(async () => {
         cluster = servers.use(await startMysqlCluster(startMysqlNode, flavour))
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'litebus_shop_', isolation: 'read committed' })
+        await using storage = mysqlStorage({
+          connection: cluster.url,
+          tablePrefix: 'litebus_shop_',
+          isolation: 'read committed',
+        })
         await storage.schema.migrate()
       }, 240_000)
       afterAll(() => servers.disposeAsync())
@@ -58,7 +62,10 @@ await describeWithServices(
         await using scope = new AsyncDisposableStack()
         const pool = scope.adopt(createPool(cluster.url), (one) => one.end())
         const storage = scope.use(
-          mysql2Storage(mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' }), pool),
+          mysql2Storage(
+            mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' }),
+            pool,
+          ),
         )
         await storage.schema.migrate()
         // It is not started, so nothing else commits.
@@ -95,7 +102,11 @@ await describeWithServices(
       })
 
       it('lets doctor report the commits that wait for the replica, for as long as they do', async () => {
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' })
+        await using storage = mysqlStorage({
+          connection: cluster.url,
+          tablePrefix: 'other_',
+          isolation: 'read committed',
+        })
         await storage.schema.migrate()
         const operations = createOperations({ storage, credentials: { application: ['another'] } })
         const findings = async () =>
@@ -118,7 +129,11 @@ await describeWithServices(
       })
 
       it('confirms no duplicate that a restart has made visible, until the replica has it', async () => {
-        await using storage = mysqlStorage({ connection: cluster.url, tablePrefix: 'other_', isolation: 'read committed' })
+        await using storage = mysqlStorage({
+          connection: cluster.url,
+          tablePrefix: 'other_',
+          isolation: 'read committed',
+        })
         await storage.schema.migrate()
         const bus = createBus({ storage, sends: [work], logger })
         const send = () => bus.send(work, 'restart', once('restart'))

@@ -5,13 +5,22 @@ import { mysqlStorage } from '@litebus/storage-mysql'
 import { prismaStorage as prismaOnMysql } from '@litebus/storage-mysql/prisma'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { prismaStorage } from '@litebus/storage-postgres/prisma'
-import { defineContract as defineSchema, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder'
+import {
+  defineContract as defineSchema,
+  postgres15,
+  postgresDriver,
+} from '@prisma/orm-postgres/contract-builder'
 import postgres from '@prisma/orm-postgres/runtime'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 
-const contract = defineSchema({ requiredCapabilities: [...postgres15, ...postgresDriver] }, ({ field, model, type }) => ({
-  models: { Order: model('Order', { fields: { id: field.column(type.String()).id() } }).sql({ table: 'orders' }) },
-}))
+const contract = defineSchema(
+  { requiredCapabilities: [...postgres15, ...postgresDriver] },
+  ({ field, model, type }) => ({
+    models: {
+      Order: model('Order', { fields: { id: field.column(type.String()).id() } }).sql({ table: 'orders' }),
+    },
+  }),
+)
 const ship = defineContract<string>({ name: 'ship', version: 1 })
 const place = defineContract<string>({ name: 'place', version: 1 })
 const pack = defineJob<string, string>({ name: 'pack', version: 1 })
@@ -115,28 +124,34 @@ it('stores no unawaited send of a transaction or savepoint that rolls back', asy
   expect(await shop.shipped()).toEqual([])
 })
 
-it.each(['rolls back', 'is released'])('stores a send once beside a savepoint that %s, whenever that opens', async (end) => {
-  await using shop = await openShop()
-  const { db, bus } = shop
-  const sent: string[] = []
-  for (const statements of [0, 1, 2, 3, 4])
-    for (const delay of [0, 1, 3, 6, 10, 15, 25])
-      await db.transaction(async (transaction) => {
-        const id = `${String(statements)}-${String(delay)}`
-        const sibling = async () => {
-          for (let left = statements; left > 0; left--) await transaction.orm.public.Order.all()
-          await ticks(delay)
-          await transaction.transaction(async (inner) => {
-            await inner.orm.public.Order.all()
-            if (end === 'rolls back') await fail()
-          })
-        }
-        const [receipt] = await Promise.all([bus.send(ship, id, { transaction }), sibling().catch(ignoreRollback)])
-        expect(receipt).toMatchObject({ outcome: 'sent' })
-        sent.push(id)
-      })
-  expect(await shop.shipped()).toEqual(sent.toSorted())
-})
+it.each(['rolls back', 'is released'])(
+  'stores a send once beside a savepoint that %s, whenever that opens',
+  async (end) => {
+    await using shop = await openShop()
+    const { db, bus } = shop
+    const sent: string[] = []
+    for (const statements of [0, 1, 2, 3, 4])
+      for (const delay of [0, 1, 3, 6, 10, 15, 25])
+        await db.transaction(async (transaction) => {
+          const id = `${String(statements)}-${String(delay)}`
+          const sibling = async () => {
+            for (let left = statements; left > 0; left--) await transaction.orm.public.Order.all()
+            await ticks(delay)
+            await transaction.transaction(async (inner) => {
+              await inner.orm.public.Order.all()
+              if (end === 'rolls back') await fail()
+            })
+          }
+          const [receipt] = await Promise.all([
+            bus.send(ship, id, { transaction }),
+            sibling().catch(ignoreRollback),
+          ])
+          expect(receipt).toMatchObject({ outcome: 'sent' })
+          sent.push(id)
+        })
+    expect(await shop.shipped()).toEqual(sent.toSorted())
+  },
+)
 
 it('refuses the outer tx inside a nested transaction, and says what to pass', async () => {
   await using shop = await openShop()

@@ -20,7 +20,10 @@ it("prints only JSON although the bus in the storage's module logs to standard o
   const folder = scope.adopt(await mkdtemp(join(tmpdir(), 'module-')), (path) =>
     rm(path, { recursive: true }),
   )
-  const options = { connection: `${database.url}?target_session_attrs=read-write`, schema: database.flags.at(-1) }
+  const options = {
+    connection: `${database.url}?target_session_attrs=read-write`,
+    schema: database.flags.at(-1),
+  }
   await writeFile(
     join(folder, 'app.mjs'),
     `import { createBus } from '${sourceOf('bus/src/index.ts').href}'

@@ -6,6 +6,7 @@ import {
   releases,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
+import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -31,7 +32,8 @@ async function handOver(
   const release = await checkOutRelease(commit)
   await using released = await createExampleProject(release.folder)
   await using current = await createExampleProject()
-  for (const project of [released, current]) await project.add({ name: 'service', code })
+  await released.add({ name: 'service', code })
+  await current.add({ name: 'service', code: upgraded(code) })
   const [before, after] = isRollback ? [current, released] : [released, current]
   await using database = await servers[storage].createDatabase()
   const ids = await before.run('service', { DATABASE_URL: database.url })

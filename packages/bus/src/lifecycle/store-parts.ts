@@ -186,7 +186,11 @@ function countWorkers<TTransaction>({
 }
 
 /** Whether the engines may start only after the schema step. */
-function waitsForSchema<TTransaction>({ sharesSubscriptions, partition, storage }: Runtime<TTransaction>['plan']): boolean {
+function waitsForSchema<TTransaction>({
+  sharesSubscriptions,
+  partition,
+  storage,
+}: Runtime<TTransaction>['plan']): boolean {
   return sharesSubscriptions || partition !== undefined || storage.given.checkStart !== undefined
 }
 

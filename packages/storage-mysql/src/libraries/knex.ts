@@ -43,8 +43,7 @@ export function knexStorage<TTransaction extends object>(
     },
     keyOf: (trx) => (memberOf(trx, 'isTransaction') === true ? how.keyOf(trx) : undefined),
     send: (trx, sql) => invoke(trx, 'raw', sql),
-    transaction: (work, { isolation }) =>
-      invoke(knex, 'transaction', work, { isolationLevel: isolation }),
+    transaction: (work, { isolation }) => invoke(knex, 'transaction', work, { isolationLevel: isolation }),
   })
 }
 

@@ -49,7 +49,9 @@ export function prismaStorage<TTransaction extends object>(
   adapter: PrismaAdapter,
 ): MysqlStorage<TTransaction> {
   if (memberOf(prisma, '$transaction') === undefined && memberOf(prisma, 'contract') !== undefined)
-    throw new ArgumentError('expected a PrismaClient of Prisma 7, found a client of Prisma 8, which LiteBus supports only on PostgreSQL')
+    throw new ArgumentError(
+      'expected a PrismaClient of Prisma 7, found a client of Prisma 8, which LiteBus supports only on PostgreSQL',
+    )
   hook(adapter, 'connect', async (connect) => {
     const connected = (await connect()) as { underlyingDriver(): unknown }
     const pool = connected.underlyingDriver()

@@ -46,8 +46,7 @@ export function typeOrmStorage<TManager extends object>(
     },
     keyOf: (manager) => how.keyOf(manager),
     send: (manager, sql) => invoke(manager, 'query', sql),
-    transaction: (work, { isolation }) =>
-      invoke(dataSource, 'transaction', isolation.toUpperCase(), work),
+    transaction: (work, { isolation }) => invoke(dataSource, 'transaction', isolation.toUpperCase(), work),
   })
 }
 

@@ -41,7 +41,9 @@ export function parseConnectionString(given: string): ParsedConnection {
     if (seemsToAskForTls(name, value)) tlsRequests.set(shown, `${name}=${value}`)
   }
   if (databases.size > 1)
-    throw new ConnectionStringFault('the names of two databases: name the database once, in the path of the URL')
+    throw new ConnectionStringFault(
+      'the names of two databases: name the database once, in the path of the URL',
+    )
   // ADO.NET takes the path of a socket in place of the host.
   const { host, socketPath: socket } =
     settings.host?.startsWith('/') === true ? { socketPath: settings.host } : settings

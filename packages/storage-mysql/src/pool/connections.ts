@@ -119,10 +119,7 @@ export function runAllOn({ driver }: OwnConnection, statements: readonly string[
 }
 
 /** Creates the pools. They connect when they are first used. */
-export function createConnections(
-  options: ResolvedOptions,
-  telemetry: Telemetry,
-): Connections {
+export function createConnections(options: ResolvedOptions, telemetry: Telemetry): Connections {
   const { config, connectTimeoutMs, statementTimeoutMs, logger } = options
   const closing = new AbortController()
   const logins = new Logins(config, connectTimeoutMs, closing.signal, telemetry)

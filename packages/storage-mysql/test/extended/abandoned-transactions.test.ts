@@ -26,7 +26,9 @@ async function arrange(
   const frozen = scope.use(mysqlStorage({ connection: url, isolation: 'read committed' }))
   const { hostname: host, port } = new URL(url)
   const proxy = scope.use(await startTcpProxy({ host, port: Number(port), ...(tap && { tap: () => tap }) }))
-  const healthy = scope.use(mysqlStorage({ connection: proxy.through(account?.url ?? url), logger, isolation: 'read committed' }))
+  const healthy = scope.use(
+    mysqlStorage({ connection: proxy.through(account?.url ?? url), logger, isolation: 'read committed' }),
+  )
   async function leaseOne({ inbox }: MysqlStorage, owner: string): Promise<Lease> {
     await inbox.append([
       { id: randomUUID(), contractName: 'job', contractVersion: 1, body: new Uint8Array() },

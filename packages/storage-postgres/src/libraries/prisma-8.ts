@@ -40,33 +40,43 @@ export function isPrisma8Transaction(handle: object): handle is Prisma8Transacti
 }
 
 /** Sends one of our statements through `handle`, and returns its rows. */
-export async function runInPrisma8(handle: Prisma8Transaction, text: string, values: readonly unknown[]): Promise<readonly Row[]> {
-    const token = `'${randomUUID()}'`
-    const traced = withColumn(text, `length(${setTokens(`${tokens} || ${token}`)}) as litebus_token`)
-    if (traced === undefined) return run(handle, text, values)
-    const takeToken = `select case when position(${token} in ${tokens}) > 0
+export async function runInPrisma8(
+  handle: Prisma8Transaction,
+  text: string,
+  values: readonly unknown[],
+): Promise<readonly Row[]> {
+  const token = `'${randomUUID()}'`
+  const traced = withColumn(text, `length(${setTokens(`${tokens} || ${token}`)}) as litebus_token`)
+  if (traced === undefined) return run(handle, text, values)
+  const takeToken = `select case when position(${token} in ${tokens}) > 0
       then length(${setTokens(`replace(${tokens}, ${token}, '')`)}) end as found`
-    for (;;) {
-      const rows = await run(handle, traced, values)
-      if ((await run(handle, takeToken, []))[0]?.found !== null)
-        return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([name]) => name !== 'litebus_token')))
-    }
+  for (;;) {
+    const rows = await run(handle, traced, values)
+    if ((await run(handle, takeToken, []))[0]?.found !== null)
+      return rows.map((row) =>
+        Object.fromEntries(Object.entries(row).filter(([name]) => name !== 'litebus_token')),
+      )
+  }
 }
 
-  async function run(handle: Prisma8Transaction, sql: string, params: readonly unknown[]): Promise<readonly Row[]> {
-    // Prisma sends the SQL of a plan that has some as it is. It decodes no rows for a plan that only expects a count.
-    const plan = { ...handle.raw.sql``.affectedCount().build(), sql, params }
-    const deadline = performance.now() + patienceMs
-    for (;;) {
-      try {
-        return (await handle.query(plan as never)) as readonly Row[]
-      } catch (error) {
-        if (Reflect.get(Object(error), 'code') !== 'RUNTIME.TRANSACTION_SUSPENDED') throw error
-        if (performance.now() > deadline) throw besideSavepoint(error)
-        await sleep(pauseMs)
-      }
+async function run(
+  handle: Prisma8Transaction,
+  sql: string,
+  params: readonly unknown[],
+): Promise<readonly Row[]> {
+  // Prisma sends the SQL of a plan that has some as it is. It decodes no rows for a plan that only expects a count.
+  const plan = { ...handle.raw.sql``.affectedCount().build(), sql, params }
+  const deadline = performance.now() + patienceMs
+  for (;;) {
+    try {
+      return (await handle.query(plan as never)) as readonly Row[]
+    } catch (error) {
+      if (Reflect.get(Object(error), 'code') !== 'RUNTIME.TRANSACTION_SUSPENDED') throw error
+      if (performance.now() > deadline) throw besideSavepoint(error)
+      await sleep(pauseMs)
     }
   }
+}
 
 function besideSavepoint(cause: unknown): InvalidOperationError {
   return new InvalidOperationError(

@@ -20,13 +20,14 @@ export interface PrismaTransaction {
 /**
  * Stores that take the interactive transactions of Prisma. Handlers open their own and call `context.completeIn(tx)`.
  */
-export function prismaStorage<TTransaction extends PrismaTransaction | Prisma8Transaction = PrismaTransaction | Prisma8Transaction>(
-  storage: PostgresStorage,
-): LibraryStorage<TTransaction> {
+export function prismaStorage<
+  TTransaction extends PrismaTransaction | Prisma8Transaction = PrismaTransaction | Prisma8Transaction,
+>(storage: PostgresStorage): LibraryStorage<TTransaction> {
   return storageFor<TTransaction>(storage, {
     expected: 'the tx of prisma.$transaction(async (tx) => …) of Prisma, or of db.transaction in Prisma 8',
     isTransaction: (handle) =>
-      isPrisma8Transaction(handle) || (typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function'),
+      isPrisma8Transaction(handle) ||
+      (typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function'),
     hasEnded: (handle) => isPrisma8Transaction(handle) && handle.invalidated,
     escapeCause:
       'a client extension whose $allOperations calls $transaction does this; use a client without it, and set the tenant inside the transaction',
@@ -34,7 +35,9 @@ export function prismaStorage<TTransaction extends PrismaTransaction | Prisma8Tr
     isCommittedWhole: (handle) => !isPrisma8Transaction(handle) && scopesOf(handle).open.length <= 1,
     watch: watchPrisma,
     clientOf: (handle) => (text, values) =>
-      isPrisma8Transaction(handle) ? runInPrisma8(handle, text, values) : handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
+      isPrisma8Transaction(handle)
+        ? runInPrisma8(handle, text, values)
+        : handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
   })
 }
 

@@ -30,7 +30,9 @@ export function connectionFault(option: string, connection: unknown): string | u
   if (places.some((name) => config[name] !== undefined && config[name] !== '')) return undefined
   // Remaining keys are empty target options, as from an unset variable, or are misspelt.
   const wrong = Object.keys(config).filter((name) => !others.test(name))
-  return wrong.length === 0 ? undefined : `${expected}, found no value of them, and ${wrong.join(', ')}: ${remedy}`
+  return wrong.length === 0
+    ? undefined
+    : `${expected}, found no value of them, and ${wrong.join(', ')}: ${remedy}`
 }
 
 /**

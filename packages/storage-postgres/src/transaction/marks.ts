@@ -76,9 +76,10 @@ export function createMark(): Mark {
 
 /** Inserts a column before the last of `columns`, or before `endedColumn`, of a statement that has them. For any other, it returns undefined. */
 export function withColumn(text: string, column: string): string | undefined {
-  const anchor = [`length(set_config('${setting}'`, 'case when not coalesce(pg_current_xact_id_if_assigned()'].find(
-    (start) => text.includes(start),
-  )
+  const anchor = [
+    `length(set_config('${setting}'`,
+    'case when not coalesce(pg_current_xact_id_if_assigned()',
+  ].find((start) => text.includes(start))
   return anchor && text.replace(anchor, () => `${column}, ${anchor}`)
 }
 

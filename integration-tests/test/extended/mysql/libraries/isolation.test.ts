@@ -102,13 +102,19 @@ await describeMysql('the isolation level of the transactions that LiteBus opens'
     })
   })
 
-  const refusal = { code: 'OPTIONS_INVALID', message: expect.stringContaining("pass isolation: 'read committed'") }
+  const refusal = {
+    code: 'OPTIONS_INVALID',
+    message: expect.stringContaining("pass isolation: 'read committed'"),
+  }
 
-  it.each([{ service: 'shop' }, { migrate: false }])('has to be chosen before a bus starts: %j', async (options) => {
-    const storage = mysqlStorage({ connection: database().url })
-    await using bus = createBus({ storage, sends: [ship], logger: silentLogger, ...options })
-    await expect(bus.start()).rejects.toMatchObject(refusal)
-  })
+  it.each([{ service: 'shop' }, { migrate: false }])(
+    'has to be chosen before a bus starts: %j',
+    async (options) => {
+      const storage = mysqlStorage({ connection: database().url })
+      await using bus = createBus({ storage, sends: [ship], logger: silentLogger, ...options })
+      await expect(bus.start()).rejects.toMatchObject(refusal)
+    },
+  )
 
   it('has to be chosen for a test bus, and for a transaction without a bus', async () => {
     await using storage = mysqlStorage({ connection: database().url })

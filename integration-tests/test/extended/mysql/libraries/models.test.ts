@@ -203,7 +203,11 @@ await describeMysql('what only one library has', (server) => {
       const { client: plain, adapter } = connectPrisma(url)
       scope.defer(() => plain.$disconnect())
       const { client } = await prepare(plain)
-      const storage = prismaStorage<PrismaClient>(mysqlStorage({ connection: url, isolation: 'read committed' }), client, adapter)
+      const storage = prismaStorage<PrismaClient>(
+        mysqlStorage({ connection: url, isolation: 'read committed' }),
+        client,
+        adapter,
+      )
       const bus = scope.use(createBus({ storage, logger: silentLogger, sends: [ship] }))
       await bus.start()
       return { client, bus }

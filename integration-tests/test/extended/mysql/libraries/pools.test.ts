@@ -197,7 +197,10 @@ await describeMysql('the pool of an application', (server) => {
 
   it('is not needed for two levels of independent transactions in more requests than the storage has connections', async () => {
     await using bus = createBus({
-      storage: mysqlStorage({ connection: `${database().url}?connectionLimit=4`, isolation: 'read committed' }),
+      storage: mysqlStorage({
+        connection: `${database().url}?connectionLimit=4`,
+        isolation: 'read committed',
+      }),
       sends: [bill],
       logger: silentLogger,
     })

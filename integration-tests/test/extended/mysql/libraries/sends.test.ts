@@ -195,7 +195,11 @@ await describeMysql('a send in a transaction of the application', (server) => {
       await using scope = new AsyncDisposableStack()
       const other = scope.adopt(await library.open(url), ({ close }) => close())
       const plainBus = scope.use(
-        createBus({ storage: mysqlStorage({ connection: url, isolation: 'read committed' }), logger: silentLogger, sends: [ship] }),
+        createBus({
+          storage: mysqlStorage({ connection: url, isolation: 'read committed' }),
+          logger: silentLogger,
+          sends: [ship],
+        }),
       )
       await plainBus.start()
       const name = newName()
