@@ -6,7 +6,7 @@ import { library } from './tested-library.ts'
 export const prisma = library<PrismaTransaction>((url, { max }) => {
   const db = new PrismaClient({ adapter: new PrismaPg({ connectionString: url, max }) })
   return Promise.resolve({
-    storage: prismaStorage,
+    storage: prismaStorage<PrismaTransaction>,
     plain: db,
     transaction: (work) => db.$transaction(work, { maxWait: 60_000, timeout: 60_000 }),
     nested: (transaction, work) => (transaction as unknown as Client).$transaction(work),
