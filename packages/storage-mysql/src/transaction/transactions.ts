@@ -10,7 +10,7 @@ import {
 } from '@litebus/core/adapter'
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
-import { isolationOf } from '../options.ts'
+import { isolationOf } from '../pool/isolation.ts'
 import { connectionLost } from '../pool/driver.ts'
 import type { Run } from '../sql/rows.ts'
 import { asStore, createJoin, type Join } from './join.ts'

@@ -13,7 +13,7 @@ const others =
 const remedy = 'check the environment variable, or pass {} to use PGHOST and the other PG variables'
 
 /** Whether a value has the type of a connection option. */
-export function isConnection(value: unknown): boolean {
+function isConnection(value: unknown): boolean {
   return typeof value === 'string' || (typeof value === 'object' && value !== null && !Array.isArray(value))
 }
 
