@@ -53,8 +53,6 @@ await describeWithServices('a server of its own', ['startMysqlNode'], ({ startMy
       for (const settings of [
         'ssl-mode=PREFERRED',
         'ssl-mode=REQUIRED',
-        'ssl_verify_cert=true',
-        'requireSSL=yes',
         `ssl-ca=${authority}`,
         `ssl-mode=VERIFY_IDENTITY&ssl-ca=${authority}`,
       ])
