@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { defineContract, defineHandler } from '@litebus/core'
+import type { ServiceDescription } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
+import { memoryTransport } from '@litebus/transport-memory'
 import { fixture } from './fixture.ts'
 
 const placed = defineContract<number>({ name: 'placed', version: 1, stream: 'orders' })
@@ -101,13 +103,39 @@ describe('a second database of a service', () => {
     expect([world.staging.got, (await successor.health()).status]).toEqual([[1, 1], 'up'])
   })
 
-  test('reads once a reader has gone that may have been a dead connection', async () => {
+  test('does not take over if the first restarts soon after', async () => {
     await using world = await arrange()
-    const earlierTest = await world.production.start()
+    const { production, staging } = world
+    const first = await production.start()
+    await staging.start()
+    await world.clock.advance(2000)
+    await world.stop(first)
+    await world.order(1)
+    await production.start()
+    expect([production.got, staging.got]).toEqual([[1, 1], []])
+  })
+
+  test('reads after a while if the other reader may have been a dead connection', async () => {
+    await using world = await arrange()
+    const other = await world.production.start()
     await world.staging.start()
-    await world.stop(earlierTest)
+    await world.clock.advance(40_000)
+    await world.stop(other)
+    await world.clock.advance(90_000)
     await world.order(1)
     expect(world.staging.got).toEqual([1, 1])
+  })
+
+  test('reads within a second if the other reader was only closing', async () => {
+    await using world = await arrange()
+    const real = memoryTransport({ broker: world.broker })
+    const counts = [1]
+    const topologyOf = (service: ServiceDescription) => ({
+      ...real.topologyOf?.(service),
+      countReaders: () => Promise.resolve(counts.shift() ?? 0),
+    })
+    const bus = await world.staging.start([charge], { transport: { ...real, topologyOf } })
+    expect([counts, (await bus.health()).status]).toEqual([[], 'up'])
   })
 })
 

@@ -6,9 +6,12 @@
  * *contested*. The bus then subscribes to no queue without a claim: a queue that only its release has would otherwise
  * be contested for the rightful database later.
  *
- * The reader can also be a connection of a process that has died, such as a test that has since recreated its database. So the
- * bus keeps counting, and claims the queues when the readers are gone. But if they outlast any dead connection, only an
- * operator can end the contest. Otherwise the second database would take over during the next restart of the first.
+ * A count cannot tell a reader from a connection that is closing or dead, as after a test that has since recreated its database.
+ * Nor can it tell a reader that has gone from one that is restarting. The age of the contest decides:
+ *
+ * - If the readers are gone within `closingMs`, they were closing, and the contest ends.
+ * - If a reader is seen after `deadReaderMs`, it is alive. Only an operator can end the contest then.
+ * - Otherwise the contest ends after `contestMs`. A service that was only restarting has come back by then.
  */
 import { isLiteBusError, TopologyMismatchError } from '@litebus/core'
 import type { Finding, ServiceInstance, ServiceTopology, StreamNotes } from '@litebus/core/adapter'
@@ -17,6 +20,8 @@ import { isAcknowledged, readFacts, type Facts } from './notes.ts'
 
 /** A broker counts a dead connection until its heartbeat or session expires, which is within this time. */
 const deadReaderMs = 80_000
+const closingMs = 3000
+const contestMs = 2 * deadReaderMs
 
 /** The claims of one database on the queues that a service derives. */
 export interface QueueClaims {
@@ -67,7 +72,7 @@ export function createQueueClaims<TTransaction>(
     if (contest?.value === 1) return true
     if (isRead && (contest === undefined || contest.ageMs > deadReaderMs))
       await notes.set({ stream: source, fact: 'contested', value: contest === undefined ? 0 : 1 })
-    return isRead
+    return isRead || (contest !== undefined && contest.ageMs > closingMs && contest.ageMs < contestMs)
   }
   const problemOf = (): string =>
     `Another database may own ${contested.join(', ')}: it has had readers that this database does not know, so this bus does not subscribe.`
