@@ -46,7 +46,13 @@ function open(fault?: (typeof faults)[keyof typeof faults]) {
     sender: (options: Partial<BusOptions<unknown>> = { encryption: byTenant }) =>
       start('a', { transport: transport(), sends: [job], ...options }),
     receiver: (options: Partial<BusOptions<unknown>>) =>
-      start('b', { transport: transport(), source: 'job', handlers: [handler], ...options }),
+      start('b', {
+        transport: transport(),
+        source: 'job',
+        handlers: [handler],
+        ...options,
+        ingress: { trustTenant: false, ...options.ingress },
+      }),
     consumer: (given: EncryptionOptions) =>
       run(
         createConsumer({
@@ -55,6 +61,7 @@ function open(fault?: (typeof faults)[keyof typeof faults]) {
           handlers: [handler],
           retry: { deadLetterDestination: 'dead' },
           encryption: given,
+          trustTenant: false,
           clock,
           logger,
         }),
