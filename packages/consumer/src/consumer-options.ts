@@ -92,7 +92,8 @@ export interface ConsumerOptions<TTransaction = unknown> {
   /**
    * How many messages may be dead-lettered for `TIMEOUT` or `DEPENDENCY` failures. Beyond that, the consumer pauses
    * intake instead. `false`: no limit.
-   * @defaultValue 10 initially, one more with each success and every 5 minutes, up to 10
+   * @defaultValue 10 initially, one more with each success and every 5 minutes, up to 10; `false` if you set
+   * `retry.maxAttempts` to 1
    */
   readonly timeoutBudget?: TimeoutBudgetOptions | false
   /**
@@ -202,7 +203,7 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
   const resolved: ResolvedConsumerOptions = {
     ...options,
     onError: isolateErrorListener(given.onError, logger),
-    timeoutBudget: resolveTimeoutBudget(given.timeoutBudget),
+    timeoutBudget: resolveTimeoutBudget(given.timeoutBudget ?? (options.retry.maxAttempts === 1 ? false : undefined)),
     // A retry that returns its message to the broker uses a delivery.
     maxDeliveries: given.maxDeliveries ?? Math.max(options.maxDeliveries, options.retry.maxAttempts ?? 0),
     dedup: resolveDedup(checks, given.dedup, options),

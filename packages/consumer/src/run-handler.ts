@@ -85,7 +85,7 @@ const timedOut: HandlerOutcome = {
 export async function runHandler(
   run: HandlerRun,
   handlers: HandlerRegistry<unknown>,
-  { clock, executionBudgetMs, abortWaitMs, classifier, logger, source }: ResolvedConsumerOptions,
+  { clock, executionBudgetMs, abortWaitMs, classifier, logger, retry, source }: ResolvedConsumerOptions,
 ): Promise<HandlerOutcome> {
   const { stopping, forcing, revoked } = run
   // Lost while waiting: another consumer may already have handled this message and later ones of its key.
@@ -117,7 +117,8 @@ export async function runHandler(
       })
     }
   }
-  if (outcome.kind !== 'failed' || !stopping.aborted) return outcome
+  // A stop refunds the attempt, unless it is the only one that the user allows.
+  if (outcome.kind !== 'failed' || !stopping.aborted || retry.maxAttempts === 1) return outcome
   return forcing.aborted || outcome.failure.category === 'CANCELLED' ? { kind: 'cancelled' } : outcome
 }
 

@@ -11,8 +11,8 @@ export function handlerOverrides<TTransaction>(
     all: handlers
       .map(({ contract }) => registry.find(contract.name, contract.version))
       .filter(
-        ({ maxAttempts, backoff, timeoutBudget, timeoutMs }) =>
-          (maxAttempts ?? timeoutBudget ?? backoff ?? timeoutMs) !== undefined,
+        ({ maxAttempts, backoff, timeoutBudget, timeoutMs, acceptsSteps }) =>
+          acceptsSteps === true || (maxAttempts ?? timeoutBudget ?? backoff ?? timeoutMs) !== undefined,
       ),
     of: (message) => handlerOf(registry, message),
   }

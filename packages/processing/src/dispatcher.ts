@@ -87,6 +87,8 @@ export interface DispatchOverride {
   readonly timeoutBudget?: false
   /** Replaces `executionBudgetMs`. */
   readonly timeoutMs?: number
+  /** Marks a workflow, which continues after an interruption whatever its `maxAttempts`. */
+  readonly acceptsSteps?: boolean
 }
 
 /** Processes several messages atomically, in one concurrency slot. */

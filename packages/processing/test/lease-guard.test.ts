@@ -3,7 +3,7 @@ import { untilAborted } from '@litebus/core/adapter'
 import { bench, gate, succeed } from './arrange.ts'
 
 /** Three messages of one key, the first of which is running. */
-async function fixture({ obeysSignal }: { readonly obeysSignal: boolean }) {
+async function fixture({ obeysSignal, maxAttempts = 2 }: { obeysSignal: boolean; maxAttempts?: number }) {
   const { add, clock, processor, storage } = bench()
   const [id = ''] = await add('key', 'key', 'key')
   const revocation = new AbortController()
@@ -15,7 +15,7 @@ async function fixture({ obeysSignal }: { readonly obeysSignal: boolean }) {
   const end = gate()
   const pass = processor(
     (_, { signal }) => untilAborted(end.promise, obeysSignal ? signal : undefined).then(succeed),
-    { store, maxAttempts: 1 },
+    { store, maxAttempts },
   ).processPending()
   await clock.advance(1)
   return { clock, guard, revocation, end, pass, first: () => store.get(id) }
@@ -27,6 +27,13 @@ describe('a lease guard', () => {
     revocation.abort()
     expect(await pass).toMatchObject({ released: 3 })
     expect(await first()).toMatchObject({ state: 'awaiting', attempts: 0, failures: [] })
+  })
+
+  it('that is revoked makes a dead letter of a running message with a single attempt', async () => {
+    const { revocation, pass, first } = await fixture({ obeysSignal: true, maxAttempts: 1 })
+    revocation.abort()
+    await pass
+    expect(await first()).toMatchObject({ state: 'parked', failures: [{ code: 'ATTEMPT_INTERRUPTED' }] })
   })
 
   it('that is revoked lets a long handler that ignores its signal complete', async () => {

@@ -33,7 +33,7 @@ describe('during an outage of a handler dependency', () => {
         if (attributes?.['litebus.given_up.as'] === 'skipped') skipped += value
       },
     }
-    const subject = processor(() => away, { maxAttempts: 1, telemetry })
+    const subject = processor(() => away, { maxAttempts: 2, telemetry })
     subject.start()
     await clock.advance(60_000)
     await subject.stop()
@@ -54,13 +54,13 @@ describe('during an outage of a handler dependency', () => {
           dispatches += 1
           return { ...away, retryAfterMs }
         },
-        { maxAttempts: 1, timeoutBudget: { max: 1 }, backoff: { jitter: 'none' } },
+        { maxAttempts: 2, timeoutBudget: { max: 1 }, backoff: { jitter: 'none' } },
       )
       subject.start()
       await clock.advance(60_000)
       await subject.stop()
       // The first message uses up the budget.
-      expect(dispatches - 1).toBe(runs)
+      expect(dispatches - 2).toBe(runs)
     },
   )
 

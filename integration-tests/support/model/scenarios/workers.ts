@@ -19,10 +19,10 @@ const briefly = { ...runOnce, timeoutMs: 8000 }
 
 export const workers = [
   scenario(
-    'runs beyond maxAttempts back off through a restart, unless the handler turns them off',
+    'runs beyond maxAttempts back off through a restart, unless the handler has a single attempt',
     ['extraRuns', 'strictAttempts'],
     { errands: true },
-    [errand('lenient'), errand('strict'), wait(6000), { on, restart: true }],
+    [errand('lenient'), errand('strict'), wait(8000), { on, restart: true }],
   ),
   ...variantsOfFirst(
     (['runOnce', 'drain'] as const).map((invoke) =>

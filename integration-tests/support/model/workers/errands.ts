@@ -22,10 +22,10 @@ const kinds: Record<Errand, { count: number; timeouts: number; options?: Partial
     },
     lenient: {
       count: crowd,
-      timeouts: 3,
-      options: { maxAttempts: 1, backoff: { initialDelayMs: lenientDelayMs, jitter: 'none' } },
+      timeouts: 4,
+      options: { maxAttempts: 2, backoff: { initialDelayMs: lenientDelayMs, jitter: 'none' } },
     },
-    strict: { count: crowd, timeouts: 1, options: { maxAttempts: 1, timeoutBudget: false } },
+    strict: { count: crowd, timeouts: 1, options: { maxAttempts: 1 } },
     quick: { count: 3, timeouts: 0 },
     stuck: { count: 1, timeouts: 0 },
     endless: { count: 1, timeouts: 0 },

@@ -37,11 +37,11 @@ function explicitDelays(journal: Journal) {
 function* extraRuns(journal: Journal) {
   yield* judgeDelays(journal, 'lenient', (index) => errandLimits.lenientDelayMs * 2 ** index)
   const hint = journal.warnings.find(({ text }) => text.includes('timeoutBudget: false'))
-  if (runsOf(journal, 'lenient').some(([, extra]) => extra && extra.step < (hint?.step ?? Infinity)))
+  if (runsOf(journal, 'lenient').some(([, , extra]) => extra && extra.step < (hint?.step ?? Infinity)))
     yield 'a handler exceeded its maxAttempts without a hint'
 }
 
-/** With `timeoutBudget: false`, there are no such runs. */
+/** With a single attempt, there are no such runs. */
 function* strictAttempts(journal: Journal) {
   for (const runs of runsOf(journal, 'strict'))
     yield runs.length > 1 && 'a strict errand exceeded its maxAttempts'

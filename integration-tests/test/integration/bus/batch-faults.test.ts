@@ -31,7 +31,7 @@ async function run(handler: MessageHandler<number>) {
     storage,
     handlers: [handler],
     logger,
-    worker: { maxAttempts: 1, onKeyDeadLetter: 'skip' },
+    worker: { maxAttempts: 2, backoff: { initialDelayMs: 1 }, onKeyDeadLetter: 'skip' },
   })
   await database.query('create table effects (n int)')
   for (const n of all) await bus.send(job, n, n < 4 ? {} : { orderingKey: 'k' })

@@ -106,21 +106,21 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
   })
 
   it.each<[string, () => Result, number]>([
-    ['throws', () => Promise.reject(new Error('bad')), 1],
-    ['is rejected', () => reject({ code: 'BAD' }), 1],
-    ['is postponed', () => postpone({ afterMs: 3_600_000 }), 0],
-  ])('isolates a message that %s, and keeps tenants and key order', async (_, fail, dead) => {
+    ['throws', () => Promise.reject(new Error('bad')), 1, 2],
+    ['is rejected', () => reject({ code: 'BAD' }), 1, 1],
+    ['is postponed', () => postpone({ afterMs: 3_600_000 }), 0, 1],
+  ])('isolates a message that %s, and keeps tenants and key order', async (_, fail, dead, lastAttempt) => {
     await using scope = new AsyncDisposableStack()
     const { attempts, until, effectsOf } = await run(scope, {
       count: 20,
       keys: 2,
-      handler: { maxAttempts: 1 },
+      handler: { maxAttempts: 2, backoff: { initialDelayMs: 1 } },
       act: (numbers) => (numbers.includes(7) ? fail() : undefined),
     })
     await until(13, dead)
     expect(effectsOf('t0')).toEqual(range(10).map((n) => 2 * n))
     expect(effectsOf('t1')).toEqual([1, 3, 5])
-    expect([...attempts]).toEqual([1])
+    expect([...attempts]).toEqual(lastAttempt === 1 ? [1] : [1, 2])
   })
 
   it('isolates a message that hangs', async () => {
@@ -130,7 +130,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
     const { bus, calls, effects, until } = await run(scope, {
       count: 4,
       clock,
-      handler: { maxAttempts: 1, timeoutMs: 10_000 },
+      handler: { maxAttempts: 2, backoff: { initialDelayMs: 1 }, timeoutMs: 10_000 },
       worker: { abortWaitMs: 20, timeoutBudget: false },
       act(numbers, signal) {
         if (!numbers.includes(2)) return undefined
@@ -148,7 +148,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
       { expectation: 'the hanging calls to time out' },
     )
     await until(3, 1)
-    expect(calls.map(({ length }) => length)).toEqual([4, 1, 1, 1, 1])
+    expect(calls.map(({ length }) => length)).toEqual([4, 1, 1, 1, 1, 1])
   })
 
   it('releases a batch that a stop interrupts', async () => {

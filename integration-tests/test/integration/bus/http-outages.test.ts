@@ -237,36 +237,25 @@ const quick = { maxAttempts: 2, backoff: { kind: 'fixed', initialDelayMs: 1 } } 
 const call = async () => {
   await clients.axios()
 }
-function hintLog() {
-  const hints: unknown[] = []
-  const warn = (line: string, fields?: unknown) => {
-    if (line.includes('classifyHttpOutage')) hints.push(fields)
-  }
-  return { hints, logger: { ...silentLogger, warn } }
-}
 
 describe.each([
   ['a handler', defineHandler({ contract: charge, handle: call })],
   ['a batch handler', defineBatchHandler({ contract: charge, handle: call })],
   ['a step', defineWorkflow({ contract: charge, handle: (_, { step }) => step('call', call) })],
 ])('in an outage of the provider of %s,', (_, handler) => {
-  it.each([
-    ['all messages become dead letters, and the log names the classifier once', false, 15],
-    ['the classifier keeps all but the budget of ten until the provider is back', true, 10],
-  ])('%s', async (_, isClassified, deadLetters) => {
+  it('all messages but the budget of ten wait until the provider is back', async () => {
+    const deadLetters = 10
     answer = { status: 503, body: json }
     await using database = await testDatabase(databaseKind)
     const storage = database.open({ logger: silentLogger })
-    const { hints, logger } = hintLog()
-    const worker = { ...quick, ...(isClassified && { classifier: classifyHttpOutage }) }
     const keptAlive = new Set<string>()
     const states = async () => (await storage.inbox.query({})).records.map(({ state }) => state)
     const failures = new Map<string, number>()
     await using bus = createBus({
       storage,
       handlers: [handler],
-      worker,
-      logger,
+      worker: quick,
+      logger: silentLogger,
       onError(_, { messageId }) {
         failures.set(messageId, (failures.get(messageId) ?? 0) + 1)
         if (failures.get(messageId) === 4) keptAlive.add(messageId)
@@ -291,33 +280,36 @@ describe.each([
       },
       { expectation: 'the other messages succeed' },
     )
-    expect(hints).toMatchObject(isClassified ? [] : [{ contractName: 'charge', code: 'HTTP_503' }])
   })
 })
 
-it('the log of a consumer names the classifier once', async () => {
+it.each([
+  ['pauses after ten dead letters', 2, 10],
+  ['with a single attempt never repeats a call', 1, 12],
+])('in an outage of its provider, a consumer %s', async (_, maxAttempts, deadLetters) => {
   answer = { status: 503, body: json }
   const broker = memoryBroker({ queues: [{ name: 'charges' }, { name: 'dead' }] })
   const transport = memoryTransport({ broker })
-  const { hints, logger } = hintLog()
+  const errors: string[] = []
   await using consumer = createConsumer({
     transport,
     source: 'charges',
     handlers: [defineHandler({ contract: charge, handle: call })],
-    retry: { mode: 'inline', maxAttempts: 1, deadLetterDestination: 'dead' },
-    logger,
+    retry: { mode: 'inline', maxAttempts, backoff: quick.backoff, deadLetterDestination: 'dead' },
+    concurrency: 1,
+    logger: { ...silentLogger, error: (line) => void errors.push(line) },
   })
   await consumer.start()
   const headers = { 'litebus-contract-name': 'charge', 'litebus-contract-version': '1' }
-  for (const messageId of [crypto.randomUUID(), crypto.randomUUID()])
+  for (const messageId of Array.from({ length: 12 }, () => crypto.randomUUID()))
     await transport.publisher.publish([
       { destination: 'charges', messageId, headers, body: Buffer.from('1') },
     ])
   await eventually(
     () => {
-      expect(broker.count('dead').ready).toBe(2)
+      expect(broker.count('dead').ready).toBe(deadLetters)
+      expect(errors.join().includes('the timeout budget is used up')).toBe(deadLetters < 12)
     },
-    { expectation: 'both messages are dead letters' },
+    { expectation: 'each message is a dead letter or waits' },
   )
-  expect(hints).toEqual([{ contractName: 'charge', code: 'HTTP_503' }])
 })

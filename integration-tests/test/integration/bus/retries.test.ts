@@ -51,17 +51,17 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(hours).toEqual([0, 1, 2, 3])
   })
 
-  it('runs beyond maxAttempts back off, and the handler is told how to turn them off, at the start and at the first such run', async () => {
-    expect(await runDay({ maxAttempts: 1, backoff: doubling }, { worker })).toEqual({
+  it('runs beyond maxAttempts back off, and the handler is told how to turn them off', async () => {
+    expect(await runDay({ maxAttempts: 2, backoff: doubling }, { worker })).toEqual({
       hours: [0, 1, 3, 7, 15],
-      hints: 2,
+      hints: 1,
       deadLetters: 1,
     })
   })
 
   it('a handler with timeoutBudget: false has no extra runs', async () => {
-    expect(await runDay({ timeoutBudget: false }, { worker: { ...worker, maxAttempts: 1 } })).toEqual({
-      hours: [0],
+    expect(await runDay({ timeoutBudget: false }, { worker: { ...worker, maxAttempts: 2 } })).toEqual({
+      hours: [0, 0],
       hints: 0,
       deadLetters: 2,
     })

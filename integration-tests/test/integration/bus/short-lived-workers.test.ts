@@ -6,7 +6,7 @@ import { manualClock } from '@litebus/conformance'
 import {
   defineBatchHandler,
   defineContract,
-  defineHandler,
+  defineHandler, retry,
   failureOf,
   reject,
   silentLogger,
@@ -247,10 +247,11 @@ describe.each(storageKinds)('in %s', (kind) => {
       handlers: [
         defineHandler({
           contract: job,
-          handle: () => Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
+          handle: (_, { attempt }) =>
+            attempt === 1 ? retry({ afterMs: 0 }) : Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
         }),
       ],
-      worker: { maxAttempts: 1, timeoutBudget: { max: 1 }, backoff: { initialDelayMs: 3_600_000 } },
+      worker: { maxAttempts: 2, timeoutBudget: { max: 1 }, backoff: { initialDelayMs: 3_600_000 } },
     })
     for (const n of [0, 1]) {
       await bus.send(job, n)

@@ -1,16 +1,14 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus, defineWorkflow, type BusOptions } from '@litebus/bus'
+import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { createConsumer } from '@litebus/consumer'
 import {
-  classifyHttpOutage,
   defineBatchHandler,
   defineContract,
   defineHandler,
   silentLogger as logger,
   type FailureClassifier,
 } from '@litebus/core'
-import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { eventually } from '../../../support/services/index.ts'
 
@@ -47,9 +45,9 @@ describe.each([
       }),
   ],
 ])('if half of the calls of %s succeed for half an hour,', (_, handlerOf) => {
-  async function deadLetters(status: number, classifier: FailureClassifier): Promise<number> {
+  async function deadLetters(status: number, classifier?: FailureClassifier): Promise<number> {
     const handlers = [handlerOf(providerWith(status))]
-    await using bus = await createTestBus({ handlers, worker: { ...quick, classifier }, logger })
+    await using bus = await createTestBus({ handlers, worker: { ...quick, ...(classifier && { classifier }) }, logger })
     for (let n = 0; n < 60; n++) {
       await bus.deliver(mail, n)
       await bus.advance(29_000)
@@ -58,11 +56,11 @@ describe.each([
   }
 
   it('a 429 makes only the ten dead letters of the budget, and one for each five minutes', async () => {
-    expect(await deadLetters(429, classifyHttpOutage)).toBe(15)
+    expect(await deadLetters(429)).toBe(15)
   })
 
   it.each([
-    ['a 503', 503, classifyHttpOutage],
+    ['a 503', 503, undefined],
     ['a 429 with another classifier', 429, () => ({ category: 'DEPENDENCY', code: 'HTTP_429' }) as const],
   ])('each success allows a dead letter for %s', async (_, status, classifier) => {
     expect(await deadLetters(status, classifier)).toBeGreaterThan(25)
@@ -79,7 +77,6 @@ async function consumeTenMails(handle: Call) {
     concurrency: 1,
     handlers: [defineHandler({ contract: mail, handle })],
     retry: { mode: 'inline', maxAttempts: 1, deadLetterDestination: 'dead' },
-    classifier: classifyHttpOutage,
     timeoutBudget: { max: 2, refillMs: 3_600_000 },
     logger: { ...logger, error: (line) => void errors.push(line) },
   })
@@ -118,38 +115,4 @@ it('a consumer holds its deliveries if all of them are throttled', async () => {
     },
     { expectation: 'the consumer to wait' },
   )
-})
-
-const handle = () => undefined
-
-it.each<[string, boolean, Partial<BusOptions<unknown>>]>([
-  ['a handler', true, { handlers: [defineHandler({ contract: mail, maxAttempts: 1, handle })] }],
-  ['a workflow', true, { handlers: [defineWorkflow({ contract: mail, maxAttempts: 1, handle })] }],
-  ['a worker', true, { handlers: [defineHandler({ contract: mail, handle })], worker: { maxAttempts: 1 } }],
-  [
-    'a worker whose handler has more',
-    false,
-    { handlers: [defineHandler({ contract: mail, maxAttempts: 2, handle })], worker: { maxAttempts: 1 } },
-  ],
-  [
-    'a handler without a budget',
-    false,
-    { handlers: [defineHandler({ contract: mail, maxAttempts: 1, timeoutBudget: false, handle })] },
-  ],
-  [
-    'a handler whose worker has no budget',
-    false,
-    {
-      handlers: [defineHandler({ contract: mail, maxAttempts: 1, handle })],
-      worker: { timeoutBudget: false },
-    },
-  ],
-])('a single attempt of %s is warned of at the start: %s', async (_, isWarned, options) => {
-  const warned: unknown[] = []
-  const warn = (line: string, fields?: unknown) => {
-    if (line.includes('timeoutBudget: false')) warned.push(fields)
-  }
-  await using bus = createBus({ ...options, storage: memoryStorage(), logger: { ...logger, warn } })
-  await bus.start()
-  expect(warned).toEqual(isWarned ? [{ contractName: 'mail', group: 'default' }] : [])
 })

@@ -18,9 +18,11 @@ export interface RunningBatch {
 
 /** A message that has failed before, or may crash the process, runs alone. */
 function mayShare(
-  { envelope, expiredHere, lostInStore, mayStore }: HeldWork,
+  { envelope, expiredHere, lostInStore, mayStore, policy }: HeldWork,
   isolated: ReadonlySet<string>,
 ): boolean {
+  // A batch that fails runs again in halves.
+  if (policy.isSingleAttempt) return false
   if (mayStore !== 'now' || isolated.has(envelope.message.id)) return false
   return envelope.attempt === 1 && !envelope.suspect && !expiredHere && !lostInStore
 }

@@ -6,6 +6,7 @@ import {
   errorText,
   nonRetryableCategories,
   definedOptions,
+  type Axis,
   type LeasedEnvelope,
   type SettleOutcome,
 } from '@litebus/core/adapter'
@@ -40,6 +41,11 @@ export interface SettlementPolicy {
 /** The attempts, backoff and timeout that apply to a message. */
 export interface DispatchPolicy extends SettlementPolicy {
   readonly executionBudgetMs: number
+  /**
+   * True for a handler with `maxAttempts: 1`, of its own or of its group. Such a limit is chosen because a second run
+   * would repeat an effect, so a run that has begun is never refunded unasked.
+   */
+  readonly isSingleAttempt: boolean
   /** The options that the handler itself has set. */
   readonly override?: DispatchOverride
 }
@@ -70,13 +76,21 @@ export interface DispatchPolicies {
  * A handler can override the processor's `maxAttempts`, backoff and timeout. This function merges each handler's
  * settings with the processor's in advance, so that the lookup per message is cheap.
  */
-export function createDispatchPolicies(base: DispatchPolicy, { overrides }: Dispatcher): DispatchPolicies {
+export function createDispatchPolicies(
+  options: Omit<DispatchPolicy, 'isSingleAttempt'>,
+  { overrides }: Dispatcher,
+  axis: Axis,
+): DispatchPolicies {
+  // A repeated publish is harmless, since its receiver drops the duplicate.
+  const isSingle = (maxAttempts: number): boolean => axis === 'inbox' && maxAttempts === 1
+  const base: DispatchPolicy = { ...options, isSingleAttempt: isSingle(options.maxAttempts) }
   const resolved = new Map<DispatchOverride | undefined, DispatchPolicy>()
   for (const override of overrides?.all ?? []) {
     const { maxAttempts = base.maxAttempts, backoff = {}, timeoutMs = base.executionBudgetMs } = override
     resolved.set(override, {
       ...base,
       maxAttempts,
+      isSingleAttempt: isSingle(maxAttempts),
       override,
       backoff: mergeBackoff(base.backoff, backoff),
       executionBudgetMs: timeoutMs,

@@ -22,7 +22,11 @@ export interface MessageHandler<T, TTransaction = unknown> {
    * @defaultValue 'default'
    */
   readonly group?: string
-  /** Attempts before a message is dead-lettered, including the first. Inbox only. @defaultValue the processor's */
+  /**
+   * Attempts before a message is dead-lettered, including the first. With 1, the handler runs at most once, even after
+   * a stop or during an outage. Inbox only.
+   * @defaultValue the processor's
+   */
   readonly maxAttempts?: number
   /** Delay between attempts; each member overrides the processor's. Inbox only. */
   readonly backoff?: BackoffOptions

@@ -19,7 +19,7 @@ export interface TimeoutBudgetOptions {
   readonly refillMs?: number
   /**
    * How many more dead letters the budget allows after each success of its handler or step. In an inbox, this does not apply
-   * to the throttling that `classifyHttpOutage` recognizes, because a rate limit always lets some calls succeed.
+   * to the throttling of an HTTP API, because a rate limit always lets some calls succeed.
    *
    * @defaultValue 1
    */
