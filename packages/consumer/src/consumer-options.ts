@@ -203,7 +203,9 @@ export function resolveConsumerOptions(given: ConsumerOptions): ResolvedConsumer
   const resolved: ResolvedConsumerOptions = {
     ...options,
     onError: isolateErrorListener(given.onError, logger),
-    timeoutBudget: resolveTimeoutBudget(given.timeoutBudget ?? (options.retry.maxAttempts === 1 ? false : undefined)),
+    timeoutBudget: resolveTimeoutBudget(
+      given.timeoutBudget ?? (options.retry.maxAttempts === 1 ? false : undefined),
+    ),
     // A retry that returns its message to the broker uses a delivery.
     maxDeliveries: given.maxDeliveries ?? Math.max(options.maxDeliveries, options.retry.maxAttempts ?? 0),
     dedup: resolveDedup(checks, given.dedup, options),

@@ -105,7 +105,7 @@ describe.each(storageKinds)('a batch handler in %s', (kind) => {
     expect(calls).toEqual([[0, 1, 2], [3], [4, 5]])
   })
 
-  it.each<[string, () => Result, number]>([
+  it.each<[string, () => Result, number, number]>([
     ['throws', () => Promise.reject(new Error('bad')), 1, 2],
     ['is rejected', () => reject({ code: 'BAD' }), 1, 1],
     ['is postponed', () => postpone({ afterMs: 3_600_000 }), 0, 1],

@@ -6,7 +6,8 @@ import { manualClock } from '@litebus/conformance'
 import {
   defineBatchHandler,
   defineContract,
-  defineHandler, retry,
+  defineHandler,
+  retry,
   failureOf,
   reject,
   silentLogger,
@@ -248,7 +249,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         defineHandler({
           contract: job,
           handle: (_, { attempt }) =>
-            attempt === 1 ? retry({ afterMs: 0 }) : Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
+            attempt === 1
+              ? retry({ afterMs: 0 })
+              : Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
         }),
       ],
       worker: { maxAttempts: 2, timeoutBudget: { max: 1 }, backoff: { initialDelayMs: 3_600_000 } },

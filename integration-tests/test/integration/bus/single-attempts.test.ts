@@ -1,7 +1,14 @@
 import { once } from 'node:events'
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow } from '@litebus/bus'
-import { defineBatchHandler, defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import {
+  defineBatchHandler,
+  defineContract,
+  defineHandler,
+  defineTransactionalHandler,
+  silentLogger as logger,
+  type AnyMessageHandler,
+} from '@litebus/core'
 import { eventually } from '../../../support/services/index.ts'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
@@ -47,7 +54,9 @@ describe.each([
   })
 
   /** Stops a bus while `work` runs, and returns the message as the next release finds it. */
-  async function afterStop(handlerOf: (work: (signal: AbortSignal) => Promise<void>) => never) {
+  async function afterStop(
+    handlerOf: (work: (signal: AbortSignal) => Promise<void>) => AnyMessageHandler<unknown>,
+  ) {
     await using database = await testDatabase(databaseKind)
     const storage = database.open({ logger })
     const began = Promise.withResolvers<undefined>()
@@ -64,27 +73,27 @@ describe.each([
     return (await database.open({ logger }).inbox.query({})).records[0]
   }
 
-  it.each([false, true])('is a dead letter after a stop has aborted it (transactional: %s)', async (transactional) => {
-    const record = await afterStop(
-      (work) =>
-        defineHandler({
+  it.each([false, true])(
+    'is a dead letter after a stop has aborted it (transactional: %s)',
+    async (transactional) => {
+      const record = await afterStop((work) =>
+        (transactional ? (defineTransactionalHandler as typeof defineHandler) : defineHandler)({
           contract: text,
           ...own,
-          ...(transactional && { transactional }),
           handle: (_, { signal }) => work(signal),
-        } as never) as never,
-    )
-    expect(record).toMatchObject({ state: 'parked', failures: [{ code: 'ATTEMPT_INTERRUPTED' }] })
-  })
+        }),
+      )
+      expect(record).toMatchObject({ state: 'parked', failures: [{ code: 'ATTEMPT_INTERRUPTED' }] })
+    },
+  )
 
   it('continues after a stop if it is a workflow', async () => {
-    const record = await afterStop(
-      (work) =>
-        defineWorkflow({
-          contract: text,
-          ...own,
-          handle: (_, { step }) => step('call', ({ signal }) => work(signal)),
-        }) as never,
+    const record = await afterStop((work) =>
+      defineWorkflow({
+        contract: text,
+        ...own,
+        handle: (_, { step }) => step('call', ({ signal }) => work(signal)),
+      }),
     )
     expect(record).toMatchObject({ state: 'awaiting', failures: [] })
   })

@@ -47,7 +47,11 @@ describe.each([
 ])('if half of the calls of %s succeed for half an hour,', (_, handlerOf) => {
   async function deadLetters(status: number, classifier?: FailureClassifier): Promise<number> {
     const handlers = [handlerOf(providerWith(status))]
-    await using bus = await createTestBus({ handlers, worker: { ...quick, ...(classifier && { classifier }) }, logger })
+    await using bus = await createTestBus({
+      handlers,
+      worker: { ...quick, ...(classifier && { classifier }) },
+      logger,
+    })
     for (let n = 0; n < 60; n++) {
       await bus.deliver(mail, n)
       await bus.advance(29_000)

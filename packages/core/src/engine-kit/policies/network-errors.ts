@@ -28,7 +28,11 @@ const timeoutCodes: ReadonlySet<string> = new Set([
 
 /** Network errors have a code, or (as `fetch` and Sequelize do) wrap an error that has one. */
 export function classifyByCode(error: object): Failure | undefined {
-  const codes = [codeOf(error), codeOf((error as Error).cause), codeOf((error as { original?: unknown }).original)]
+  const codes = [
+    codeOf(error),
+    codeOf((error as Error).cause),
+    codeOf((error as { original?: unknown }).original),
+  ]
   for (const code of codes) {
     if (dependencyCodes.has(code)) return { category: 'DEPENDENCY', code }
     if (timeoutCodes.has(code)) return { category: 'TIMEOUT', code }
@@ -42,4 +46,3 @@ export function codeOf(value: unknown): string {
     typeof value === 'object' && value !== null ? (value as { readonly code?: unknown }).code : undefined
   return typeof code === 'string' ? code : ''
 }
-
