@@ -1,12 +1,13 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { describe, expect, it, jest } from '@jest/globals'
-import type { BusStorage } from '@litebus/bus'
+import { defineWorkflow, type BusStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { manualClock } from '@litebus/conformance'
 import {
   defineBatchHandler,
   defineContract,
   defineHandler,
+  defineJob,
   reject,
   silentLogger,
   type HandlerReturn,
@@ -18,6 +19,7 @@ import { storageKinds, type StorageKind } from '../../../support/storages/tested
 
 const contractOf = (name: string) => defineContract<string>({ name, version: 1 })
 const [effect, single, batch] = [contractOf('effect'), contractOf('single'), contractOf('batch')]
+const flow = defineJob<null>({ name: 'flow', version: 1 })
 const fail = () => Promise.reject(new Error('failed'))
 const ended = { name: 'TransactionEndedError' }
 
@@ -31,6 +33,7 @@ async function open(kind: StorageKind, { requireTransaction = false } = {}) {
         : (await testDatabase(kind)).open()
   const warn = jest.fn()
   let act: () => HandlerReturn
+  let inStep: () => Promise<void>
   const bus = await createTestBus({
     storage: { advanceTime: () => Promise.resolve(), ...storage },
     requireTransaction,
@@ -45,6 +48,11 @@ async function open(kind: StorageKind, { requireTransaction = false } = {}) {
         handle: () => act(),
       }),
       defineBatchHandler({ contract: batch, handle: () => act() }),
+      defineWorkflow({
+        contract: flow,
+        handle: (_, { transactionalStep }) =>
+          transactionalStep('write', () => inStep(), { backoff: { initialDelayMs: 0 } }),
+      }),
     ],
   })
   const emit = (text: string) => bus.send(effect, text)
@@ -56,6 +64,13 @@ async function open(kind: StorageKind, { requireTransaction = false } = {}) {
     /** A transaction that sends and then throws. */
     failing: (text: string) => expect(bus.transaction(() => emit(text).then(fail))).rejects.toThrow('failed'),
     effects: async () => (await bus.sent(effect)).map(({ payload }) => payload).sort(),
+    /** Runs `work` as a transactional step, which is repeated at once if it fails. */
+    async runStep(work: (attempt: number) => Promise<void>) {
+      let attempts = 0
+      inStep = () => work((attempts += 1))
+      await bus.send(flow, null)
+      await bus.runUntilIdle()
+    },
     /** Runs `work` as the handler of two messages. */
     async handle(contract: typeof single, work: typeof act) {
       act = work
@@ -175,14 +190,19 @@ describe.each(storageKinds)('in %s', (kind) => {
           await Promise.all([bus.failing('failed'), bus.transaction(() => bus.emit(contract.name))])
         })
       }
-      const bare = requireTransaction ? [] : ['bare']
-      expect([...new Set(await bus.effects())]).toEqual([...bare, 'batch', 'single'])
+      expect([...new Set(await bus.effects())]).toEqual(['batch', 'single'])
       expect((await bus.deadLetters()).map(({ code }) => code)).toEqual(['NO', 'NO', 'NO', 'NO'])
-      expect(bus.warn.mock.calls.filter(([text]) => String(text).includes('use context.send'))).toHaveLength(
-        bare.length,
-      )
     },
   )
+
+  it('a send of the bus rolls back with the transactional step that makes it', async () => {
+    await using bus = await open(kind)
+    await bus.runStep(async (attempt) => {
+      await bus.emit(`attempt ${String(attempt)}`)
+      if (attempt === 1) await fail()
+    })
+    expect(await bus.effects()).toEqual(['attempt 2'])
+  })
 })
 
 it('a nested transaction contains its SQL, including errors and late statements', async () => {
