@@ -978,12 +978,30 @@ importers:
       '@litebus/conformance':
         specifier: workspace:^
         version: link:../conformance
+      '@mikro-orm/postgresql':
+        specifier: 7.2.5
+        version: 7.2.5(@mikro-orm/core@7.2.5)
       '@types/pg':
         specifier: 8.23.1
         version: 8.23.1
+      drizzle-orm:
+        specifier: 0.45.4
+        version: 0.45.4(@opentelemetry/api@1.10.0)(@prisma/client@7.10.1(typescript@6.0.3))(@types/pg@8.23.1)(knex@3.3.0(mariadb@3.5.4)(mysql2@3.27.0(@types/node@24.19.4))(pg@8.23.1)(supports-color@8.1.1))(kysely@0.29.9)(mysql2@3.27.0(@types/node@24.19.4))(pg@8.23.1)(postgres@3.4.11)
+      knex:
+        specifier: 3.3.0
+        version: 3.3.0(mariadb@3.5.4)(mysql2@3.27.0(@types/node@24.19.4))(pg@8.23.1)(supports-color@8.1.1)
+      kysely:
+        specifier: 0.29.9
+        version: 0.29.9
       pg:
         specifier: 8.23.1
         version: 8.23.1
+      postgres:
+        specifier: 3.4.11
+        version: 3.4.11
+      typeorm:
+        specifier: 1.1.4
+        version: 1.1.4(mysql2@3.27.0(@types/node@24.19.4))(pg@8.23.1)(supports-color@8.1.1)
 
   packages/transport-amqp:
     dependencies:

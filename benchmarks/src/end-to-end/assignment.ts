@@ -20,6 +20,7 @@ export async function loadAssignment(): Promise<{ readonly side: Side; readonly 
   const assignment = JSON.parse(process.argv[2] ?? '') as Assignment
   if (assignment.checkout !== undefined) usePackagesOf(assignment.checkout)
   const pool = new pg.Pool({ connectionString: assignment.databaseUrl })
+  if (assignment.side === 'litebus') (await import('@litebus/storage-postgres')).trackTransactions(pool)
   return { side: await sideOf(assignment), setting: { ...assignment, pool } }
 }
 

@@ -26,8 +26,8 @@ const insertOrder = 'insert into orders values ($1)'
 export function inOwnTransaction(
   url: string,
   send?: (transaction: pg.PoolClient, order: Order) => Promise<unknown>,
+  pool: pg.Pool = new pg.Pool({ connectionString: url }),
 ): PlaceOrder {
-  const pool = new pg.Pool({ connectionString: url })
   return (order) =>
     inTransaction(pool, async (client) => {
       await client.query(insertOrder, [order.at])
@@ -44,7 +44,7 @@ async function liteBus(
   const isEvent = kind === 'event'
   const { createBus } = await import('@litebus/bus')
   const { defineContract, defineTransactionalHandler, silentLogger: logger } = await import('@litebus/core')
-  const { postgresStorage } = await import('@litebus/storage-postgres')
+  const { postgresStorage, trackTransactions } = await import('@litebus/storage-postgres')
   const { amqpTransport } = await import('@litebus/transport-amqp')
   const contract = defineContract<Order>({ name: 'order', version: 1, ...(isEvent && { stream: 'orders' }) })
   const parts = () => ({
@@ -71,7 +71,8 @@ async function liteBus(
   const send = (transaction: PostgresTransaction, order: Order): Promise<unknown> =>
     shop?.publish(contract, order, { transaction, orderingKey: String(order.at) }) ??
     billing.send(contract, order, { transaction })
-  if (kind !== 'bus-job') return inOwnTransaction(url, send)
+  if (kind !== 'bus-job')
+    return inOwnTransaction(url, send, trackTransactions(new pg.Pool({ connectionString: url })))
   return (order) =>
     billing.transaction(async (transaction) => {
       await transaction.query(insertOrder, [order.at])

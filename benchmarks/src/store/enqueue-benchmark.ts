@@ -1,6 +1,6 @@
 import { defineContract } from '@litebus/core'
 import { createOutbox, createOutboxProcessor } from '@litebus/outbox'
-import { postgresStorage } from '@litebus/storage-postgres'
+import { postgresStorage, trackTransactions } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { Benchmark, BenchmarkContext, Side } from '../harness/benchmark.ts'
 import { compare, figures } from '../harness/compare.ts'
@@ -34,7 +34,7 @@ async function compareEnqueue(
 ): ReturnType<typeof compare> {
   const databaseUrl = await context.createDatabase()
   await using resources = new AsyncDisposableStack()
-  const pool = new pg.Pool({ connectionString: databaseUrl, max: producers })
+  const pool = trackTransactions(new pg.Pool({ connectionString: databaseUrl, max: producers }))
   resources.defer(() => pool.end())
   const storage = resources.use(postgresStorage({ connection: databaseUrl }))
   await storage.schema.migrate()

@@ -79,7 +79,8 @@ function packageViolations(one: PackageModel, { source, used, rules }: UsedImpor
   const name = packageName(used.specifier)
   if (name === undefined || builtinModules.includes(name)) return []
   const place = `${one.name}/${source.path}`
-  if (![...one.dependencies, ...one.optionalDependencies, ...one.peerDependencies].includes(name)) {
+  const peers = [...one.peerDependencies, ...(one.optionalPeers ?? [])]
+  if (![...one.dependencies, ...one.optionalDependencies, ...peers].includes(name)) {
     const found = one.devDependencies.includes(name) ? 'it in devDependencies only' : 'it undeclared'
     return [`${place}: "${used.specifier}" must be a dependency or a peer in package.json, found ${found}`]
   }

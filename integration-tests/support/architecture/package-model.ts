@@ -17,6 +17,8 @@ export interface PackageModel {
   readonly dependencies: readonly string[]
   readonly optionalDependencies: readonly string[]
   readonly peerDependencies: readonly string[]
+  /** The peers that `peerDependenciesMeta` names. Those that only it names may have any version. */
+  readonly optionalPeers?: readonly string[]
   readonly devDependencies: readonly string[]
   /** What is published: `src`. */
   readonly sources: readonly SourceModel[]

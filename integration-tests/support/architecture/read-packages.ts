@@ -12,6 +12,7 @@ interface Manifest {
   readonly dependencies?: Names
   readonly optionalDependencies?: Names
   readonly peerDependencies?: Names
+  readonly peerDependenciesMeta?: object
   readonly devDependencies?: Names
 }
 
@@ -30,6 +31,7 @@ async function readPackage(folder: string): Promise<PackageModel> {
     dependencies: Object.keys(manifest.dependencies ?? {}),
     optionalDependencies: Object.keys(manifest.optionalDependencies ?? {}),
     peerDependencies: Object.keys(manifest.peerDependencies ?? {}),
+    optionalPeers: Object.keys(manifest.peerDependenciesMeta ?? {}),
     devDependencies: Object.keys(manifest.devDependencies ?? {}),
     sources: await readSources(folder, 'src'),
     tests: await readSources(folder, 'test'),

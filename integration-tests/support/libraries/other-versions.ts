@@ -57,11 +57,11 @@ const mikroOrm6 = library<MikroManager>(async (url, { max, track }) => {
   }
 })
 
-const sequelize7 = library<SequelizeTransaction>(async (url, { max }) => {
+const sequelize7 = library<SequelizeTransaction>(async (url, { max, track }) => {
   const moduleOf = await load('@sequelize/postgres', '7.0.0-alpha.48')
   const { Sequelize } = moduleOf('@sequelize/core') as SequelizeModule
   const { PostgresDialect } = moduleOf('@sequelize/postgres') as { readonly PostgresDialect: unknown }
-  const db = new Sequelize({ dialect: PostgresDialect, url, logging: false, pool: { max } })
+  const db = track(new Sequelize({ dialect: PostgresDialect, url, logging: false, pool: { max } }))
   return {
     storage: sequelizeStorage,
     driver: moduleOf('pg') as typeof pg,

@@ -11,9 +11,7 @@ export interface QuickStartProject {
 }
 
 const placeOneOrder = `
-import pg from 'pg'
-import { ingress, placeOrder, relay, worker } from './quick-start.ts'
-const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
+import { ingress, placeOrder, pool, relay, worker } from './quick-start.ts'
 const client = await pool.connect()
 await client.query('begin')
 await placeOrder(client, '7')
@@ -46,7 +44,7 @@ export async function runQuickStart(
   const pool = new pg.Pool({ connectionString: database.url })
   try {
     await pool.query('create table orders (order_id text); create table invoices (order_id text)')
-    await project.add('quick-start', code)
+    await project.add('quick-start', `${code}\nexport { pool }\n`)
     await project.add('place-one-order', placeOneOrder)
     await project.run('place-one-order', { DATABASE_URL: database.url, AMQP_URL: vhost.url })
     const { rows } = await pool.query<{ order_id: string }>('select order_id from invoices')

@@ -14,7 +14,12 @@ import { noTelemetry, silentLogger, systemClock, type Clock, type Telemetry } fr
 import { postgres, type TestDatabase } from '../../../integration-tests/support/services/index.ts'
 import { databaseClock } from '../../../integration-tests/support/services/postgres/database-clock.ts'
 import { startTcpProxy } from '../../../integration-tests/support/services/tcp-proxy.ts'
-import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../src/index.ts'
+import {
+  postgresStorage,
+  trackTransactions,
+  type PostgresStorage,
+  type PostgresTransaction,
+} from '../src/index.ts'
 
 /** The schema of a {@link migratedDatabase}. Not the default one, so that SQL that ignores the option fails. */
 export const migratedSchema = 'litebus_test'
@@ -110,7 +115,7 @@ function openStorage(scope: Scope, { owner, worker = owner }: Access, time = rea
       postgresStorage({ connection: worker, listen: owner, schema: migratedSchema, clock, telemetry }),
     )
   const storage = open()
-  const callers = new pg.Pool({ connectionString: worker, max: 12 })
+  const callers = trackTransactions(new pg.Pool({ connectionString: worker, max: 12 }))
   scope.defer(() => callers.end())
   return {
     storage,

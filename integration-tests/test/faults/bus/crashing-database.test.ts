@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineTransactionalHandler, silentLogger as logger } from '@litebus/core'
-import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { postgresStorage, trackTransactions, type PostgresTransaction } from '@litebus/storage-postgres'
 import { amqpTransport } from '@litebus/transport-amqp'
 import amqp from 'amqplib'
 import pg from 'pg'
@@ -34,7 +34,7 @@ await describeWithServices(
         const broker = scope.use(await rabbitmq.createVhost()).url
         const openPool = (connectionString: string) =>
           scope.adopt(
-            new pg.Pool({ connectionString })
+            trackTransactions(new pg.Pool({ connectionString }))
               .on('error', () => undefined)
               .on('connect', (client) => client.on('error', () => undefined)),
             (pool) => pool.end(),

@@ -2,6 +2,7 @@ import { afterAll, describe, expect, it, jest } from '@jest/globals'
 import { silentLogger } from '@litebus/core'
 import { postgresStorage, trackTransactions } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
+import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import { drizzle } from 'drizzle-orm/node-postgres'
 import pg from 'pg'
@@ -59,16 +60,11 @@ describe('trackTransactions on objects that the application has wrapped', () => 
     expect(await app.shipped()).toEqual([])
   })
 
-  it.each([
-    ['a pool behind a proxy', () => lazy(new pg.Pool())],
-    ['the sql of postgres.js behind a proxy', () => lazy(postgres3(url), () => undefined)],
-  ])('warns once that it cannot track %s', async (_, create) => {
-    await using app = await start((plain) => plain)
-    trackTransactions(create())
-    for (const id of ['a', 'b']) await app.bus.transaction((transaction) => app.send(id, transaction))
-    expect(app.warnings).toEqual([
-      expect.stringMatching(/cannot track a proxy.*pass it the pool or sql itself/u),
-    ])
+  it('refuses the transactions of a sql of postgres.js whose proxy it could not track', async () => {
+    await using app = await start(postgresJsStorage)
+    const sql = trackTransactions(lazy(postgres3(url), () => undefined))
+    await expect(sql.begin((tx) => app.send('a', tx))).rejects.toThrow('not on a proxy of it')
+    await sql.end()
   })
 
   it('works with clients that have private fields, whether their pool is tracked or not', async () => {
@@ -131,14 +127,11 @@ describe('trackTransactions on objects that the application has wrapped', () => 
         return inTransaction(this, work)
       }
     }
-    const told = [
-      expect.stringMatching(/without its tracking.*pass the object that await pool\.connect\(\)/u),
-    ]
 
-    it.each<[string, unknown[], (pool: pg.Pool, work: Work) => Promise<unknown>]>([
+    it.each<[string, string[], (pool: pg.Pool, work: Work) => Promise<unknown>]>([
       [
-        'warns once of the this of a method',
-        told,
+        'refuses the this of a method',
+        [],
         async (pool, work) => {
           const client = await pool.connect()
           await (client as unknown as AppClient).transaction(work)
@@ -146,8 +139,8 @@ describe('trackTransactions on objects that the application has wrapped', () => 
         },
       ],
       [
-        'warns once of a client from a callback',
-        told,
+        'refuses a client from a callback',
+        [],
         (pool, work) =>
           new Promise((resolve, reject) => {
             pool.connect((error, client, release) => {
@@ -157,23 +150,28 @@ describe('trackTransactions on objects that the application has wrapped', () => 
           }),
       ],
       [
-        'does not warn of what connect has returned',
-        [],
+        'accepts what connect has returned',
+        ['a'],
         async (pool, work) => {
           const client = await pool.connect()
           await inTransaction(client, work)
           client.release()
         },
       ],
-    ])('%s', async (_, warnings, run) => {
+    ])('%s', async (_, shipped, run) => {
       await using app = await start((plain) => plain)
       const tracked = trackTransactions(new pg.Pool({ connectionString: url, Client: AppClient }))
-      await Promise.all(['a', 'a'].map((id) => run(tracked, (client) => app.send(id, client))))
+      const errors: unknown[] = []
+      await run(tracked, (client) =>
+        app.send('a', client).catch((error: unknown) => errors.push(String(error))),
+      )
       await tracked.end()
-      expect([await app.shipped(), app.warnings]).toEqual([['a', 'a'], warnings])
+      const refusals =
+        shipped.length > 0 ? [] : [expect.stringContaining('the result of await pool.connect()')]
+      expect([await app.shipped(), errors]).toEqual([shipped, refusals])
     })
 
-    it('does not warn of the transactions that a storage begins on that pool', async () => {
+    it('accepts the transactions that a storage begins on that pool', async () => {
       const tracked = trackTransactions(new pg.Pool({ connectionString: url }))
       const warn = jest.fn()
       const storage = postgresStorage({ pool: tracked, listen: false, logger: { ...silentLogger, warn } })

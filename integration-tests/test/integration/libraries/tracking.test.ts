@@ -1,17 +1,18 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { once } from 'node:events'
+import { createRequire } from 'node:module'
 import { afterAll, describe, expect, it } from '@jest/globals'
 import { defineContract, defineTransactionalHandler } from '@litebus/core'
-import { trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
+import { postgresStorage, trackTransactions, type PostgresStorage } from '@litebus/storage-postgres'
 import { drizzleStorage } from '@litebus/storage-postgres/drizzle'
 import { mikroOrmStorage } from '@litebus/storage-postgres/mikro-orm'
 import { postgresJsStorage } from '@litebus/storage-postgres/postgres-js'
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import { MikroORM, TransactionPropagation, type EntityManager } from '@mikro-orm/postgresql'
 import { NestFactory } from '@nestjs/core'
-import { drizzle, NodePgSession, NodePgTransaction } from 'drizzle-orm/node-postgres'
-import { PgDatabase, withReplicas } from 'drizzle-orm/pg-core'
+import { drizzle } from 'drizzle-orm/node-postgres'
+import { withReplicas } from 'drizzle-orm/pg-core'
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
-import createKnex from 'knex'
 import pg from 'pg'
 import postgres3 from 'postgres'
 import postgres4 from 'postgres-4'
@@ -19,6 +20,7 @@ import { DataSource } from 'typeorm'
 import { pgClients } from '../../../support/libraries/pg-clients.ts'
 import { ship, shippingOn } from '../../../support/libraries/shipping-bus.ts'
 import { testedLibraries } from '../../../support/libraries/tested-libraries.ts'
+import type { TestedLibrary } from '../../../support/libraries/tested-library.ts'
 import { postgres } from '../../../support/services/index.ts'
 
 // Jest lets these CommonJS packages require Nest only after it has been evaluated.
@@ -47,7 +49,6 @@ describe('trackTransactions', () => {
     ['string', url],
     ['another object', new pg.Client()],
     ['another object', Promise.resolve()],
-    ['a Knex object', createKnex({ client: 'pg' })],
   ])('rejects %s', (found, value) => {
     expect(() => trackTransactions(value as object)).toThrow(
       `or a pool of pg, found ${found}; pass the object`,
@@ -61,28 +62,22 @@ describe('trackTransactions', () => {
     })
   })
 
-  it('changes no class, and wraps a method only once', async () => {
-    const methods = () =>
-      [PgDatabase, NodePgSession, NodePgTransaction].map(({ prototype }): unknown =>
-        Reflect.get(prototype, 'transaction'),
-      )
-    const before = methods()
-    await using app = await start(drizzleStorage)
-    const db = trackTransactions(drizzle(pool))
-    const wrapped: unknown = Reflect.get(db, 'transaction')
-    await trackTransactions(db).transaction((outer) => outer.transaction((inner) => app.send('a', inner)))
-    expect(methods()).toEqual(before)
-    expect(Reflect.get(db, 'transaction')).toBe(wrapped)
+  it('leaves a database as it is if its adapter has tracked its class', () => {
+    expect(Object.hasOwn(trackTransactions(drizzle(pool)), 'transaction')).toBe(false)
   })
 
-  it('ends a transaction of untracked Drizzle with the checkout from a tracked pool, and still warns', async () => {
+  it('is needed for another copy of Drizzle, unless that runs on a tracked sql of postgres.js', async () => {
     await using app = await start(drizzleStorage)
-    const tracked = trackTransactions(new pg.Pool({ connectionString: url, max: 1 }))
-    const db = drizzle(tracked)
-    const first = await db.transaction((transaction) => Promise.resolve(transaction))
-    await db.transaction(() => expect(app.send('late', first)).rejects.toMatchObject(ended))
-    await tracked.end()
-    expect(app.warnings).toEqual([expect.stringContaining('are not tracked'), 'message dropped'])
+    const require = createRequire(import.meta.url)
+    const db = (require('drizzle-orm/node-postgres') as { drizzle: typeof drizzle }).drizzle(pool)
+    const send = (id: string) => (transaction: unknown) => app.send(id, transaction)
+    await expect(db.transaction(send('refused'))).rejects.toThrow('write trackTransactions(drizzle(…))')
+    await trackTransactions(db).transaction(send('tracked'))
+    const other = require('drizzle-orm/postgres-js') as { drizzle: typeof drizzleOnPostgresJs }
+    const sql = trackTransactions(postgres3(url))
+    await other.drizzle(sql).transaction(send('through sql'))
+    await sql.end()
+    expect(await app.shipped()).toEqual(['tracked', 'through sql'])
   })
 
   it('tracks a database of Drizzle with replicas, and its primary', async () => {
@@ -228,7 +223,7 @@ describe('trackTransactions', () => {
   )
 })
 
-// The other libraries have no tracked callback for a savepoint.
+// Kysely has no callback for a savepoint, and Prisma fails the whole transaction if one is left open.
 it.each(testedLibraries.filter(({ name }) => !/Prisma|Kysely/u.test(name)))(
   '$name rejects the write of a savepoint that outlives the rollback of the savepoint around it',
   async ({ open }) => {
@@ -255,35 +250,50 @@ it.each(testedLibraries.filter(({ name }) => !/Prisma|Kysely/u.test(name)))(
   },
 )
 
-describe('the log', () => {
-  it.each(testedLibraries)(
-    'shows the line that tracks $name once, if that is missing and needed',
-    async ({ name, open }) => {
-      for (const isTracked of [false, true]) {
-        const library = await open(url, { isTracked })
-        await using app = await start(library.storage)
-        for (const id of ['a', 'b'])
-          await library.transaction(async (transaction) => {
-            await app.send(id, transaction)
-          })
-        await library.close()
-        const line = name.startsWith('Drizzle')
-          ? 'trackTransactions(drizzle(…))'
-          : 'trackTransactions(postgres(…))'
-        const isNeeded = !isTracked && /Drizzle|postgres\.js/u.test(name)
-        expect(app.warnings.map((warning) => warning.includes(line))).toEqual(isNeeded ? [true] : [])
-      }
-    },
-  )
-
-  it('is silent for Drizzle on a tracked sql of postgres.js', async () => {
-    await using app = await start(drizzleStorage)
-    const sql = trackTransactions(postgres3(url))
-    await drizzleOnPostgresJs(sql).transaction((transaction) => app.send('a', transaction))
-    await sql.end()
-    expect(app.warnings).toEqual([])
+describe('without trackTransactions', () => {
+  it.each([
+    ['postgres.js', 'trackTransactions(postgres(…))'],
+    ['a client of pg', 'trackTransactions(new pg.Pool(…))'],
+  ])('the first send with %s is refused, with the line to write', async (name, line) => {
+    const tested = [...testedLibraries, ...pgClients].find((one) => one.name === name) as TestedLibrary
+    const library = await tested.open(url, { isTracked: false })
+    await using app = await start(library.storage)
+    const sending = library.transaction(async (transaction) => void (await app.send('a', transaction)))
+    await expect(sending).rejects.toMatchObject({
+      code: 'INVALID_OPERATION',
+      message: expect.stringContaining(line),
+    })
+    await library.close()
+    expect(await app.shipped()).toEqual([])
   })
 
+  it('the storage tracks the pool that it was given', async () => {
+    await using scope = new AsyncDisposableStack()
+    const given = scope.adopt(new pg.Pool({ connectionString: url, max: 1 }), (own) => own.end())
+    await using app = await start(() => postgresStorage({ pool: given, listen: false }))
+    const first = await given.connect()
+    first.release()
+    const second = await given.connect()
+    await second.query('begin')
+    await expect(app.send('late', first)).rejects.toMatchObject(ended)
+    await app.send('timely', second)
+    await second.query('commit')
+    second.release()
+    expect(await app.shipped()).toEqual(['timely'])
+  })
+
+  it('an ORM gets the clients of the pool of its storage themselves', async () => {
+    const given = new pg.Pool({ connectionString: url, max: 1 })
+    const connected = once(given, 'connect')
+    await using _ = drizzleStorage(postgresStorage({ pool: given }))
+    const client = await given.connect()
+    client.release()
+    await given.end()
+    expect((await connected)[0] === client).toBe(true)
+  })
+})
+
+describe('the log', () => {
   it.each([...pgClients, ...testedLibraries])(
     'names a write that comes after the rollback of $name',
     async ({ open }) => {
@@ -300,11 +310,10 @@ describe('the log', () => {
   )
 })
 
-describe.each(['tracked', 'untracked'])('an unawaited send through %s Drizzle', (how) => {
-  const track = <T extends object>(db: T): T => (how === 'tracked' ? trackTransactions(db) : db)
+describe('an unawaited send through Drizzle', () => {
   it('is stored if it begins a few microtasks after the callback has returned', async () => {
     await using app = await start(drizzleStorage)
-    const db = track(drizzle(pool))
+    const db = drizzle(pool)
     for (const ticks of [0, 1, 2]) {
       let sending: Promise<unknown> | undefined
       const send = async (transaction: unknown) => {
@@ -318,7 +327,7 @@ describe.each(['tracked', 'untracked'])('an unawaited send through %s Drizzle', 
   })
 
   it('is stored without a warning if it follows a statement of a transactional handler, unless its savepoint has failed', async () => {
-    const wrap = (plain: PostgresStorage) => drizzleStorage(plain, (client) => track(drizzle(client)))
+    const wrap = (plain: PostgresStorage) => drizzleStorage(plain, (client) => drizzle(client))
     const order = defineContract<string>({ name: 'order', version: 1 })
     const sent = Promise.withResolvers<PromiseSettledResult<unknown>[]>()
     const handler = defineTransactionalHandler<

@@ -10,7 +10,12 @@ import {
 } from '@litebus/core'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
-import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import {
+  postgresStorage,
+  trackTransactions,
+  type PostgresStorage,
+  type PostgresTransaction,
+} from '@litebus/storage-postgres'
 import pg from 'pg'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 
@@ -87,7 +92,7 @@ await describeWithServices('a write that nobody awaits', ['postgres'], ({ postgr
 
   /** Runs a test with a storage that has been used before, or has not, and one client of a pool. */
   async function within(isWarm: boolean, test: (setting: Setting) => Promise<void>): Promise<void> {
-    const pool = new pg.Pool({ connectionString: url, max: 1 })
+    const pool = trackTransactions(new pg.Pool({ connectionString: url, max: 1 }))
     const warnings: unknown[][] = []
     const logger = { ...silentLogger, warn: (...line: unknown[]) => void warnings.push(line) }
     await using storage = postgresStorage({ connection: url, listen: false, logger })

@@ -87,9 +87,10 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
 
 describe('installed packages', () => {
   test('can be imported by every entry point', async () => {
+    await project.install('drizzle-orm', 'knex', 'kysely', 'typeorm', '@mikro-orm/postgresql')
     await project.add('entry-points', entryPointsProgram)
     expect(await project.run('entry-points', {})).toContain('@litebus/core/internal\n')
-  })
+  }, 600_000)
 
   test('pass an event through a bus', async () => {
     await project.add('bus', busProgram)

@@ -19,6 +19,7 @@ describe('the package', () => {
       '@prisma/client',
       'typeorm',
       '@mikro-orm/core',
+      '@mikro-orm/postgresql',
       'postgres',
       'sequelize',
       '@sequelize/core',

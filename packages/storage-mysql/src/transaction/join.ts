@@ -1,6 +1,7 @@
 /* Performs the calls of LiteBus in the transactions of one library. */
 import { InvalidOperationError, StoreUnavailableError, type Logger } from '@litebus/core'
 import { isTransactionEnded } from '@litebus/core/adapter'
+import { announceRollbacks } from '@litebus/core/internal'
 import { isConnectionLost } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Connections } from '../pool/connections.ts'
@@ -8,7 +9,7 @@ import type { Run } from '../sql/rows.ts'
 import { startCall, type Write } from './calls.ts'
 import { entryFor, handOver } from './entry-points.ts'
 import type { Library } from './library.ts'
-import { inScope } from './scopes.ts'
+import { followOutcome, inScope, onRollback } from './scopes.ts'
 
 /**
  * Performs a write in the application's transaction. The call is bound to that transaction before this function returns.
@@ -56,15 +57,16 @@ export function createJoin<TTransaction extends object>(
   }
 
   return (doing, handle, write) => {
+    const key = Object(handle) === handle ? library.keyOf(handle) : undefined
     const ready = Promise.resolve(write).then(({ undo, ...given }): Awaited<typeof write> => ({
       ...given,
       undo: undo && ((run) => undo(asStore(connections, doing, run))),
       perform(run, joined) {
         joined.onGapLocks = warnOfGapLocks
+        followOutcome(key as object, joined)
         return given.perform(asStore(connections, doing, run), joined)
       },
     }))
-    const key = Object(handle) === handle ? library.keyOf(handle) : undefined
     if (typeof key !== 'object' || key === null) {
       ready.catch(() => undefined)
       const entry = entryFor(handle)
@@ -72,6 +74,10 @@ export function createJoin<TTransaction extends object>(
       const text = `expected an open transaction: ${library.expected}; found another value${advice}. Nothing was written`
       return Promise.reject(new InvalidOperationError(text))
     }
+    // The key is read again for each write, because a proxy stands for another transaction in each request.
+    announceRollbacks(handle, 'storage', (undo) => {
+      onRollback(Object(library.keyOf(handle)) as object, undo)
+    })
     const send = (sql: string): PromiseLike<unknown> => inScope(key, () => library.send(handle, sql))
     return startCall({ send, sources: library.sources, untracked }, ready).catch((error: unknown) => {
       if (!isTransactionEnded(error) || !isConnectionLost(error) || isLent(handle)) throw error

@@ -9,6 +9,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError } from '@litebus/core'
 import { hook, memberOf, type Method } from './hooks.ts'
+import type { JoinedTransaction } from './joined-transaction.ts'
 
 interface Scope {
   readonly parent: Scope | undefined
@@ -16,8 +17,12 @@ interface Scope {
   readonly isSerial: boolean
   isOver: boolean
   openSavepoints: number
-  /** Settles when the library has sent the tickets of this scope. */
-  tickets?: Promise<unknown>
+  /** Settles when the library has sent the tickets of this scope. Undefined while none is under way. */
+  tickets?: Promise<unknown> | undefined
+  /** The functions to call if this scope is rolled back. */
+  undos?: (() => void)[]
+  /** The transaction whose outcome decides about `undos`. A handle can serve several transactions in turn. */
+  joined?: JoinedTransaction
 }
 
 /** By a handle, or by an object that stands for it and can also be read through a proxy. */
@@ -37,6 +42,28 @@ function scopeOf(key: object): Scope {
   return entered.getStore()?.findLast((scope) => isWithin(scope, own)) ?? own
 }
 
+/** Calls `undo` if the scope of the calling code, or a scope around it, is rolled back. */
+export function onRollback(key: object, undo: () => void): void {
+  for (let scope: Scope | undefined = scopeOf(key); scope !== undefined; scope = scope.parent)
+    (scope.undos ??= []).push(undo)
+}
+
+/** Lets the gate report the end of a whole transaction, which the application may have begun without a callback. */
+export function followOutcome(key: object, joined: JoinedTransaction): void {
+  let scope = scopeOf(key)
+  while (scope.parent !== undefined) scope = scope.parent
+  if (scope.joined === joined) return
+  scope.joined = joined
+  void joined.outcome.then((outcome) => {
+    if (outcome === 'rolledBack') undoWrites(scope)
+    else scope.undos = []
+  })
+}
+
+function undoWrites(scope: Scope): void {
+  for (const undo of scope.undos?.splice(0) ?? []) undo()
+}
+
 /** Sends a ticket, or throws if its scope refuses it. */
 export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseLike<unknown> {
   const own = scopeOf(key)
@@ -51,8 +78,11 @@ export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseL
       )
   }
   const sent = send()
-  // Prisma and Sequelize defer statements, so the end of the callback has to wait for this one.
-  own.tickets = Promise.allSettled([own.tickets, sent]).then(Boolean)
+  // Prisma and Sequelize defer statements, so a savepoint and the end of the callback have to wait for this one.
+  const tickets = Promise.allSettled([own.tickets, sent]).then(() => {
+    if (own.tickets === tickets) own.tickets = undefined
+  })
+  own.tickets = tickets
   return sent
 }
 
@@ -98,12 +128,17 @@ export function trackCallbacks(target: unknown, name: string, how: Beginning): v
         return scope.tickets
       })
     }
-    const outcome = original(...values.with(at, callback)) as PromiseLike<unknown>
+    const begin = (): PromiseLike<unknown> => original(...values.with(at, callback)) as PromiseLike<unknown>
+    // Knex keeps the order by itself, and its caller expects more than a promise.
+    const outcome = (scope.isSerial ? undefined : parent?.tickets?.then(begin)) ?? begin()
     if (parent !== undefined) parent.openSavepoints += 1
     const close = (): void => {
       end()
       if (parent !== undefined) parent.openSavepoints -= 1
     }
+    outcome.then(undefined, () => {
+      undoWrites(scope)
+    })
     if (outcome instanceof Promise) return outcome.finally(close)
     // Knex returns an object that also emits events, which a derived promise would not.
     outcome.then(close, close)

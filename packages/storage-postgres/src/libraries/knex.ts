@@ -1,9 +1,14 @@
 /* `@litebus/storage-postgres/knex` */
+import createKnex from 'knex'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { RunInLibrary, TransactionWatch } from '../transaction/library-client.ts'
+import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { isKnexTransaction } from '../transaction/query-builders.ts'
+import { isKnexTransaction, runInKnex } from '../transaction/query-builders.ts'
+import { scopeOfKnex, trackKnex } from '../transaction/tracking/knex.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
+
+// Without a connection, this instance loads no driver and opens no pool. It only reveals the class of the dialect.
+trackKnex(createKnex({ client: 'pg' }).client as object)
 
 /** The `trx` of `knex.transaction(async (trx) => …)`. */
 export interface KnexTransaction {
@@ -35,6 +40,7 @@ export function knexStorage<TTransaction extends KnexTransaction = KnexTransacti
     expected: 'the trx of knex.transaction(async (trx) => …) of Knex',
     isTransaction: isKnexTransaction,
     hasEnded: (handle) => handle.isCompleted(),
+    scopeOf: scopeOfKnex,
     clientOf: runInKnex,
     isCommittedWhole: (handle) =>
       (handle as { readonly parentTransaction?: unknown }).parentTransaction === undefined,
@@ -60,24 +66,6 @@ function watchKnex(handle: KnexTransaction): TransactionWatch {
     })
   }
   return watchStatements(client)
-}
-
-/** Whether a transaction of Knex on PostgreSQL has not ended. */
-export function isOpenKnex(handle: KnexTransaction): boolean {
-  return isKnexTransaction(handle) && !handle.isCompleted()
-}
-
-/** Sends SQL in a transaction of Knex, converting `$n` placeholders to `?` with one binding each. */
-export function runInKnex(handle: KnexTransaction): RunInLibrary {
-  return (text, values) => {
-    const bindings: unknown[] = []
-    const sql = text.replaceAll(/\?|\$(\d+)/g, (_, place: string | undefined) => {
-      if (place === undefined) return String.raw`\?`
-      bindings.push(values[Number(place) - 1])
-      return '?'
-    })
-    return handle.raw(sql, bindings as never).then((result) => (result as { rows: object[] }).rows)
-  }
 }
 
 export type { LibraryStorage } from './library.ts'

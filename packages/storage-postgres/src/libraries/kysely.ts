@@ -1,14 +1,19 @@
 /* `@litebus/storage-postgres/kysely` */
+import { Transaction, TransactionBuilder } from 'kysely'
 import type { Pool } from 'pg'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { RunInLibrary } from '../transaction/library-client.ts'
+import { scopeOfKysely, trackKysely } from '../transaction/tracking/kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import {
   hasKyselyEnded,
   isKyselyTransaction,
+  runInKysely,
   watchKysely,
   type KyselyState,
 } from '../transaction/query-builders.ts'
+
+// Before 0.29, Kysely has one build for `import` and one for `require`. The manifest gives each its own build of this file.
+trackKysely(TransactionBuilder.prototype, Transaction.prototype)
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
@@ -38,6 +43,7 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
     expected: 'the trx of db.transaction().execute(async (trx) => …) of Kysely',
     isTransaction: isKyselyTransaction,
     hasEnded: hasKyselyEnded,
+    scopeOf: scopeOfKysely,
     watch: watchKysely,
     // A manually started transaction may be inside a savepoint, and does not report it.
     isCommittedWhole: (handle) => (handle as KyselyState).isCommitted === undefined,
@@ -51,21 +57,6 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
               .execute(work),
         }),
   })
-}
-
-/** Whether a value is a transaction of Kysely that does not report its end. Only one that was started manually ever does. */
-export function isOpenKysely(handle: KyselyTransaction): boolean {
-  return isKyselyTransaction(handle) && !hasKyselyEnded(handle)
-}
-
-/** Sends SQL in a transaction of Kysely. */
-export function runInKysely(handle: KyselyTransaction): RunInLibrary {
-  // Bypass plugins, which change rows: one parses any text that looks like JSON, even a key.
-  const bare = (handle as { withoutPlugins?(): KyselyTransaction }).withoutPlugins?.() ?? handle
-  return (sql, parameters) => {
-    const query = { sql, parameters, query: { kind: 'RawNode' }, queryId: { queryId: 'litebus' } }
-    return bare.executeQuery(query as never).then(({ rows }) => rows as object[])
-  }
 }
 
 export type { LibraryStorage } from './library.ts'

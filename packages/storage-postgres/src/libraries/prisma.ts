@@ -1,10 +1,7 @@
 /* `@litebus/storage-postgres/prisma` */
-import { consoleLogger } from '@litebus/core'
-import { warnOfMissingInternal } from '@litebus/core/internal'
 import type { PostgresStorage } from '../postgres-storage.ts'
-import type { TransactionWatch } from '../transaction/library-client.ts'
+import { contextOfPrisma, scopeOfPrisma } from '../transaction/tracking/prisma.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
-import { notifyWatches, watchEvents } from './transaction-watch.ts'
 
 /** The `tx` of `prisma.$transaction(async (tx) => …)`. */
 export interface PrismaTransaction {
@@ -28,55 +25,11 @@ export function prismaStorage<TTransaction extends PrismaTransaction = PrismaTra
       typeof handle.$queryRawUnsafe === 'function' && typeof handle.$connect !== 'function',
     escapeCause:
       'a client extension whose $allOperations calls $transaction does this; use a client without it, and set the tenant inside the transaction',
-    isCommittedWhole: (handle) => scopesOf(handle).open.length <= 1,
-    watch: watchPrisma,
+    isCommittedWhole: (handle) => (contextOfPrisma(handle)?.scopeState.stack.length ?? 0) <= 1,
+    scopeOf: scopeOfPrisma,
     clientOf: (handle) => (text, values) =>
       handle.$queryRawUnsafe<object[]>(text, ...(values as never[])).then((rows) => rows),
   })
-}
-
-const scopes = Symbol.for('prisma.client.transaction.scope_context')
-
-/** The open nested transactions, outermost first; empty before version 7, which has no nested ones. */
-function scopesOf(handle: object): { readonly id: unknown; readonly open: readonly unknown[] } {
-  const context = (handle as Record<symbol, unknown>)[scopes]
-  const { txId, scopeState } = (context ?? {}) as {
-    readonly txId?: unknown
-    readonly scopeState?: { readonly stack?: readonly unknown[] }
-  }
-  return { id: txId, open: scopeState?.stack ?? [] }
-}
-
-/** The Prisma engine, which begins and ends a client's transactions. */
-interface Engine {
-  transaction: (action: string, headers: unknown, info?: { readonly id?: unknown }) => unknown
-}
-
-const watchedEngines = new WeakSet<Engine>()
-
-/**
- * Prisma defers a statement until the next tick, so the rollback of a nested transaction can overtake it. There is no
- * rollback event, so the first call from a nested transaction wraps the engine's `transaction` method.
- */
-function watchPrisma(handle: PrismaTransaction): TransactionWatch | undefined {
-  const { id, open } = scopesOf(handle)
-  const nested = open.slice(1)
-  if (nested.length === 0) return undefined
-  const { _engine: engine } = handle as { readonly _engine?: Engine }
-  if (typeof engine?.transaction !== 'function') {
-    const effect = 'a write that is not awaited can survive the rollback of a nested transaction'
-    warnOfMissingInternal(consoleLogger, { sdk: '@prisma/client', internal: '_engine.transaction', effect })
-    return undefined
-  }
-  if (!watchedEngines.has(engine)) {
-    watchedEngines.add(engine)
-    const original = engine.transaction.bind(engine)
-    engine.transaction = (...values) => {
-      notifyWatches(values[2]?.id, values[0])
-      return original(...values)
-    }
-  }
-  return watchEvents(id, (action) => action === 'rollback' && nested.includes(open.at(-1)))
 }
 
 export type { LibraryStorage } from './library.ts'

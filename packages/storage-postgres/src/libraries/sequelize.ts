@@ -1,6 +1,7 @@
 /* `@litebus/storage-postgres/sequelize` */
 import type { PostgresStorage } from '../postgres-storage.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
+import { scopeOfSequelize } from '../transaction/tracking/sequelize.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import { notifyWatches, watchStatements } from './transaction-watch.ts'
 
@@ -59,6 +60,7 @@ export function sequelizeStorage<TTransaction extends SequelizeTransaction = Seq
       const { parent, savepoints } = handle as unknown as Internals
       return parent == null && savepoints?.every(({ finished }) => finished !== undefined) !== false
     },
+    scopeOf: scopeOfSequelize,
     watch: watchSequelize,
     clientOf: (transaction) => async (text, values) => {
       const { sequelize } = transaction as unknown as Internals

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { HandlerIdentity } from '../../api/handlers/handler-context.ts'
 import type { TimerKey } from '../../ports/timer-store.ts'
+import { onRollback } from './rollbacks.ts'
 import { nameUuids } from './uuid.ts'
 import { executionOf } from '../../execution/execution.ts'
 import { processWide } from '../process/process-wide.ts'
@@ -21,7 +22,7 @@ export interface SendIdentity {
   /** Topic, tenant and ordering key, if the sender specifies them. */
   readonly address?: readonly (string | undefined)[]
   /**
-   * The transaction of the send. Equal sends are numbered to derive their ids. If a bus rolls this transaction
+   * The transaction of the send. Equal sends are numbered to derive their ids. If this transaction is rolled
    * back, the send is not counted in that numbering.
    */
   readonly transaction?: unknown
@@ -126,19 +127,6 @@ function derive(parts: readonly (string | number)[]): string {
   return idOfName(JSON.stringify(parts))
 }
 
-type OnRollback = (undo: () => void) => void
-
-const rollbacks = processWide('rollbacks', () => new WeakMap<object, OnRollback>())
-
-/**
- * Registers how to learn that the writes in a transaction were rolled back, so that `nextNumberedId` can
- * reuse the numbers from which it has derived their ids. Writes in transactions that are not registered keep
- * their numbers after a rollback.
- */
-export function announceRollbacks(transaction: object, onRollback: OnRollback): void {
-  rollbacks.set(transaction, onRollback)
-}
-
 /**
  * Equal writes of an attempt are numbered to derive their ids. This map holds the numbers that can be used again,
  * because their writes were rolled back. It is keyed by the attempt, and then by the name of the write. Each list
@@ -171,7 +159,7 @@ export function nextNumberedId(
   do occurrence = freed.get(sent)?.get(name)?.pop() ?? count
   while (occurrence < count && sent.has(`repeat ${idOf(occurrence)}`))
   if (occurrence === count) sent.set(name, count + 1)
-  rollbacks.get(transaction as object)?.(() => {
+  onRollback(transaction, sent, () => {
     const byName = freed.get(sent) ?? new Map<string, number[]>()
     const numbers = byName.get(name) ?? []
     numbers.splice(numbers.findLastIndex((other) => other > occurrence) + 1, 0, occurrence)

@@ -1,0 +1,64 @@
+import { afterAll, beforeAll, expect, it } from '@jest/globals'
+import type { BusStorage } from '@litebus/bus'
+import { startOrders, type OrderLibrary } from './order-programs.ts'
+
+interface OrderSuite {
+  readonly open: (scope: AsyncDisposableStack) => Promise<readonly [OrderLibrary, BusStorage<never>]>
+  /** Whether the library runs callbacks in savepoints. */
+  readonly hasSavepoints: boolean
+  /** Whether a send waits for the savepoint of another branch. Otherwise it is refused. */
+  readonly waits: boolean
+}
+
+const only = (id: string) => ({ committed: [id], shipped: [id] })
+const twice = { committed: ['twice', 'twice'], shipped: ['twice', 'twice'] }
+
+/** Registers the tests that exactly the committed orders of one library are shipped. */
+export function testOrders({ open, hasSavepoints, waits }: OrderSuite): void {
+  const scope = new AsyncDisposableStack()
+  let orders: Awaited<ReturnType<typeof startOrders>>
+  beforeAll(async () => {
+    orders = scope.use(await startOrders(...(await open(scope))))
+  }, 300_000)
+  afterAll(() => scope.disposeAsync())
+
+  if (hasSavepoints) {
+    // This comes first, because some adapters only see their library once they get a transaction.
+    it('loses no send that begins beside the savepoint of another branch', async () => {
+      expect(await orders.sendBesideSavepoint()).toEqual(
+        waits ? only('beside') : { committed: [], shipped: [] },
+      )
+    })
+
+    it('keeps a send that began before the savepoint of another branch', async () => {
+      expect(await orders.sendBeforeSavepoint()).toEqual(only('before'))
+    })
+
+    it('ships nothing for a branch that outlives its savepoint', async () => {
+      expect(await orders.sendAfterSavepoint()).toEqual(only('outer'))
+    })
+
+    it('lets the outer handle stand for the savepoint in whose callback it is used', async () => {
+      expect(await orders.sendWithOuterHandle()).toEqual(only('kept'))
+    })
+
+    it('does not double the follow-ups of a repeated savepoint', async () => {
+      expect(await orders.repeatInHandler('savepoint')).toEqual(twice)
+    })
+  }
+
+  it('does not double the follow-ups of a repeated transaction', async () => {
+    expect(await orders.repeatInHandler('transaction')).toEqual(twice)
+  })
+
+  it('ships nothing for a branch that outlives its transaction', async () => {
+    expect(await orders.sendAfterRollback()).toEqual(only('next'))
+  })
+
+  // This comes last, because two savepoints at once can leave a connection of TypeORM in a failed transaction.
+  if (hasSavepoints)
+    it('commits a savepoint beside another one only with its send', async () => {
+      const { committed, shipped } = await orders.sendInSiblingSavepoint()
+      expect(shipped).toEqual(committed)
+    })
+}
