@@ -117,7 +117,8 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
     )
     await operations.act({ action: 'cancel', tenant: 'acme' }, by)
     expect((await operations.overview()).inbox).toMatchObject({ parked: 1101, cancelled: 1100 })
-    expect((await bus.storage.inbox.queueStatistics())?.parked ?? 1).toBe(1)
+    const { parked = 0, cancelled = 0 } = (await bus.storage.inbox.queueStatistics()) ?? {}
+    expect(parked - cancelled).toBe(1)
     await operations.act({ action: 'purge', why: 'cancelled' }, by)
     expect((await operations.auditTrail()).items).toMatchObject([
       { action: 'purge', count: 1100 },
@@ -176,7 +177,7 @@ it('the commands read ids and options alike, and name what would match', async (
   }
   const operations = createServiceOperations({ storage: service.storage })
   for (const [body, place] of Object.entries({
-    '{\n "a": x}': '2, column 7',
+    '{\n "a" 1}': '2, column 6',
     '{"a":1,}': '1, column 8',
     '[1': '1, column 3',
   }))

@@ -10,7 +10,6 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import { classifyFailure } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { eventually, postgres } from '../../../support/services/index.ts'
@@ -139,11 +138,10 @@ describe.each(storageKinds)('in %s', (kind) => {
         .catch((error: unknown) => error)
     const error = (await Promise.all([cross('a', 'b'), cross('b', 'a')])).find(Boolean)
     expect(String(error)).toContain('found a deadlock with another transaction')
-    expect(bus.storage.inbox.explainError(error) ?? classifyFailure(error)).toEqual(
-      kind === 'MySQL' || kind === 'MariaDB'
-        ? { condition: 'deadlock', code: 'MYSQL_1213' }
-        : { category: 'CONFLICT', code: 'SQLSTATE_40P01' },
-    )
+    expect(bus.storage.inbox.explainError(error)).toEqual({
+      condition: 'deadlock',
+      code: kind === 'MySQL' || kind === 'MariaDB' ? 'MYSQL_1213' : 'SQLSTATE_40P01',
+    })
   })
 })
 
