@@ -3,13 +3,13 @@ import { randomUUID } from 'node:crypto'
 import { createBus, type BusStorage } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, silentLogger, type MessageHandler } from '@litebus/core'
 
-type Work = (transaction: never) => Promise<void>
+type Work = (transaction: unknown) => Promise<void>
 
 /** A library that is connected to a database with the table `orders`. */
 export interface OrderLibrary {
   readonly transaction: (work: Work) => Promise<unknown>
-  readonly nested?: (transaction: never, work: Work) => Promise<unknown>
-  readonly insert: (transaction: never, id: string) => Promise<unknown>
+  readonly nested?: (transaction: unknown, work: Work) => Promise<unknown>
+  readonly insert: (transaction: unknown, id: string) => Promise<unknown>
 }
 
 /** The orders that have committed with a successful send, and those whose message was handled. They have to be equal. */
@@ -24,17 +24,17 @@ const ignore = (): undefined => undefined
 const fail = (): Promise<never> => Promise.reject(new Error('out of stock'))
 
 /** Starts a bus on the storage of a library. Each program reports the orders since the previous one. */
-export async function startOrders(library: OrderLibrary, storage: BusStorage<never>) {
+export async function startOrders(library: OrderLibrary, storage: BusStorage<unknown>) {
   const { transaction, nested = fail, insert } = library
   const shipped: string[] = []
-  let onCheckOut: MessageHandler<string, never>['handle']
+  let onCheckOut: MessageHandler<string, unknown>['handle']
   const bus = createBus({
     service: `shop${randomUUID().slice(0, 8)}`,
     storage,
     logger: silentLogger,
     handlers: [
       defineHandler({ contract: ship, handle: (id) => void shipped.push(id) }),
-      defineHandler<string, never>({
+      defineHandler<string, unknown>({
         contract: checkOut,
         backoff: { initialDelayMs: 1 },
         handle: (id, context) => onCheckOut(id, context),
@@ -42,7 +42,7 @@ export async function startOrders(library: OrderLibrary, storage: BusStorage<nev
     ],
   })
   await bus.start()
-  const send = async (id: string, handle: never) => void (await bus.send(ship, id, { transaction: handle }))
+  const send = async (id: string, handle: unknown) => void (await bus.send(ship, id, { transaction: handle }))
   const report = async (committed: string[]): Promise<Orders> => {
     await bus.drain()
     return { committed, shipped: shipped.splice(0).sort() }
@@ -59,7 +59,7 @@ export async function startOrders(library: OrderLibrary, storage: BusStorage<nev
   }
 
   return {
-    [Symbol.asyncDispose]: () => bus.stop(),
+    [Symbol.asyncDispose]: () => bus[Symbol.asyncDispose](),
 
     /** A branch of a failed transaction sends while its connection serves the next one. */
     async sendAfterRollback() {
@@ -126,7 +126,8 @@ export async function startOrders(library: OrderLibrary, storage: BusStorage<nev
      */
     async repeatInHandler(what: 'transaction' | 'savepoint') {
       onCheckOut = async (id, context) => {
-        const write = async (handle: never) => void (await context.send(ship, id, { transaction: handle }))
+        const write = async (handle: unknown) =>
+          void (await bus.send(ship, id, { from: context, transaction: handle }))
         const writeAndFail: Work = (handle) => write(handle).then(fail)
         const isFirst = context.attempt === 1
         if (isFirst && what === 'transaction') await transaction(writeAndFail).catch(ignore)

@@ -1,9 +1,14 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import type { BusStorage } from '@litebus/bus'
+import { silentLogger } from '@litebus/core'
+import { postgresStorage } from '@litebus/storage-postgres'
+import pg from 'pg'
+import type { PostgresService } from '../services/services.ts'
 import { startOrders, type OrderLibrary } from './order-programs.ts'
+import type { TestedLibrary } from './tested-library.ts'
 
 interface OrderSuite {
-  readonly open: (scope: AsyncDisposableStack) => Promise<readonly [OrderLibrary, BusStorage<never>]>
+  readonly open: (scope: AsyncDisposableStack) => Promise<readonly [OrderLibrary, BusStorage<unknown>]>
   /** Whether the library runs callbacks in savepoints. */
   readonly hasSavepoints: boolean
   /** Whether a send waits for the savepoint of another branch. Otherwise it is refused. */
@@ -61,4 +66,26 @@ export function testOrders({ open, hasSavepoints, waits }: OrderSuite): void {
       const { committed, shipped } = await orders.sendInSiblingSavepoint()
       expect(shipped).toEqual(committed)
     })
+}
+
+/** Registers those tests for a library on PostgreSQL, whose pool has one connection. */
+export function testOrdersOnPostgres(
+  { name, open }: TestedLibrary,
+  server: PostgresService,
+  { isTracked }: { readonly isTracked: boolean },
+): void {
+  testOrders({
+    hasSavepoints: !/Kysely|client of pg/u.test(name),
+    waits: true,
+    async open(scope) {
+      const { url } = scope.use(await server.migratedDatabase())
+      const pool = new pg.Pool({ connectionString: url })
+      await pool.query('create table orders (id text primary key)').finally(() => pool.end())
+      const library = scope.adopt(
+        await open(url, { max: 1, isTracked }),
+        async ({ close }) => void (await close()),
+      )
+      return [library, library.storage(postgresStorage({ connection: url, logger: silentLogger }))] as never
+    },
+  })
 }

@@ -250,6 +250,17 @@ it.each(testedLibraries.filter(({ name }) => !/Prisma|Kysely/u.test(name)))(
   },
 )
 
+it('refuses a send for which the savepoint of another branch is waiting, instead of hanging', async () => {
+  await using app = await start(drizzleStorage)
+  await drizzle(pool).transaction(async (transaction) => {
+    const opened = Promise.withResolvers<undefined>()
+    const sending = opened.promise.then(() => app.send('a', transaction))
+    const savepoint = transaction.transaction(() => (opened.resolve(undefined), sending))
+    await expect(savepoint).rejects.toThrow('await nested transactions one at a time')
+  })
+  expect(await app.shipped()).toEqual([])
+}, 60_000)
+
 describe('without trackTransactions', () => {
   it.each([
     ['postgres.js', 'trackTransactions(postgres(…))'],

@@ -22,7 +22,7 @@ const ofOneCopy = [
   'storage-mysql/src/libraries/{drizzle,mikro-orm,mysql2,prisma}.ts',
   'storage-mysql/src/transaction/{calls,hooks,mariadb-gate,mysql2-gate,scopes,transactions}.ts',
   'storage-postgres/src/append/write-batch.ts',
-  'storage-postgres/src/transaction/{marks,track-transactions}.ts',
+  'storage-postgres/src/transaction/{marks,tracking/sequelize}.ts',
   'storage-postgres/src/libraries/transaction-watch.ts',
   // Another copy repeats a warning, query, listener or connection.
   'core/src/util/logging/missing-internal.ts',
@@ -30,7 +30,8 @@ const ofOneCopy = [
   'processing/src/observe/metrics.ts',
   'storage-postgres/src/transaction/abandoned-transactions.ts',
   'storage-postgres/src/pool/{client-state,own-connection}.ts',
-  'storage-postgres/src/libraries/{knex,prisma,sequelize}.ts',
+  'storage-postgres/src/libraries/{knex,sequelize}.ts',
+  'storage-postgres/src/transaction/tracking/pg.ts',
   'storage-postgres/src/signal/shared-client.ts',
 ]
 

@@ -73,6 +73,15 @@ export function transactionEnded(cause?: unknown): Error {
     : Object.assign(new TransactionEndedError(), { cause })
 }
 
+/** The error of a call that the rollback of another branch's savepoint could undo. Its transaction is still open. */
+export class BesideSavepoint extends InvalidOperationError {
+  constructor() {
+    super(
+      'expected no savepoint of other work beside a write, found one whose rollback could undo it: await nested transactions one at a time. Nothing was written',
+    )
+  }
+}
+
 /** How a call reaches its transaction. */
 export interface Route extends Pick<Call, 'sources' | 'untracked'> {
   /** Sends a statement through the application's handle. It has to start doing so before it returns. */
@@ -115,7 +124,7 @@ export function startCall<T>({ send, sources, untracked }: Route, ready: Promise
       unlessRedeemed(untracked)
     },
     (error: unknown) => {
-      unlessRedeemed(() => transactionEnded(error))
+      unlessRedeemed(() => (error instanceof BesideSavepoint ? error : transactionEnded(error)))
     },
   )
   return promise

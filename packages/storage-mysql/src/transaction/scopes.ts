@@ -8,6 +8,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError } from '@litebus/core'
+import { BesideSavepoint } from './calls.ts'
 import { hook, memberOf, type Method } from './hooks.ts'
 import type { JoinedTransaction } from './joined-transaction.ts'
 
@@ -72,10 +73,7 @@ export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseL
     if (scope.isOver)
       throw new InvalidOperationError('the callback of the transaction or savepoint has ended')
     const allowed = inner === undefined ? 0 : inner.isSerial ? Infinity : 1
-    if (scope.openSavepoints > allowed)
-      throw new InvalidOperationError(
-        'a savepoint of other work is open: await nested transactions one at a time',
-      )
+    if (scope.openSavepoints > allowed) throw new BesideSavepoint()
   }
   const sent = send()
   // Prisma and Sequelize defer statements, so a savepoint and the end of the callback have to wait for this one.

@@ -1,5 +1,4 @@
 import { describe } from '@jest/globals'
-import type { BusStorage } from '@litebus/bus'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { testOrders } from '../../../../support/libraries/order-suite.ts'
 import { useShopDatabase } from '../../../../support/mysql-libraries/shop-database.ts'
@@ -17,7 +16,7 @@ await describeMysql('orders', (server) => {
         const { url } = database()
         const library = scope.adopt(await open(url, 4), ({ close }) => close())
         const storage = library.storage(mysqlStorage({ connection: url, isolation: 'read committed' }))
-        return [library, storage as BusStorage<never>]
+        return [library, storage]
       },
     })
   })

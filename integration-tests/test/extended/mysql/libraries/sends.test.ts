@@ -168,7 +168,10 @@ await describeMysql('a send in a transaction of the application', (server) => {
           }).catch(ignore)
           refusal = await sending
         })
-        expect(refusal).toMatchObject({ code: 'INVALID_OPERATION' })
+        expect(refusal).toMatchObject({
+          code: 'INVALID_OPERATION',
+          message: expect.stringContaining('one at a time'),
+        })
       })
 
       it('follows each of several savepoints', async () => {
