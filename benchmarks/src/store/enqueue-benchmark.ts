@@ -60,7 +60,6 @@ async function compareEnqueue(
   })
   return await compare(
     side(`enqueue, ${kind}`, (client, body) =>
-      // eslint-disable-next-line @typescript-eslint/no-deprecated
       outbox.enqueue(contract, undefined, { transaction: client, body, bodyIsValidated: true }),
     ),
     side(`bare insert, ${kind}`, (client, body) =>

@@ -27,14 +27,14 @@ const fail = (): Promise<never> => Promise.reject(new Error('out of stock'))
 export async function startOrders(library: OrderLibrary, storage: BusStorage<unknown>) {
   const { transaction, nested = fail, insert } = library
   const shipped: string[] = []
-  let onCheckOut: MessageHandler<string, unknown>['handle']
+  let onCheckOut: MessageHandler<string>['handle']
   const bus = createBus({
     service: `shop${randomUUID().slice(0, 8)}`,
     storage,
     logger: silentLogger,
     handlers: [
       defineHandler({ contract: ship, handle: (id) => void shipped.push(id) }),
-      defineHandler<string, unknown>({
+      defineHandler<string>({
         contract: checkOut,
         backoff: { initialDelayMs: 1 },
         handle: (id, context) => onCheckOut(id, context),
@@ -42,7 +42,9 @@ export async function startOrders(library: OrderLibrary, storage: BusStorage<unk
     ],
   })
   await bus.start()
-  const send = async (id: string, handle: unknown) => void (await bus.send(ship, id, { transaction: handle }))
+  const send = async (id: string, handle: unknown) => {
+    await bus.send(ship, id, { transaction: handle })
+  }
   const report = async (committed: string[]): Promise<Orders> => {
     await bus.drain()
     return { committed, shipped: shipped.splice(0).sort() }
@@ -126,8 +128,9 @@ export async function startOrders(library: OrderLibrary, storage: BusStorage<unk
      */
     async repeatInHandler(what: 'transaction' | 'savepoint') {
       onCheckOut = async (id, context) => {
-        const write = async (handle: unknown) =>
-          void (await bus.send(ship, id, { from: context, transaction: handle }))
+        const write = async (handle: unknown) => {
+          await bus.send(ship, id, { from: context, transaction: handle })
+        }
         const writeAndFail: Work = (handle) => write(handle).then(fail)
         const isFirst = context.attempt === 1
         if (isFirst && what === 'transaction') await transaction(writeAndFail).catch(ignore)

@@ -81,10 +81,9 @@ export function testOrdersOnPostgres(
       const { url } = scope.use(await server.migratedDatabase())
       const pool = new pg.Pool({ connectionString: url })
       await pool.query('create table orders (id text primary key)').finally(() => pool.end())
-      const library = scope.adopt(
-        await open(url, { max: 1, isTracked }),
-        async ({ close }) => void (await close()),
-      )
+      const library = scope.adopt(await open(url, { max: 1, isTracked }), async ({ close }) => {
+        await close()
+      })
       return [library, library.storage(postgresStorage({ connection: url, logger: silentLogger }))] as never
     },
   })

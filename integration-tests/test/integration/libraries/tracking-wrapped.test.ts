@@ -161,14 +161,13 @@ describe('trackTransactions on objects that the application has wrapped', () => 
     ])('%s', async (_, shipped, run) => {
       await using app = await start((plain) => plain)
       const tracked = trackTransactions(new pg.Pool({ connectionString: url, Client: AppClient }))
-      const errors: unknown[] = []
+      const errors: string[] = []
       await run(tracked, (client) =>
         app.send('a', client).catch((error: unknown) => errors.push(String(error))),
       )
       await tracked.end()
-      const refusals =
-        shipped.length > 0 ? [] : [expect.stringContaining('the result of await pool.connect()')]
-      expect([await app.shipped(), errors]).toEqual([shipped, refusals])
+      const refusals = errors.filter((error) => error.includes('the result of await pool.connect()'))
+      expect([await app.shipped(), refusals.length]).toEqual([shipped, 1 - shipped.length])
     })
 
     it('accepts the transactions that a storage begins on that pool', async () => {

@@ -269,7 +269,9 @@ describe('without trackTransactions', () => {
     const tested = [...testedLibraries, ...pgClients].find((one) => one.name === name) as TestedLibrary
     const library = await tested.open(url, { isTracked: false })
     await using app = await start(library.storage)
-    const sending = library.transaction(async (transaction) => void (await app.send('a', transaction)))
+    const sending = library.transaction(async (transaction) => {
+      await app.send('a', transaction)
+    })
     await expect(sending).rejects.toMatchObject({
       code: 'INVALID_OPERATION',
       message: expect.stringContaining(line),
@@ -296,9 +298,10 @@ describe('without trackTransactions', () => {
   it('an ORM gets the clients of the pool of its storage themselves', async () => {
     const given = new pg.Pool({ connectionString: url, max: 1 })
     const connected = once(given, 'connect')
-    await using _ = drizzleStorage(postgresStorage({ pool: given }))
+    const storage = drizzleStorage(postgresStorage({ pool: given }))
     const client = await given.connect()
     client.release()
+    await storage[Symbol.asyncDispose]()
     await given.end()
     expect((await connected)[0] === client).toBe(true)
   })

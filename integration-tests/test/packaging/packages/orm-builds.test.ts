@@ -41,7 +41,8 @@ const builds: readonly [string, string, BuildOptions][] = [
 
 await describeWithServices('an application with an ORM', ['postgres', 'mysql'], (services) => {
   describe.each(builds)('built as %s', (_, file, options) => {
-    async function expectRightOrders(url: string, count: number): Promise<void> {
+    /** Returns the number of libraries, and the results that are not as expected. */
+    async function placeOrders(url: string) {
       const outfile = join(work, file)
       const entryPoints = [join(root, 'fixtures/workers/place-orders.ts')]
       await build({
@@ -57,20 +58,20 @@ await describeWithServices('an application with an ORM', ['postgres', 'mysql'], 
       const results = output
         .trim()
         .split('\n')
-        .map((line) => JSON.parse(line) as { name: string })
-      const expected = results.map(({ name }) => ({
-        name,
-        shipped: /Kysely|mysql2/u.test(name) ? 'twice,twice,next' : 'twice,twice,next,before,outer',
-      }))
-      expect(results).toEqual(expected)
-      expect(results).toHaveLength(count)
+        .map((line) => JSON.parse(line) as { name: string; shipped: string })
+      const expectedOf = (name: string) =>
+        /Kysely|mysql2/u.test(name) ? 'twice,twice,next' : 'twice,twice,next,before,outer'
+      return {
+        libraries: results.length,
+        wrong: results.filter(({ name, shipped }) => shipped !== expectedOf(name)),
+      }
     }
 
     test('ships exactly its committed orders on PostgreSQL', async () => {
       await using database = await services.postgres.migratedDatabase()
       const pool = new pg.Pool({ connectionString: database.url })
       await pool.query('create table orders (id text primary key)').finally(() => pool.end())
-      await expectRightOrders(database.url, 10)
+      expect(await placeOrders(database.url)).toEqual({ libraries: 10, wrong: [] })
     }, 300_000)
 
     test('ships exactly its committed orders on MySQL', async () => {
@@ -79,7 +80,7 @@ await describeWithServices('an application with an ORM', ['postgres', 'mysql'], 
         database.url,
         'create table orders (id int primary key auto_increment, name varchar(64))',
       )
-      await expectRightOrders(database.url, 8)
+      expect(await placeOrders(database.url)).toEqual({ libraries: 8, wrong: [] })
     }, 300_000)
   })
 })
