@@ -68,7 +68,7 @@ export function describeValues<TTransaction>(open: () => InboxStore<TTransaction
     ['text of 10 MB', tenMegabytes],
   ] as const
   test.each(plain)('%s arrives as it was written', async (_, message) => {
-    const options = { strictPayloads: true, maxMessageBytes: 11 * 1024 * 1024 }
+    const options = { maxMessageBytes: 11 * 1024 * 1024 }
     const { arrived, warnings } = await carry(open(), { contract: json, message }, options)
     expect(arrived).toHaveLength(1)
     // Not by toEqual, which would print all of it.
@@ -78,21 +78,21 @@ export function describeValues<TTransaction>(open: () => InboxStore<TTransaction
 
   test('an undefined property arrives as a missing one', async () => {
     const message = { a: 1, b: undefined }
-    const { arrived } = await carry(open(), { contract: json, message }, { strictPayloads: true })
+    const { arrived } = await carry(open(), { contract: json, message })
     expect(arrived).toStrictEqual([{ a: 1 }])
   })
 
   test('a date arrives as a Date when the schema converts its string', async () => {
     const message: Appointment = { at, note: undefined }
     const contract = dated as MessageContract<unknown>
-    const { arrived, warnings } = await carry(open(), { contract, message }, { strictPayloads: true })
+    const { arrived, warnings } = await carry(open(), { contract, message })
     expect(arrived).toStrictEqual([{ at }])
     expect(warnings).toEqual([])
   })
 
   test('a serializer of the contract preserves values that JSON cannot', async () => {
     const message = { at, counts: new Map([['a', 2n ** 80n]]), total: Number.NaN, tags: new Set(['ž']) }
-    const { arrived } = await carry(open(), { contract: structured, message }, { strictPayloads: true })
+    const { arrived } = await carry(open(), { contract: structured, message })
     expect(arrived).toStrictEqual([message])
   })
 
@@ -100,10 +100,14 @@ export function describeValues<TTransaction>(open: () => InboxStore<TTransaction
   const losses =
     'message.at: a Date becomes text, message.counts: a Map becomes {}, message.total: NaN becomes null, message.list[0]: undefined becomes null'
 
-  test('values that JSON changes are reported with each path, and still written', async () => {
-    const { arrived, warnings } = await carry(open(), { contract: json, message: changed })
+  test('values that JSON changes are converted if strictPayloads is false', async () => {
+    const { arrived, warnings } = await carry(
+      open(),
+      { contract: json, message: changed },
+      { strictPayloads: false },
+    )
     expect(arrived).toStrictEqual([{ at: at.toISOString(), counts: {}, total: null, list: [null] }])
-    expect(warnings).toEqual([{ contractName: 'json', contractVersion: 1, loss: losses }])
+    expect(warnings).toEqual([])
   })
 
   const refused: readonly (readonly [
@@ -112,12 +116,7 @@ export function describeValues<TTransaction>(open: () => InboxStore<TTransaction
     Pick<InboxOptions<never>, 'strictPayloads'>,
     string,
   ])[] = [
-    [
-      'what JSON changes, by a strict writer',
-      changed,
-      { strictPayloads: true },
-      `found ${losses}; convert it`,
-    ],
+    ['what JSON changes', changed, {}, `found ${losses}; convert it`],
     ['a big integer', { ids: [1n] }, {}, 'found message.ids[0]: a bigint has no JSON; convert it'],
     ['text of 10 MB, by default', tenMegabytes, {}, 'found 10485762; raise maxMessageBytes'],
     ['nothing', undefined, {}, 'found message: undefined has no JSON; convert it'],

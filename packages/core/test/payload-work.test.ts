@@ -1,9 +1,9 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { jsonLosses } from '../src/api/contracts/json.ts'
+import { jsonLosses } from '../src/api/contracts/json-losses.ts'
 import { validateNow } from '../src/api/contracts/contract-registry.ts'
 import { errorText } from '../src/engine-kit/policies/error-text.ts'
-import { createPayloadInspector, createRoundTripCheck } from '../src/engine-kit/writers/check-payload.ts'
-import { defineContract, silentLogger as logger } from '../src/index.ts'
+import { encodePayload } from '../src/api/payloads/encode-payload.ts'
+import { defineContract } from '../src/index.ts'
 
 afterEach(() => {
   jest.restoreAllMocks()
@@ -51,23 +51,30 @@ test('the check that a schema restores dates does not format the path of each', 
   const growth = await growthOf((size) => {
     const contract = contractOf(() => deepList(size, { at: new Date(0) }))
     const formatted = jest.spyOn(RegExp.prototype, 'test')
-    createPayloadInspector({ strict: true, logger })(contract, deepList(size, { at: new Date(0) }))
+    void encodePayload(contract, deepList(size, { at: new Date(0) }), true)
     return formatted.mock.calls.length
   })
   expect(growth).toBeLessThan(15)
 })
 
-test('the search for stripped fields does not build a long path for each', async () => {
+test.each([
+  [
+    'undeclared fields',
+    (size: number) => deepList(size, { secret: 1 }),
+    (size: number) => () => deepList(size, {}),
+  ],
+  [
+    'keys that a transform consumes',
+    (size: number) => Object.fromEntries(Array.from({ length: size * 20 }, (_, n) => [`key${n}`, n])),
+    () => (input: unknown) => Object.values(input as object),
+  ],
+])('the validations of a payload do not grow with its %s', async (_, payloadOf, parserOf) => {
   const growth = await growthOf(async (size) => {
-    const message = deepList(size, { secret: 1 })
-    const contract = contractOf(() => deepList(size, {}))
-    const added = jest.spyOn(Set.prototype, 'add')
-    await new Promise((warn) => {
-      void createRoundTripCheck(false, warn)(contract, message, Buffer.from(JSON.stringify(message)))
-    })
-    return added.mock.calls.filter(([one]) => typeof one === 'string').join('').length
+    const parse = jest.fn(parserOf(size))
+    await encodePayload(contractOf(parse), payloadOf(size), true)
+    return parse.mock.calls.length
   })
-  expect(growth).toBeLessThan(15)
+  expect(growth).toBeLessThanOrEqual(1)
 })
 
 // The steps of a regular expression cannot be counted. A search from each quote would take hours for this text.

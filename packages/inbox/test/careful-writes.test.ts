@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, silentLogger, type LogFields } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
@@ -49,6 +50,20 @@ const changed = [
   ['a function', { send: () => 1 }, 'message.send: a function is left out'],
   ['bytes', { image: new Uint8Array(2) }, 'message.image: bytes become an object'],
   ['a buffer', { image: new ArrayBuffer(2) }, 'message.image: bytes become an object'],
+  ['a response', { answer: new Response() }, 'message.answer: a Response becomes {}'],
+  ['a file', { upload: new File(['secret'], 'a.txt') }, 'message.upload: a File becomes {}'],
+  ['a URL', { link: new URL('https://example.org') }, 'message.link: a URL becomes the result of its toJSON'],
+  [
+    'a private field',
+    new (class Money {
+      #cents = 5
+      currency = 'EUR'
+      get cents() {
+        return this.#cents
+      }
+    })(),
+    'message: a Money loses its methods, accessors and private fields',
+  ],
   ['a sparse array', new Array<number>(1), 'message[0]: undefined becomes null'],
   [
     'the last of many values',
@@ -58,36 +73,20 @@ const changed = [
 ] as const
 
 describe('a message that JSON would change', () => {
-  it.each(changed)(
-    'because of %s is refused by a strict writer, which names the path',
-    async (_, message, loss) => {
-      const { inbox, count } = inboxWith({ strictPayloads: true })
-      await expect(inbox.accept(anything, message)).rejects.toMatchObject({
-        code: 'PAYLOAD_INVALID',
-        message: expect.stringContaining(`found ${loss};`),
-      })
-      expect(await count()).toBe(0)
-    },
-  )
-
-  it('is written by a non-strict writer, and logged once per contract without its content', async () => {
-    const { inbox, logged, count } = inboxWith({})
-    for (const [, message] of changed.filter(([name]) => name !== 'a function'))
-      await inbox.accept(anything, message)
-    expect(await count()).toBe(changed.length - 1)
-    expect(logged).toEqual([
-      [
-        'JSON serialization changes a message: its receiver gets different values',
-        { contractName: 'anything', contractVersion: 1, loss: 'message.lines: a Map becomes {}' },
-      ],
-    ])
+  it.each(changed)('because of %s is refused with its path', async (_, message, loss) => {
+    const { inbox, count } = inboxWith({})
+    await expect(inbox.accept(anything, message)).rejects.toMatchObject({
+      code: 'PAYLOAD_INVALID',
+      message: expect.stringContaining(`found ${loss};`),
+    })
+    expect(await count()).toBe(0)
   })
 
-  it('is logged regardless of how many messages of its contract were written before', async () => {
-    const { inbox, logged } = inboxWith({})
-    await inbox.acceptBatch(Array.from({ length: 500 }, () => ({ contract: anything, message: 1 })))
-    await inbox.accept(anything, Number.NaN)
-    expect(logged.map(([, fields]) => fields?.['loss'])).toEqual(['message: NaN becomes null'])
+  it('is written without a warning if strictPayloads is false', async () => {
+    const { inbox, logged, count } = inboxWith({ strictPayloads: false })
+    for (const [, message] of changed) await inbox.accept(anything, message)
+    expect(await count()).toBe(changed.length)
+    expect(logged).toEqual([])
   })
 
   it.each([
@@ -100,7 +99,7 @@ describe('a message that JSON would change', () => {
     }
     const schema = { '~standard': { version: 1, vendor: 'test', validate } } as const
     const dated = defineContract<unknown>({ name: 'dated', version: 1, schema })
-    const { inbox } = inboxWith({ contracts: [dated], strictPayloads: true })
+    const { inbox } = inboxWith({ contracts: [dated] })
     const dates = Array.from({ length: 9 }, () => new Date(0))
     await inbox.accept(dated, { dates })
     await expect(inbox.accept(dated, { dates, last })).rejects.toThrow(loss)
@@ -108,11 +107,18 @@ describe('a message that JSON would change', () => {
 
   it.each([
     ['plain values', { a: [1, 'ž 🎉', null, true], b: undefined }],
-    ['an object with toJSON', { price: { toJSON: () => '1.20' } }],
+    [
+      'an instance of a class without methods',
+      new (class Dto {
+        id = 7
+      })(),
+    ],
+    ['an object without a prototype', Object.assign(Object.create(null), { id: 7 })],
+    ['an object of another realm', runInNewContext('({ lines: [{ id: 7 }] })')],
     ['a lone surrogate, which JSON escapes', '\ud800'],
     ['two equal objects', [{ a: 1 }, { a: 1 }]],
   ])('is not reported for %s', async (_, message) => {
-    const { inbox, count } = inboxWith({ strictPayloads: true })
+    const { inbox, count } = inboxWith({})
     await inbox.accept(anything, message)
     expect(await count()).toBe(1)
   })

@@ -1,7 +1,7 @@
 /* The state of an instance as bytes. */
 import { isLiteBusError, jsonSerializer, PayloadError, type MessageContract } from '@litebus/core'
 import { createContractRegistry, type SagaRecord } from '@litebus/core/adapter'
-import { jsonLosses, jsonLossesButDates, jsonRefusals } from '@litebus/core/internal'
+import { jsonLosses, jsonRefusals, notJson, storedValueLosses } from '@litebus/core/internal'
 import type { Definition } from './options.ts'
 import { Refusal } from './refusal.ts'
 
@@ -9,8 +9,8 @@ import { Refusal } from './refusal.ts'
 export interface StateCodec {
   /** Upcasts and validates. */
   decode(record: Pick<SagaRecord, 'version' | 'body'>): Promise<unknown>
-  /** Refuses a state that the next step could not read as it is. */
-  encode(state: unknown): Promise<Uint8Array>
+  /** Refuses a state that the next step could not read or, with `isStrict`, would not get as it is. */
+  encode(state: unknown, isStrict: boolean): Promise<Uint8Array>
 }
 
 /** Creates the codec of a saga. */
@@ -39,7 +39,7 @@ export function createStateCodec({ name, state: contract, maxStateBytes }: Defin
           )
         return (await registry.decode(name, version, body)).message
       }),
-    encode: (state) =>
+    encode: (state, isStrict) =>
       checked('returned', async () => {
         const body = serialize(contract, state)
         if (body.byteLength > maxStateBytes)
@@ -47,24 +47,29 @@ export function createStateCodec({ name, state: contract, maxStateBytes }: Defin
             'SAGA_STATE_TOO_LARGE',
             `expected state of saga ${name} of at most ${String(maxStateBytes)} bytes, found ${String(body.byteLength)}; keep lists in a table, or raise maxStateBytes`,
           )
-        if ((contract.schema ?? contract.serializer) !== undefined)
-          await registry.decode(name, contract.version, body)
+        const { schema, serializer } = contract
+        const decoded = (schema ?? serializer) && (await registry.decode(name, contract.version, body))
+        if (!isStrict || serializer !== undefined) return body
+        const losses =
+          decoded === undefined
+            ? jsonLosses(state)
+            : await storedValueLosses(contract, state, {
+                text: Buffer.from(body).toString(),
+                received: decoded.message,
+              })
+        if (losses.length > 0) throw notJson('a value', losses)
         return body
       }),
   }
 }
 
-function serialize({ schema, serializer }: MessageContract<unknown>, state: unknown): Uint8Array {
+function serialize({ serializer }: MessageContract<unknown>, state: unknown): Uint8Array {
   if (state === undefined)
     throw new PayloadError('expected the next state, found nothing; return it from the step')
   if (serializer !== undefined) return serializer.serialize(state)
-  let found: readonly string[]
   try {
-    const body = jsonSerializer.serialize(state)
-    found = (schema === undefined ? jsonLosses : jsonLossesButDates)(state)
-    if (found.length === 0) return body
+    return jsonSerializer.serialize(state)
   } catch (cause) {
-    found = jsonRefusals(state, cause)
+    throw notJson('a value', jsonRefusals(state, cause))
   }
-  throw new PayloadError(`expected a value that JSON can carry, found ${found.join(', ')}; convert it`)
 }

@@ -7,15 +7,10 @@ import type {
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
-import {
-  bodyDigest,
-  leaseExpired,
-  type ResolvedMessageQuery,
-  type RetentionScope,
-} from '@litebus/core/adapter'
+import { leaseExpired, type ResolvedMessageQuery, type RetentionScope } from '@litebus/core/adapter'
 import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
-import { dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
+import { sentDigestOf, dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
 import { extendChildTimeouts } from './step-cascades.ts'
 
@@ -139,7 +134,7 @@ export function runRetention(
 
 /** Reduces a row to its identity. */
 export function stripPayload(row: Row): void {
-  row.bodyDigest ??= bodyDigest(row.message.body)
+  row.bodyDigest = sentDigestOf(row)
   row.originalBody = undefined
   row.result = undefined
   row.steps = undefined

@@ -7,7 +7,6 @@ import {
 import {
   assertRoom,
   assertStorable,
-  bodyDigest,
   decideSlot,
   isSameBody,
   type AppendResult,
@@ -19,7 +18,7 @@ import {
 import { defaultGroup } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
-import type { Row } from './row.ts'
+import { sentDigestOf, type Row } from './row.ts'
 import type { OpenTransaction, Transactions } from './transaction.ts'
 
 /** Dependencies of an append. */
@@ -164,7 +163,7 @@ function knownMessage(row: Row, message: NewMessage): KnownMessage {
   const { idempotencyKey } = row.message
   return {
     receipt: receiptOf(row),
-    sameBody: isSameBody(row.bodyDigest ?? bodyDigest(row.message.body), message.body),
+    sameBody: isSameBody(sentDigestOf(row), message.body, message.inputDigest),
     otherTopic: row.payload === 'stored' && row.message.topic !== message.topic,
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   }

@@ -1,9 +1,9 @@
-import { bodyDigest, type MessageChange } from '@litebus/core/adapter'
+import type { MessageChange } from '@litebus/core/adapter'
 import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
-import { isHeld, type Row } from './row.ts'
+import { sentDigestOf, isHeld, type Row } from './row.ts'
 import { wait } from './settle.ts'
 import { endBackoffs, resetSteps, storeCancellation } from './step-cascades.ts'
 
@@ -56,7 +56,7 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
       case 'correct':
         resetSteps(state, row, now)
         row.originalBody ??= row.message.body
-        row.bodyDigest ??= bodyDigest(row.message.body)
+        row.bodyDigest = sentDigestOf(row)
         row.message = { ...row.message, body: Uint8Array.from(change.body) }
     }
 }

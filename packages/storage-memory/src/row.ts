@@ -1,14 +1,15 @@
 import type { Priority, StoredMessage } from '@litebus/core'
-import type {
-  CurrentStep,
-  RerunTerms,
-  Timing,
-  FailureRecord,
-  MessageState,
-  RefundedRun,
-  SignalRecord,
-  StepRecord,
-  WorkflowRecord,
+import {
+  bodyDigest,
+  type CurrentStep,
+  type RerunTerms,
+  type Timing,
+  type FailureRecord,
+  type MessageState,
+  type RefundedRun,
+  type SignalRecord,
+  type StepRecord,
+  type WorkflowRecord,
 } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 
@@ -163,4 +164,9 @@ export function isCancelledByOperator({ place, failures }: Row): boolean {
 export function isWaitingWorkflow({ workflow, dueAt, currentStep }: Row, now: number): boolean {
   const activity = currentStep?.activity ?? ''
   return workflow !== undefined && dueAt > now && ['sleep', 'signal', 'children'].includes(activity)
+}
+
+/** The digest with which a repeat of the row's message is compared. */
+export function sentDigestOf(row: Row): string {
+  return row.bodyDigest ?? row.message.inputDigest ?? bodyDigest(row.message.body)
 }

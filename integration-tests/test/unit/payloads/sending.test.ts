@@ -4,7 +4,7 @@ import { createOutbox } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { z } from 'zod'
 
-function sender(schema: z.ZodType, strictPayloads = false) {
+function sender(schema: z.ZodType) {
   const contract = defineContract({ name: 'placed', version: 1, schema })
   const warnings: string[] = []
   const warn = (text: string, fields?: LogFields) => void warnings.push(`${text} ${JSON.stringify(fields)}`)
@@ -12,7 +12,6 @@ function sender(schema: z.ZodType, strictPayloads = false) {
   const outbox = createOutbox({
     store,
     contracts: [contract],
-    strictPayloads,
     logger: { ...silentLogger, warn },
   })
   const send = async (message: unknown, options: object = {}) => {
@@ -23,48 +22,17 @@ function sender(schema: z.ZodType, strictPayloads = false) {
 }
 
 describe('a sender', () => {
-  it('names the field that its schema rejects after serialization, also if the field is rare', async () => {
-    const { send, warnings } = sender(z.object({ paidAt: z.date().optional() }))
-    for (let n = 0; n < 150; n++) await send({})
-    await send({ paidAt: new Date() })
-    expect(warnings).toEqual([expect.stringMatching(/rejects the serialized.*paidAt/)])
-  })
-
   const link = z.object({ link: z.instanceof(URL) })
   it.each([link, link.refine(() => Promise.resolve(true))])(
-    'rejects such a message with strictPayloads',
+    'refuses a message that its schema rejects after serialization',
     async (schema) => {
-      const { send, store } = sender(schema, true)
+      const { send, store } = sender(schema)
       await expect(send({ link: new URL('https://example.org') })).rejects.toThrow(
         'at link after serialization',
       )
       expect((await store.query({})).records).toEqual([])
     },
   )
-
-  it('names the fields that its schema strips, without their values', async () => {
-    const { send, warnings } = sender(z.object({ users: z.array(z.object({ id: z.string() })) }))
-    await send({ users: [{ id: '7', passwordHash: 'hunter2' }] })
-    expect(warnings).toEqual([expect.stringContaining('"users.*.passwordHash"')])
-    expect(warnings.join()).not.toContain('hunter2')
-  })
-
-  it('warns of a default that differs on each attempt', async () => {
-    const { send, warnings } = sender(z.object({ id: z.string().default(() => crypto.randomUUID()) }))
-    await send({})
-    expect(warnings).toEqual([expect.stringContaining('different values')])
-  })
-
-  it('is silent about schemas that rename fields, add constants or restore dates', async () => {
-    const schema = z.object({
-      user_id: z.string().optional(),
-      at: z.coerce.date(),
-      kind: z.string().default('a'),
-    })
-    const { send, warnings } = sender(schema.transform(({ user_id: id, kind }) => ({ id, kind })))
-    await send({ user_id: '7', at: '2026-01-01' })
-    expect(warnings).toEqual([])
-  })
 
   it.each([
     [{ correlationId: undefined, causationId: undefined, trace: undefined, headers: undefined }, []],

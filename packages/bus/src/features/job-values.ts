@@ -5,7 +5,8 @@ import {
   defaultMaxMessageBytes,
   encodeJobValue,
   jsonLosses,
-  jsonLossesButDates,
+  notJson,
+  storedValueLosses,
 } from '@litebus/core/internal'
 
 /** Larger progress is skipped. */
@@ -25,19 +26,23 @@ export function valueLimits({
   return { each, total: 4 * Math.max(each, defaultMaxMessageBytes) }
 }
 
-/** @throws PayloadError unless callers will be able to read the result. */
+/** @throws PayloadError unless callers will be able to read the result, and get what the handler has returned. */
 export async function encodeResult(
   contract: MessageContract<unknown>,
   value: unknown,
-  maxBytes: number,
+  { maxBytes, isStrict }: { readonly maxBytes: number; readonly isStrict: boolean },
 ): Promise<string> {
-  const lossesOf = contract.result === true ? jsonLosses : jsonLossesButDates
-  const text = encodeJobValue(value, `a result of ${contract.name}`, maxBytes, lossesOf)
-  await decodeResult(contract, text)
+  const { name, version, result: schema = true } = contract
+  const what = `a result of ${name}`
+  const text = encodeJobValue(value, what, maxBytes, isStrict && schema === true ? jsonLosses : undefined)
+  const received = await decodeResult(contract, text)
+  if (!isStrict || schema === true || text === '') return text
+  const losses = await storedValueLosses({ name, version, schema }, value, { text, received })
+  if (losses.length > 0) throw notJson(what, losses)
   return text
 }
 
-/** @throws PayloadError if JSON would change it. */
-export function encodeProgress(value: unknown): string {
-  return encodeJobValue(value, 'progress', Infinity, jsonLosses)
+/** @throws PayloadError if JSON cannot carry it or, with `isStrict`, would change it. */
+export function encodeProgress(value: unknown, isStrict: boolean): string {
+  return encodeJobValue(value, 'progress', Infinity, isStrict ? jsonLosses : undefined)
 }

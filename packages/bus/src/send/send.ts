@@ -7,6 +7,7 @@
  * transaction could commit first, without the message.
  */
 import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
+import { copyOptions } from '@litebus/core/internal'
 import type { SendMiddleware } from '../plan/bus-options.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { checkUniqueKey, normalizeDelay, uniqueKeyOf, type Outgoing, type Write } from './outgoing.ts'
@@ -72,9 +73,10 @@ export function createSend<TTransaction>(
   { options: { sendMiddleware }, transactions }: BusPlan<TTransaction>,
   { destination, partitions, noteJob, intercept }: SendParts<TTransaction>,
 ): Send<TTransaction> {
-  /** 1. Checks the options, adds the transaction of a surrounding `bus.transaction`, and runs the application's middleware. */
+  /** 1. Copies and checks the options, adds the transaction of a surrounding `bus.transaction`, and runs the application's middleware. */
   async function send(given: Outgoing<TTransaction>, write: Write<TTransaction>): Promise<SendReceipt> {
-    const checked = checkUniqueKey(normalizeDelay(attributeToStep(given, transactions)))
+    const own = { ...given, options: copyOptions(given.options) }
+    const checked = checkUniqueKey(normalizeDelay(attributeToStep(own, transactions)))
     const joined = transactions.join(checked)
     const added = joined === checked ? undefined : joined.options.transaction
     return runMiddleware(sendMiddleware, joined, (outgoing) => guard(outgoing, added, write))

@@ -21,6 +21,7 @@ export interface WriteOptions extends Omit<
   | 'startsWithLease'
   | 'hasSagaKey'
   | 'hasSendKey'
+  | 'inputDigest'
   | 'sourceKey'
   | 'sagaInstance'
   | 'sagaRequests'

@@ -45,7 +45,7 @@ export async function strip(
         job: {},
         ending: endingOf({ ...endingIn(row), result: undefined }),
       })
-      const digest = isErased ? '' : bodyDigest(columns.body ?? new Uint8Array())
+      const digest = isErased ? '' : (metadata.inputDigest ?? bodyDigest(columns.body ?? new Uint8Array()))
       return `(${binary(id)}, 0, 0, ${literal(digest)}, ${jsonLiteral(kept)})`
     })
     if (values.length > 0)

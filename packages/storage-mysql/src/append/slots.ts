@@ -88,7 +88,7 @@ export function learn(known: KnownMessages, row: Row): Known {
   const one: Known = {
     metadata,
     isStripped: digest !== null,
-    digest: () => digest ?? bodyDigest(row.body ?? new Uint8Array()),
+    digest: () => digest ?? metadata.inputDigest ?? bodyDigest(row.body ?? new Uint8Array()),
     createdAt: integer(row.created_at),
   }
   for (const name of [metadata.id, keyNameOf(metadata.tenantId, metadata.idempotencyKey)])
@@ -123,7 +123,11 @@ export function planSlots(
     if (decision.kind === 'conflict') conflicts.push({ index, id: message.id, on: decision.on })
     const repeated = byId ?? byKey
     if (repeated !== undefined) return { message, key, isNew: false, known: repeated }
-    const own = { metadata: metadataOf(message), isStripped: false, digest: () => bodyDigest(message.body) }
+    const own = {
+      metadata: metadataOf(message),
+      isStripped: false,
+      digest: () => message.inputDigest ?? bodyDigest(message.body),
+    }
     for (const name of [message.id, key ?? message.id]) known.set(name, own)
     return { message, key, isNew: true, known: own }
   })
@@ -135,7 +139,7 @@ function compared(known: Known | undefined, message: NewMessage): KnownMessage |
   const { topic, idempotencyKey, id } = known.metadata
   return {
     receipt: receiptOf(known, 0),
-    sameBody: id === message.id && isSameBody(known.digest(), message.body),
+    sameBody: id === message.id && isSameBody(known.digest(), message.body, message.inputDigest),
     otherTopic: !known.isStripped && topic !== message.topic,
     ...(idempotencyKey !== undefined && { idempotencyKey }),
   }

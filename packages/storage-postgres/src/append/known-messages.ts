@@ -81,7 +81,7 @@ export function compareWithStored(known: Known | undefined, message: NewMessage)
   if (known === undefined) return undefined
   return {
     receipt: known.receipt,
-    sameBody: known.receipt.id === message.id && isSameBody(known.digest, message.body),
+    sameBody: known.receipt.id === message.id && isSameBody(known.digest, message.body, message.inputDigest),
     otherTopic: known.metadata !== undefined && decodeMetadataIfAny(known.metadata).topic !== message.topic,
     ...(known.idempotencyKey === undefined ? {} : { idempotencyKey: known.idempotencyKey }),
   }

@@ -80,6 +80,7 @@ type Metadata = Pick<
   | 'startsWithLease'
   | 'hasSagaKey'
   | 'hasSendKey'
+  | 'inputDigest'
   | 'sourceKey'
   | 'sagaInstance'
   | 'sagaRequests'
@@ -109,6 +110,7 @@ export function encodeMetadata(message: Metadata): string | null {
     rerunId: message.rerunId,
     rerunPosition: message.rerunPosition,
     hasSendKey: message.hasSendKey,
+    inputDigest: message.inputDigest,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,
     topic,

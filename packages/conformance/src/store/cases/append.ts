@@ -106,6 +106,18 @@ export const appendCases: readonly StoreCase[] = [
   },
   {
     concern,
+    title: 'compares a repeat by its inputDigest, if its body contains generated values',
+    async run({ outbox }) {
+      const sent = { ...aMessage(), inputDigest: 'a'.repeat(64) }
+      const repeat = { ...sent, body: Buffer.from('{"generated":2}') }
+      await outbox.append([sent])
+      const [again] = await outbox.append([repeat])
+      deepStrictEqual([again?.status, again?.receipt.id], ['existing', sent.id])
+      await rejects(outbox.append([{ ...repeat, inputDigest: 'b'.repeat(64) }]), 'IDEMPOTENCY_CONFLICT')
+    },
+  },
+  {
+    concern,
     title: 'is not changed by what the caller does to the bytes afterwards',
     async run({ inbox }) {
       const body = Buffer.from('before')

@@ -3,6 +3,8 @@
  * date, or generate other defaults. So the first run stores what the schema has returned.
  */
 import { createContractRegistry } from './contract-registry.ts'
+import { RoundedIntegerError } from './exact-numbers.ts'
+import { jsonSerializer } from './json.ts'
 import { findGenerated, isContainer, withMembers, type FullMember, type Member } from './generated-members.ts'
 import type { MessageContract } from './message-contract.ts'
 import { isDate } from '../../util/time/is-date.ts'
@@ -81,6 +83,20 @@ async function decodeWithoutSchema(
 ): Promise<unknown> {
   const unchecked = { ...contract }
   delete unchecked.schema
+  const { serializer = jsonSerializer } = contract
+  // The schema has accepted the payload, so it strips any integer that JavaScript rounds.
+  unchecked.serializer = {
+    contentType: serializer.contentType,
+    serialize: (message) => serializer.serialize(message),
+    async deserialize(bytes) {
+      try {
+        return await serializer.deserialize(bytes)
+      } catch (error) {
+        if (error instanceof RoundedIntegerError) return error.read(Number)
+        throw error
+      }
+    },
+  }
   return (await createContractRegistry([unchecked]).decodeNow(contract.name, version, body)).message
 }
 

@@ -1,10 +1,13 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { MessageContractNotRegisteredError, OptionsError, PayloadError } from '../errors/errors.ts'
 import { missingUpcaster } from '../errors/delivery-fault.ts'
-import { jsonRefusals, jsonSerializer } from './json.ts'
+import { RoundedIntegerError } from './exact-numbers.ts'
+import { jsonRefusals } from './json-losses.ts'
+import { jsonSerializer } from './json.ts'
 import { contractFaults } from './contract-faults.ts'
 import type { MessageContract, PayloadSerializer } from './message-contract.ts'
 import { pathPart } from './path-part.ts'
+import { agrees, misfit } from './plain-data.ts'
 import { classifyFailure } from '../../engine-kit/policies/classify-failure.ts'
 import type { FailureCategory } from '../../engine-kit/policies/failure.ts'
 
@@ -26,7 +29,7 @@ const passingFaults: ReadonlySet<FailureCategory> = new Set([
  * Whether a schema, serializer or upcaster failed because a service that it calls is unavailable; the message
  * itself may be valid.
  */
-function isPassing(cause: unknown): boolean {
+export function isPassing(cause: unknown): boolean {
   return passingFaults.has(classifyFailure(cause).category)
 }
 
@@ -103,7 +106,20 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
   }
   const decodeNow: ContractRegistry['decodeNow'] = (name, version, body) => {
     const contract = resolve(name, version)
-    const message = lift(contract, version, parse(contract, body))
+    let parsed: unknown
+    try {
+      parsed = deserialize(contract.serializer ?? jsonSerializer, body)
+    } catch (cause) {
+      if (!(cause instanceof RoundedIntegerError) || contract.schema === undefined)
+        throw parseFailure(contract, body, cause)
+      return decodeUnparsed({ contract, version, body }, cause)
+    }
+    if (isPromise(parsed))
+      return Promise.resolve(parsed).then(
+        async (value) => ({ contract, message: await liftAndValidate(contract, version, value) }),
+        (cause: unknown) => decodeUnparsed({ contract, version, body }, cause),
+      )
+    const message = lift(contract, version, parsed)
     if (isPromise(message)) {
       const valid = Promise.resolve(message).then((lifted) => validateNow(contract, lifted))
       return valid.then((value) => ({ contract, message: value }))
@@ -122,26 +138,11 @@ export function createContractRegistry(contracts: readonly MessageContract<unkno
 }
 
 /**
- * Validates a message and turns it into bytes, before any write.
+ * Serializes a message without any check.
  *
- * @throws PayloadError when the schema refuses it or it cannot be serialized.
+ * @throws PayloadError when it cannot be serialized.
  */
-export async function encodeMessage<T>(contract: MessageContract<T>, message: T): Promise<Uint8Array> {
-  return encodeNow(contract, message)
-}
-
-/**
- * Like `encodeMessage`, but synchronous unless the schema is asynchronous. When it runs synchronously, it
- * throws instead of rejecting.
- */
-export function encodeNow<T>(contract: MessageContract<T>, message: T): Uint8Array | Promise<Uint8Array> {
-  const valid = validateNow(contract, message)
-  return valid instanceof Promise
-    ? valid.then(() => serialize(contract, message))
-    : serialize(contract, message)
-}
-
-function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
+export function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
   // A job (a contract with `result`) may be sent without a payload. JSON has no `undefined`, so `null` is stored
   // instead.
   if (
@@ -164,8 +165,7 @@ function serialize<T>(contract: MessageContract<T>, message: T): Uint8Array {
 }
 
 /**
- * Validates a message with the contract's schema, and returns the schema's output. Unlike `encodeMessage`, it does
- * not serialize the message.
+ * Validates a message with the contract's schema, and returns the schema's output.
  *
  * @throws PayloadError when the schema refuses it.
  */
@@ -227,18 +227,42 @@ function isResult(result: unknown): boolean {
   return typeof result === 'object' && result !== null && ('issues' in result || 'value' in result)
 }
 
-/** Parses a body. Returns a promise only if the serializer is asynchronous. */
-function parse(contract: MessageContract<unknown>, body: Uint8Array | string): unknown {
-  let parsed: unknown
-  try {
-    parsed = deserialize(contract.serializer ?? jsonSerializer, body)
-  } catch (cause) {
-    throw parseFailure(contract, body, cause)
+async function liftAndValidate(
+  contract: MessageContract<unknown>,
+  version: number,
+  parsed: unknown,
+): Promise<unknown> {
+  return validateNow(contract, await lift(contract, version, parsed))
+}
+
+/**
+ * Handles an error of the serializer. An integer that JavaScript would round is harmless if the schema strips it. That
+ * is the case if the schema returns the same message with another value in its place.
+ */
+async function decodeUnparsed(
+  {
+    contract,
+    version,
+    body,
+  }: {
+    readonly contract: MessageContract<unknown>
+    readonly version: number
+    readonly body: Uint8Array | string
+  },
+  cause: unknown,
+): Promise<DecodedMessage> {
+  const failure = parseFailure(contract, body, cause)
+  if (!(cause instanceof RoundedIntegerError) || contract.schema === undefined) throw failure
+  const read = (substitute: (rounded: number) => unknown): Promise<unknown> =>
+    liftAndValidate(contract, version, cause.read(substitute))
+  const refuse = (error: unknown): never => {
+    const isOfValue = error instanceof PayloadError && error.deliveryFault?.expected !== missingUpcaster
+    throw isOfValue ? failure : error
   }
-  if (!isPromise(parsed)) return parsed
-  return Promise.resolve(parsed).catch((cause: unknown) => {
-    throw parseFailure(contract, body, cause)
-  })
+  const message = await read(Number).catch(refuse)
+  const trial = await read(misfit).catch(refuse)
+  if (agrees(message, await read(Number), trial)) return { contract, message }
+  throw failure
 }
 
 function deserialize(serializer: PayloadSerializer, body: Uint8Array | string): unknown {
@@ -253,6 +277,17 @@ function parseFailure(
   body: Uint8Array | string,
   cause: unknown,
 ): unknown {
+  if (cause instanceof RoundedIntegerError)
+    return new PayloadError(
+      `expected a body of ${label(contract)} with integers that JavaScript keeps exactly, found one at ${cause.place} that it would round; send it as a string, or give the contract a serializer that reads it`,
+      {
+        deliveryFault: {
+          part: 'body',
+          expected: 'integers that JavaScript keeps exactly',
+          found: body.length,
+        },
+      },
+    )
   if (isPassing(cause)) return cause
   return new PayloadError(`expected a body of ${label(contract)} that can be parsed${depthHint(cause)}`, {
     cause,

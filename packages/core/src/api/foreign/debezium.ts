@@ -10,13 +10,13 @@ import {
   type ForeignContracts,
   type JsonObject,
 } from './foreign-message.ts'
-import { jsonMember } from './json-member.ts'
+import { jsonMember, replaceMember } from './json-member.ts'
 
 /**
  * Reads Debezium messages. An outbox row from its event router uses the row's id, and takes its contract name from the
  * `eventType` header (`table.fields.additional.placement: type:header:eventType`), or else from its topic. A change
  * event of another table is named by table and operation (`orders.created`, `.updated`, `.deleted`, `.read`); its
- * payload is the change, with `before` and `after`.
+ * payload is the change, with `before` and `after`, and with `ts_ns` as text.
  */
 export function fromDebezium(options: ForeignContracts = {}): ContractOf {
   return (message) => {
@@ -35,7 +35,7 @@ export function fromDebezium(options: ForeignContracts = {}): ContractOf {
         messageId: idOfChange(body ?? change.text, message.orderingKey),
         // A change carries the time at which the connector processed it.
         bodyMayDiffer: true,
-        body,
+        body: withNanosAsText(body ?? change.text) ?? body,
       }
     }
     const id = headerOf(message, 'id')
@@ -48,6 +48,17 @@ export function fromDebezium(options: ForeignContracts = {}): ContractOf {
         : textInside(message),
     }
   }
+}
+
+/**
+ * Debezium adds the time in nanoseconds to each change and to its `source`. JavaScript would round these numbers, so no
+ * change could be handled. Returns undefined if the change has neither.
+ */
+function withNanosAsText(change: string): string | undefined {
+  if (!change.includes('"ts_ns"')) return undefined
+  const quoted = (text: string): string =>
+    replaceMember(text, 'ts_ns', (nanos) => nanos.replace(/^\d+$/u, '"$&"'))
+  return replaceMember(quoted(change), 'source', quoted)
 }
 
 const operations: Readonly<Record<string, string>> = { c: 'created', u: 'updated', d: 'deleted', r: 'read' }

@@ -1,3 +1,4 @@
+import { parseKeepingDigits } from '../contracts/exact-numbers.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { InboxIngressError } from '../errors/errors.ts'
 import type { Mutable } from '../../util/options/mutable.ts'
@@ -157,6 +158,11 @@ function idOf(foreign: ForeignMessage, part: 'messageId' | 'orderingKey'): strin
   const id: unknown = foreign[part]
   if (id === undefined || id === null || id === '') return undefined
   if (typeof id === 'string') return id
+  // Two rounded ids can be equal, and the second message would then be dropped as a repeat.
+  if (typeof id === 'number' && Math.abs(id) > Number.MAX_SAFE_INTEGER)
+    throw new TypeError(
+      `expected ${part} of contractOf to be exact, found a number beyond 2^53; return its digits as text`,
+    )
   if (typeof id === 'number' || typeof id === 'bigint') return String(id)
   throw wrongAnswer(part, 'text', id)
 }
@@ -177,14 +183,14 @@ export function contractOfType(type: string, { contracts = {} }: ForeignContract
   return known ?? { name: type.trim().replaceAll(/\s+/gu, '-'), version: 1 }
 }
 
-/** The body as an object, with its text; undefined if it is not a JSON object. */
+/** The body as an object, with its text; undefined if it is not a JSON object. Large integers keep their digits in headers. */
 export function jsonBodyOf({
   body,
 }: Pick<InboundMessage, 'body'>): { readonly text: string; readonly json: JsonObject } | undefined {
   if (firstCharacterOf(body) !== '{') return undefined
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(body)
-    return { text, json: JSON.parse(text) as JsonObject }
+    return { text, json: parseKeepingDigits(text) as JsonObject }
   } catch {
     return undefined
   }

@@ -6,19 +6,27 @@
  */
 export function jsonMember(text: string, path: readonly string[]): string | undefined {
   JSON.parse(text)
-  let found: string | undefined = text
+  let found = text
   for (const name of path) {
-    found = memberOf(found, name)
-    if (found === undefined) return undefined
+    const range = rangeOf(found, name)
+    if (range === undefined) return undefined
+    found = found.slice(...range)
   }
   return found
 }
 
+/** Replaces the raw text of an object's member, if it has that member. The text must be valid JSON. */
+export function replaceMember(text: string, name: string, replace: (member: string) => string): string {
+  const range = rangeOf(text, name)
+  if (range === undefined) return text
+  return text.slice(0, range[0]) + replace(text.slice(...range)) + text.slice(range[1])
+}
+
 /** The text is known to be JSON: nothing has to be checked, only skipped. */
-function memberOf(text: string, name: string): string | undefined {
+function rangeOf(text: string, name: string): [start: number, end: number] | undefined {
   let at = skipSpace(text, 0)
   if (text[at] !== '{') return undefined
-  let found: string | undefined
+  let found: [number, number] | undefined
   at = skipSpace(text, at + 1)
   while (text[at] === '"') {
     const keyEnd = skipString(text, at)
@@ -26,7 +34,7 @@ function memberOf(text: string, name: string): string | undefined {
     const start = skipSpace(text, skipSpace(text, keyEnd) + 1)
     const end = skipValue(text, start)
     // If a name is repeated, the last member wins, as in JSON.parse.
-    if (key === name) found = text.slice(start, end)
+    if (key === name) found = [start, end]
     at = skipSpace(text, end)
     if (text[at] === ',') at = skipSpace(text, at + 1)
   }

@@ -1,5 +1,6 @@
 import { validate } from '../contracts/contract-registry.ts'
 import { defineContract } from '../contracts/define-contract.ts'
+import { RoundedIntegerError } from '../contracts/exact-numbers.ts'
 import { jsonSerializer } from '../contracts/json.ts'
 import type { MessageContract, Upcaster } from '../contracts/message-contract.ts'
 import { ArgumentError } from '../errors/errors.ts'
@@ -73,7 +74,16 @@ export function failureOf<T>(contract: MessageContract<T>): MessageContract<Fail
       async deserialize(body) {
         const start = body.indexOf(0x0a) + 1
         const facts = jsonSerializer.deserialize(body.subarray(0, start)) as object
-        return { ...facts, message: await serializer.deserialize(body.subarray(start)) }
+        try {
+          return { ...facts, message: await serializer.deserialize(body.subarray(start)) }
+        } catch (error) {
+          if (!(error instanceof RoundedIntegerError)) throw error
+          // The schema may strip that integer, which the registry finds out by reading the whole reaction.
+          throw new RoundedIntegerError(error.place, (substitute) => ({
+            ...facts,
+            message: error.read(substitute),
+          }))
+        }
       },
     },
   })

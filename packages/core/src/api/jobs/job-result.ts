@@ -1,5 +1,5 @@
 import { upcast, validate } from '../contracts/contract-registry.ts'
-import { jsonRefusals, type jsonLosses } from '../contracts/json.ts'
+import { jsonRefusals, type jsonLosses } from '../contracts/json-losses.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { isLiteBusError } from '../errors/litebus-error.ts'
@@ -14,26 +14,29 @@ export function encodeJobValue(
   value: unknown,
   what: string,
   maxBytes: number,
-  lossesOf: typeof jsonLosses,
+  lossesOf: typeof jsonLosses | undefined,
 ): string {
   if (value === undefined) return ''
-  const notJson = (found: readonly string[]): Error =>
-    new PayloadError(`expected ${what} that JSON can carry, found ${found.join(', ')}; convert it`)
   let text: string
   let bytes: number
   try {
     text = JSON.stringify(value)
     bytes = Buffer.byteLength(text)
   } catch (cause) {
-    throw notJson(jsonRefusals(value, cause))
+    throw notJson(what, jsonRefusals(value, cause))
   }
   if (bytes > maxBytes)
     throw new PayloadError(
       `expected ${what} of at most ${String(maxBytes)} bytes, found ${String(bytes)}; store the data elsewhere, and pass its address`,
     )
-  const losses = lossesOf(value)
-  if (losses.length > 0) throw notJson(losses)
+  const losses = lossesOf?.(value) ?? []
+  if (losses.length > 0) throw notJson(what, losses)
   return text
+}
+
+/** The error for a value that JSON would change or refuse. */
+export function notJson(what: string, found: readonly string[]): PayloadError {
+  return new PayloadError(`expected ${what} that JSON can carry, found ${found.join(', ')}; convert it`)
 }
 
 /** Parses a stored result or progress: JSON text, or the empty text for `undefined`. */

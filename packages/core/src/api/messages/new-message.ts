@@ -73,12 +73,17 @@ export interface MessageMetadata {
   /** Set if a saga handles this message, and the message's ordering key is the business key of the saga instance. */
   readonly hasSagaKey?: true
   /**
-   * In the outbox: set if a `sendKey` has determined the message's id. Such an id does not depend on the body. So if
-   * the sender's database is restored and its handler runs again, the same id may be sent with another body. The flag
+   * In the outbox: set if a `sendKey` has determined the message's id, or if the body contains defaults of its
+   * schema. The id then does not determine the body. So if the sender's database is restored and its handler runs again, the same id may be sent with another body. The flag
    * is published with the message, and tells the receiver to skip such a repeat with a warning, instead of treating
    * it as a conflict.
    */
   readonly hasSendKey?: true
+  /**
+   * Set if the body is unencrypted and contains defaults of its schema: the `bodyDigest` of the payload without them. A
+   * default may be random, so a store recognizes a repeat by this digest, and keeps it when it deletes the body.
+   */
+  readonly inputDigest?: string
   /**
    * For a message in the group of a saga: the ordering key that its sender gave it. It is kept here because
    * `orderingKey` is replaced by the business key of the saga instance.

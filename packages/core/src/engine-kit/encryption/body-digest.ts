@@ -1,5 +1,6 @@
 /* How stores compare bodies, of which each encryption has other bytes. */
 import { createHash } from 'node:crypto'
+import type { PayloadForms } from '../../api/payloads/encode-payload.ts'
 import { checkLength, digestLength } from './data-key.ts'
 import { asciiOf, envelopePrefix, isEncrypted } from './envelope.ts'
 import { processWide } from '../../util/process/process-wide.ts'
@@ -7,8 +8,19 @@ import { processWide } from '../../util/process/process-wide.ts'
 /** The bytes at the start of an encrypted body that stand for its content. */
 export const keyedDigestBytes: number = envelopePrefix.length + digestLength
 
-/** The content of bodies that were just encrypted. It is no field of a message, which a store might write. */
-export const clearBodies: WeakMap<Uint8Array, Uint8Array> = processWide('clearBodies', () => new WeakMap())
+/** The forms of a body that is being written, in clear text. */
+export interface SentForms extends PayloadForms {
+  /** For an encrypted body: how it would start if its digest covered `input`. */
+  readonly keyedInput?: string | undefined
+}
+
+/** Keyed by the body, because a store might write a field of the message, and `input` must never be stored. */
+export const sentForms: WeakMap<Uint8Array, SentForms> = processWide('sentForms', () => new WeakMap())
+
+/** The forms of a body that a writer has prepared. */
+export function formsOf(body: Uint8Array): SentForms {
+  return sentForms.get(body) ?? { input: body, declared: body, body }
+}
 
 /** What a store keeps of a body to recognize a repeat: the keyed digest of an encrypted one, otherwise its SHA-256. */
 export function bodyDigest(body: Uint8Array): string {
@@ -20,13 +32,19 @@ export function bodyDigest(body: Uint8Array): string {
 /**
  * Whether a body repeats the one of a {@link bodyDigest}. If they cannot be compared, as between instances with and without
  * `currentKey`, it counts as a repeat: their ids are equal, and a conflict would fail a legitimate retry.
+ *
+ * For a stored message with an `inputDigest`, pass that as `storedDigest`. The last parameter is that of the new message.
  */
-export function isSameBody(storedDigest: string, body: Uint8Array): boolean {
+export function isSameBody(storedDigest: string, body: Uint8Array, inputDigest?: string): boolean {
   // The body was erased.
-  if (storedDigest === '') return true
+  if (storedDigest === '' || storedDigest === inputDigest) return true
   const stored = Buffer.from(storedDigest, 'hex')
-  const given = isEncrypted(stored) ? body : (clearBodies.get(body) ?? body)
-  return methodOf(stored) !== methodOf(given) || storedDigest === bodyDigest(given)
+  const { input, declared, body: clear, keyedInput } = formsOf(body)
+  // Release 1.7 has stored the input with its undeclared fields, so that form is compared too.
+  const forms = isEncrypted(stored)
+    ? [body, ...(keyedInput === undefined ? [] : [Buffer.from(keyedInput, 'latin1')])]
+    : [...new Set([declared, input, clear])]
+  return forms.some((form) => methodOf(stored) !== methodOf(form) || storedDigest === bodyDigest(form))
 }
 
 function methodOf(start: Uint8Array): string {

@@ -9,7 +9,7 @@ import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { isolateLogger } from '../../util/logging/isolate.ts'
 import { systemClock } from '../../util/time/system-clock.ts'
-import { clearBodies } from './body-digest.ts'
+import { formsOf, sentForms } from './body-digest.ts'
 import { altered, missingKeyOf, type DataKey } from './data-key.ts'
 import { cipherBrand, keyIdFault, type EncryptionOptions } from './encryption-options.ts'
 import {
@@ -136,10 +136,20 @@ export class Cipher implements EncryptionOptions {
     return andThen(fetching, (key) =>
       key === undefined
         ? message
-        : andThen(this.digest(message.id, message.body), (digest) => {
+        : andThen(this.#identityKey('full'), (identity) => {
+            const forms = formsOf(message.body)
+            const digest = identity.digest(message.id, forms.declared)
             const body = Buffer.from(key.encrypt(purposeOf(message), message.body, digest), 'latin1')
-            if (message.idIsNew !== true) clearBodies.set(body, message.body)
-            return { ...message, body }
+            const keyedInput =
+              forms.input === forms.declared
+                ? undefined
+                : envelopePrefix + identity.digest(message.id, forms.input)
+            if (message.idIsNew !== true || forms.input !== forms.body)
+              sentForms.set(body, { ...forms, keyedInput })
+            const encrypted = { ...message, body }
+            // The keyed digest takes its place. A plain hash would let a reader confirm a guessed payload.
+            if (encrypted.inputDigest !== undefined) delete encrypted.inputDigest
+            return encrypted
           }),
     )
   }

@@ -1,5 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { encodeJobValue, isRetryOrReject, jsonLossesButDates, parseJobValue } from '@litebus/core/internal'
+import { encodeJobValue, isRetryOrReject, parseJobValue, stepValueLosses } from '@litebus/core/internal'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { RunParts } from '../run/run-parts.ts'
 import type { StepOutcome } from './call.ts'
@@ -14,7 +14,7 @@ import type { NewStep, TransactionTerms } from '../log/step-log.ts'
  * @throws a {@link RunEnd} if the run has to end, for example because the value cannot be stored.
  */
 export async function tryWork<TTransaction>(
-  { log, clock, host, maxValueBytes }: RunParts<TTransaction>,
+  { log, clock, host, maxValueBytes, strictPayloads }: RunParts<TTransaction>,
   step: NewStep,
   terms: TransactionTerms | undefined,
   work: (transaction: TTransaction | undefined) => Promise<unknown>,
@@ -23,7 +23,12 @@ export async function tryWork<TTransaction>(
   const finish = async (transaction?: TTransaction): Promise<NewStep> => {
     const value = await work(transaction)
     if (isRetryOrReject(value)) throw (reached.result = new StepResult(value))
-    return { ...step, value: encode(step.name, value, maxValueBytes), dueAt: undefined, endedAt: clock.now() }
+    return {
+      ...step,
+      value: encode(step.name, value, maxValueBytes, strictPayloads),
+      dueAt: undefined,
+      endedAt: clock.now(),
+    }
   }
   try {
     const { position, value = '' } = await (terms ? log.saveAfter(finish, terms) : log.save(await finish()))
@@ -37,9 +42,14 @@ export async function tryWork<TTransaction>(
   }
 }
 
-function encode(name: string, value: unknown, maxBytes: number): string {
+function encode(name: string, value: unknown, maxBytes: number, isStrict: boolean): string {
   try {
-    return encodeJobValue(value, `a value of the step "${name}"`, maxBytes, jsonLossesButDates)
+    return encodeJobValue(
+      value,
+      `a value of the step "${name}"`,
+      maxBytes,
+      isStrict ? stepValueLosses : undefined,
+    )
   } catch (error) {
     throw isLiteBusError(error) ? RunEnd.rejected('STEP_VALUE_INVALID', error.message) : error
   }

@@ -1,0 +1,130 @@
+import { randomUUID } from 'node:crypto'
+import { deserialize, serialize } from 'node:v8'
+import { describe, expect, it } from '@jest/globals'
+import { defineContract, silentLogger as logger } from '@litebus/core'
+import { createOutbox } from '@litebus/outbox'
+import { memoryStorage } from '@litebus/storage-memory'
+import { type } from 'arktype'
+import * as v from 'valibot'
+import { z } from 'zod'
+
+/** Sends a message, and returns the body that would be published. */
+async function stored(schema, message, { serializer, ...options }: any = {}) {
+  const contract = defineContract({ name: 'placed', version: 1, schema, ...(serializer && { serializer }) })
+  const store = memoryStorage().outbox
+  await createOutbox({ store, contracts: [contract], logger, ...options }).enqueue(contract, message)
+  const body = Buffer.from((await store.query({})).records[0]!.message.body)
+  return serializer ? serializer.deserialize(body) : JSON.parse(body.toString())
+}
+
+const user = z.object({ id: z.string() })
+const row = Object.freeze({ id: '7', passwordHash: 'secret' })
+const uuid = expect.stringMatching(/^[0-9a-f-]{36}$/)
+const withId = z.object({ id: z.string().default(() => randomUUID()) })
+const columns = Array.from({ length: 100 }, (_, n) => `column_${n}`)
+
+class Entity {
+  id = '7'
+  passwordHash = 'secret'
+  save() {}
+}
+
+describe('a stored payload', () => {
+  it.each<[string, unknown, unknown, unknown]>([
+    ['zod', user, row, { id: '7' }],
+    ['valibot', v.object({ id: v.string() }), row, { id: '7' }],
+    ['ArkType', type({ '+': 'delete', id: 'string' }), { ...row }, { id: '7' }],
+    ['an asynchronous schema', user.refine(async () => true), row, { id: '7' }],
+    ['a list', z.array(user), [row, { id: '8' }], [{ id: '7' }, { id: '8' }]],
+    ['an entity of an ORM', user, new Entity(), { id: '7' }],
+    ['a model with toJSON', user, { id: '7', toJSON: () => row }, { id: '7' }],
+    ['values that JSON would change', user, { ...row, at: new Date(), roles: new Set([1]) }, { id: '7' }],
+    ['inherited names', user, JSON.parse('{"id":"7","constructor":1,"__proto__":2}'), { id: '7' }],
+    ['a transform to text', user.transform(({ id }) => id), row, { id: '7' }],
+    ['a transform that adds a secret', user.transform((one) => ({ ...one, key: 'k' })), row, { id: '7' }],
+    [
+      'a renamed object',
+      z.object({ user_row: user }).transform(({ user_row }) => ({ user: user_row })),
+      { user_row: row, other: 1 },
+      { user_row: { id: '7' } },
+    ],
+    [
+      'a declared field that a transform drops',
+      user.extend({ note: z.string().optional() }).transform(({ id }) => ({ id })),
+      { ...row, note: 'n' },
+      { id: '7', note: 'n' },
+    ],
+    [
+      'a hundred renamed fields of any type',
+      z.object(Object.fromEntries(columns.map((name) => [name, z.unknown()]))).transform(Object.values),
+      { passwordHash: 'secret', ...Object.fromEntries(columns.map((name) => [name, 1])) },
+      Object.fromEntries(columns.map((name) => [name, 1])),
+    ],
+    [
+      'a transform that reads the clock',
+      user.transform((one) => ({ ...one, readAt: performance.timeOrigin + performance.now() })),
+      row,
+      { id: '7' },
+    ],
+  ])('has only the declared fields with %s', async (_, schema, message, expected) => {
+    expect(await stored(schema, message)).toEqual(expected)
+  })
+
+  it('has only the declared fields with a custom serializer', async () => {
+    const serializer = { contentType: 'application/x-v8', serialize, deserialize }
+    const schema = withId.extend({ count: z.bigint() })
+    expect(await stored(schema, { count: 1n, passwordHash: 'secret' }, { serializer })).toEqual({
+      id: uuid,
+      count: 1n,
+    })
+  })
+
+  it('has only the declared fields if strictPayloads is false', async () => {
+    const message = { ...row, at: new Date(0) }
+    expect(await stored(user.extend({ at: z.date() }), message, { strictPayloads: false })).toEqual({
+      id: '7',
+      at: '1970-01-01T00:00:00.000Z',
+    })
+  })
+
+  it('keeps the fields that a loose schema passes on', async () => {
+    expect(await stored(user.loose(), row)).toEqual(row)
+  })
+
+  it.each<[string, unknown, unknown, unknown]>([
+    ['zod', withId, { passwordHash: 'secret' }, { id: uuid }],
+    ['valibot', v.object({ id: v.optional(v.string(), () => randomUUID()) }), {}, { id: uuid }],
+    ['ArkType', type({ id: type.string.default(() => randomUUID()) }), {}, { id: uuid }],
+    ['an undefined field', withId, { id: undefined }, { id: uuid }],
+    ['a list', z.array(withId), [{}, { id: 'own' }, {}], [{ id: uuid }, { id: 'own' }, { id: uuid }]],
+    ['a field of any type', z.object({ id: z.any().default(() => randomUUID()) }), {}, { id: uuid }],
+    ['a date', z.object({ at: z.coerce.date().default(() => new Date()) }), {}, { at: expect.any(String) }],
+    [
+      'a constant that JSON cannot carry beside it',
+      withId.extend({ count: z.bigint().default(1n), tags: z.set(z.string()).default(new Set()) }),
+      {},
+      { id: uuid },
+    ],
+  ])('has the generated default with %s', async (_, schema, message, expected) => {
+    expect(await stored(schema, message)).toEqual(expected)
+  })
+
+  it.each<[string, unknown]>([
+    ['message.paymentId', withId.transform(({ id }) => ({ paymentId: id }))],
+    ['message.id', withId.transform(({ id }) => ({ id: `pay-${id}` }))],
+    ['message.at', z.object({ at: z.date().default(() => new Date()) })],
+  ])('is refused if each reader would generate another %s', async (path, schema) => {
+    await expect(stored(schema, {})).rejects.toThrow(`generates ${path} anew`)
+    expect(await stored(schema, {}, { strictPayloads: false })).toEqual({})
+  })
+
+  it('is taken at the call, also with an asynchronous schema', async () => {
+    const message = { ...row, id: 'first' }
+    const sending = stored(
+      user.refine(async () => true),
+      message,
+    )
+    message.id = 'second'
+    expect(await sending).toEqual({ id: 'first' })
+  })
+})
