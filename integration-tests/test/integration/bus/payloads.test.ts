@@ -1,0 +1,164 @@
+import { randomUUID } from 'node:crypto'
+import { describe, expect, it } from '@jest/globals'
+import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
+import { createTestBus } from '@litebus/bus/testing'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  reject,
+  silentLogger as logger,
+  uuidV7,
+} from '@litebus/core'
+import { z } from 'zod'
+import { encryption } from '../../../support/payloads/keys.ts'
+import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+
+const schema = z.object({ id: z.string().default(() => randomUUID()), cents: z.int() })
+const paid = defineContract({ name: 'paid', version: 1, schema })
+const stripped = defineContract({ name: 'paid', version: 1, schema: schema.omit({ id: true }) })
+/** Stores and reads the input unchanged, as release 1.7 has stored it under any schema. */
+const unchecked = defineContract<any>({ name: 'paid', version: 1 })
+const row = { cents: 100, passwordHash: 'secret' }
+const generated = { id: expect.any(String), cents: 100 }
+const cases = storageKinds.flatMap((kind) => [
+  [kind, 'clear', {}] as const,
+  [kind, 'encrypted', { encryption }] as const,
+])
+
+describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
+  async function open() {
+    const scope = new AsyncDisposableStack()
+    const data = scope.use(await testStorage(kind))
+    const storage = data.open()
+    const start = async (options) => {
+      const bus = scope.use(createBus({ storage: data.open(), logger, ...common, ...options }))
+      await bus.start()
+      return bus
+    }
+    const test = async (options) =>
+      scope.use(await createTestBus({ ...data.forTestBus(), logger, ...common, ...options }))
+    return Object.assign(scope, { start, test, storage })
+  }
+  const reading = (contract, seen: unknown[]) =>
+    defineHandler({ contract, handle: (one) => void seen.push(one) })
+
+  it('a repeat with a generated default is no conflict, unlike another input, also after retention', async () => {
+    await using service = await open()
+    const seen: unknown[] = []
+    const bus = await service.start({ handlers: [reading(paid, seen)] })
+    // A header must not be taken for the field of the metadata.
+    const options = { messageId: uuidV7(), headers: { inputDigest: 'a'.repeat(64) } }
+    const compare = async () => {
+      expect(await bus.send(paid, row, options)).toMatchObject({ outcome: 'alreadySent' })
+      expect(await bus.send(paid, { cents: 100 }, options)).toMatchObject({ outcome: 'alreadySent' })
+      await expect(bus.send(paid, { cents: 101 }, options)).rejects.toMatchObject({
+        code: 'IDEMPOTENCY_CONFLICT',
+      })
+    }
+    const receipts = await bus.sendBatch(
+      paid,
+      [1, 2].map(() => ({ message: row, options })),
+    )
+    expect(receipts.map(({ outcome }) => outcome)).toEqual(['sent', 'alreadySent'])
+    await compare()
+    await bus.drain()
+    await service.storage.inbox.runRetention({ retentionMs: 0 })
+    expect(await service.storage.inbox.get(options.messageId)).toMatchObject({ payload: 'deleted' })
+    await compare()
+    expect(seen).toEqual([generated])
+  })
+
+  it.each([stripped, paid])(
+    'a send that was stored with all its fields is repeated without effect',
+    async (contract) => {
+      await using service = await open()
+      const options = { messageId: uuidV7() }
+      const old = await service.start({ handlers: [reading(unchecked, [])] })
+      await old.send(unchecked, row, options)
+      await old.stop()
+      const bus = await service.start({ handlers: [reading(contract, [])] })
+      expect(await bus.send(contract, row, options)).toMatchObject({ outcome: 'alreadySent' })
+      await expect(bus.send(contract, { ...row, cents: 1 }, options)).rejects.toMatchObject({
+        code: 'IDEMPOTENCY_CONFLICT',
+      })
+    },
+  )
+
+  it.each([unchecked, paid])('a follow-up keeps the id of its input in a later attempt', async (first) => {
+    await using service = await open()
+    const order = defineContract<null>({ name: 'order', version: 1 })
+    const receipts: any[] = []
+    const startWith = (contract) => {
+      const handle = async (_message, context) => {
+        receipts.push(await context.send(contract, row))
+        return reject({ code: 'BAD' })
+      }
+      return service.start({ handlers: [defineHandler({ contract: order, handle }), reading(contract, [])] })
+    }
+    const old = await startWith(first)
+    const { id } = await old.send(order, null)
+    await old.drain()
+    await old.stop()
+    const bus = await startWith(paid)
+    await bus.storage.inbox.requeue({ ids: [id] })
+    await bus.drain()
+    expect(receipts).toEqual([
+      { id: receipts[0].id, outcome: 'sent' },
+      { id: receipts[0].id, outcome: 'alreadySent' },
+    ])
+  })
+
+  it('timers and signals have the declared fields and their defaults, and refuse what JSON changes', async () => {
+    await using service = await open()
+    const seen: unknown[] = []
+    const job = defineJob<null, null>({ name: 'job', version: 1 })
+    const [signal, rawSignal] = [paid, unchecked].map((contract) =>
+      defineContract<any>({ ...contract, name: 'go' }),
+    )
+    const workflow = defineWorkflow({
+      contract: job,
+      async handle(_message, { receive }) {
+        seen.push((await receive('go', rawSignal, { timeoutMs: 60_000 })).payload)
+        return null
+      },
+    })
+    // Once the timer is set, its schema passes everything on, and so shows what is stored.
+    let isSet = false
+    const validate = (value) => (isSet ? { value } : schema['~standard'].validate(value))
+    const timer = defineContract({
+      ...unchecked,
+      schema: { '~standard': { version: 1, vendor: 'test', validate } },
+    })
+    const bus = await service.test({ handlers: [reading(timer, seen), workflow] })
+    await bus.schedule(timer, row, { key: 'k', afterMs: 0 })
+    isSet = true
+    const { id } = await bus.send(job, null)
+    await expect(sendSignal(bus, rawSignal, { at: new Date() }, { job, id })).rejects.toThrow(
+      'message.at: a Date',
+    )
+    await expect(bus.schedule(timer, new Set(), { key: 'l', afterMs: 0 })).rejects.toThrow('a Set becomes {}')
+    await sendSignal(bus, signal, row, { job, id })
+    await bus.runUntilIdle()
+    expect(seen).toEqual([generated, generated])
+  })
+
+  it('each send of a loop keeps the options of its call', async () => {
+    await using service = await open()
+    const seen: string[] = []
+    const handle = (user, { headers }) => void seen.push(`${user} as ${headers['user']}`)
+    const bus = await service.start({
+      handlers: [defineHandler({ contract: unchecked, handle })],
+      sendMiddleware: [async (_message, next) => Promise.resolve().then(() => next())],
+    })
+    const options = { headers: { user: '' }, idempotency: { key: '' }, at: new Date(0) }
+    const calls = ['u1', 'u2'].map((user) => {
+      options.headers.user = options.idempotency.key = user
+      return bus.send(unchecked, user, options)
+    })
+    options.at.setFullYear(2200)
+    await Promise.all(calls)
+    await bus.drain()
+    expect(seen.sort()).toEqual(['u1 as u1', 'u2 as u2'])
+  })
+})
