@@ -86,7 +86,7 @@ describe('dead-letter copies', () => {
   it('keep the body, id and headers of the original, and add only reserved headers', async () => {
     const { clock, consumer, put, waiting } = bench()
     const subject = consumer(() => reject({ code: 'NEVER' }))
-    const body = new TextEncoder().encode('{ "id" : "Ω" ,"big":12345678901234567890}')
+    const body = new TextEncoder().encode('{ "id" : "Ω" ,"total":1.10}')
     const headers = {
       ...contractHeaders,
       'litebus-ordering-key': 'k',

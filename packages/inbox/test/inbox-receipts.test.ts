@@ -36,11 +36,11 @@ describe('a receipt', () => {
 describe('what is stored', () => {
   it('is the given bytes, unchanged, where bytes are given', async () => {
     const { inbox, row } = bench()
-    const body = new TextEncoder().encode('{ "id" : "Ω", "big": 12345678901234567890 }\n')
+    const body = new TextEncoder().encode('{ "id" : "Ω", "total": 1.10 }\n')
     const receipt = await inbox.accept(orderPlaced, { id: 'Ω' }, { body })
     body.fill(0)
     expect(new TextDecoder().decode((await row(receipt.id))?.message.body)).toBe(
-      '{ "id" : "Ω", "big": 12345678901234567890 }\n',
+      '{ "id" : "Ω", "total": 1.10 }\n',
     )
   })
 

@@ -132,7 +132,7 @@ describe('headers of the publisher', () => {
 
 describe('the stored message', () => {
   it('is the body byte for byte, with the headers of the application as text', async () => {
-    const body = new TextEncoder().encode('{ "id" : "Ω" ,"big":12345678901234567890}')
+    const body = new TextEncoder().encode('{ "id" : "Ω" ,"total":1.10}')
     const { rows } = await accepted([
       { ...withId('a', { note: 'n', count: 7, list: ['x', 1], 'x-death': 'broker' }), body },
     ])

@@ -25,7 +25,7 @@ describe('a typed payload', () => {
     )
   })
 
-  it.each(['1234567890.123456789012', '9007199254740993.0', '1e-400', '0.10000000000000001'])(
+  it.each(['1234567890.123456789012', '1e-400', '0.10000000000000001'])(
     'gets a warning for the number %s',
     (number) => {
       expect(parse(`{"a":"1.00000000000000000001",\n"b":${number}}`).warning).toContain('line 2, column 5')
@@ -38,6 +38,7 @@ describe('a typed payload', () => {
 
   it('with an integer that would be rounded cannot be sent, and gets a warning elsewhere', () => {
     expect(() => parse('9007199254740993')).toThrow('write it as a string')
+    expect(() => parse('9007199254740993.0')).toThrow('write it as a string')
     expect(describeRounding('9007199254740993')).toContain('rounded')
   })
 

@@ -99,7 +99,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     )
   })
 
-  it('a correction and a signal refuse a repeated field and UTF-16, and warn of rounding', async () => {
+  it('a correction and a signal refuse a repeated field, UTF-16 and a rounded integer, and warn of rounded decimals', async () => {
     await using service = await open('holdKey')
     const { operations, id, behind } = service
     const signals = createSignals(service.options)
@@ -110,7 +110,8 @@ describe.each(storageKinds)('in %s', (kind) => {
     for (const plan of plans) {
       await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
       await expect(plan(Buffer.from('\uFEFF"Zoë"', 'utf16le'))).rejects.toThrow('save the file as UTF-8')
-      expect((await plan('[9007199254740993]')).notes.join()).toContain('line 1, column 2 has more digits')
+      await expect(plan('{"id":9007199254740993}')).rejects.toThrow('at message.id that it would round')
+      expect((await plan('[0.12345678901234567890]')).notes.join()).toContain('line 1, column 2 has more digits')
     }
     const body = Buffer.from('"Zoë"')
     await operations.act({ action: 'correct', id: behind, body }, by)

@@ -72,6 +72,7 @@ describe('a stored payload', () => {
 
   it('has only the declared fields with a custom serializer', async () => {
     const serializer = { contentType: 'application/x-v8', serialize, deserialize }
+    expect(await stored(user, new Entity(), { serializer })).toEqual({ id: '7' })
     const schema = withId.extend({ count: z.bigint() })
     expect(await stored(schema, { count: 1n, passwordHash: 'secret' }, { serializer })).toEqual({
       id: uuid,

@@ -63,6 +63,13 @@ describe('a received integer', () => {
     })
   })
 
+  it('is read by a serializer that takes its digits', async () => {
+    const deserialize = (body) =>
+      JSON.parse(new TextDecoder().decode(body), (key, value, context?) => (key === 'id' ? context.source : value))
+    const serializer = { contentType: 'application/json', serialize: jsonSerializer.serialize, deserialize }
+    expect(await decode({ ...contractOf(), serializer }, `{"id":${id}}`)).toEqual({ id })
+  })
+
   it('keeps its digits in the payload and headers of an envelope', () => {
     const event = `{"specversion":"1.0","type":"t","id":"1","source":"s","account":${id},"data":{"id":${id}}}`
     expect(fromCloudEvents()(delivery(event))).toMatchObject({

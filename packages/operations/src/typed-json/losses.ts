@@ -1,13 +1,14 @@
 /* Finds what `JSON.parse` would drop from a valid text: all but the last value of a repeated field, and digits of numbers. */
 import { Buffer } from 'node:buffer'
 import { ArgumentError } from '@litebus/core'
+import { isRoundedInteger } from '@litebus/core/internal'
 import { parseJson, placeOf } from './syntax.ts'
 
 /** What the numbers of a text lose. */
 export interface Rounding {
   /** The warning for the operator, if there is anything to lose. */
   readonly warning: string | undefined
-  /** Whether a number is an integer beyond the safe ones, or too large to be finite. */
+  /** Whether a number is an integer beyond the safe ones, or loses digits before its point. */
   readonly isOutOfRange: boolean
 }
 
@@ -40,7 +41,7 @@ export function findLosses(text: string): Rounding {
     } else if (character === '-' || (character >= '0' && character <= '9')) {
       const source = matchAt(numberAt, text, at) ?? character
       const value = Number(source)
-      isOutOfRange ||= !Number.isFinite(value) || (/^-?\d+$/u.test(source) && !Number.isSafeInteger(value))
+      isOutOfRange ||= isRoundedInteger(value, source) || (/^-?\d+$/u.test(source) && !Number.isSafeInteger(value))
       if (source !== String(value) && digitsOf(source) !== digitsOf(String(value))) {
         firstRounded ??= at
         rounded += 1

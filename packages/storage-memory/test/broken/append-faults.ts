@@ -40,6 +40,17 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ['append: keeps the first body if the id identifies one send'],
   },
   {
+    name: 'ignores the inputDigest',
+    damage: (store) => ({
+      append: (messages, options) =>
+        store.append(
+          messages.map((message) => without(message, 'inputDigest')),
+          options,
+        ),
+    }),
+    foundBy: ['append: compares a repeat by its inputDigest, if its body contains generated values'],
+  },
+  {
     name: 'loses the end of a large batch',
     damage: (store) => ({
       async append(messages, options) {

@@ -49,7 +49,7 @@ export function parseKeepingDigits(text: string): unknown {
 
 function parseWith(text: string, substitute: (rounded: number, source: string) => unknown): unknown {
   return JSON.parse(text, (_, value: unknown, { source = '' }: { source?: string } = {}) =>
-    isRounded(value, source) ? substitute(value, source) : value,
+    isRoundedInteger(value, source) ? substitute(value, source) : value,
   )
 }
 
@@ -58,7 +58,7 @@ function pathOfRounded(text: string): (string | number)[] {
   const keys: (string | number)[] = []
   let holder: unknown
   JSON.parse(text, function (this: unknown, key, value: unknown, { source = '' }: { source?: string } = {}) {
-    if (keys.length === 0 ? isRounded(value, source) : value === holder) {
+    if (keys.length === 0 ? isRoundedInteger(value, source) : value === holder) {
       keys.push(Array.isArray(this) ? Number(key) : key)
       holder = this // eslint-disable-line @typescript-eslint/no-this-alias
     }
@@ -87,7 +87,8 @@ function isLarge(value: unknown): value is number {
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER
 }
 
-function isRounded(value: unknown, source: string): value is number {
+/** Whether parsing `source` into `value` has changed digits before the point. */
+export function isRoundedInteger(value: unknown, source: string): value is number {
   if (!isLarge(value)) return false
   if (!Number.isFinite(value)) return true
   const digits = digitsOf(source)

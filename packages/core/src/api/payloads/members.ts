@@ -28,7 +28,9 @@ export function differenceOf(holders: readonly Member[]): Difference {
   const ancestors = new Set<unknown>()
   const visit = (holder: Member): void => {
     const { given, made } = holder
-    if (given === made || !isData(given) || ancestors.has(given)) return
+    if (given === made || !isObject(given) || ancestors.has(given)) return
+    // A custom serializer may get an entity with methods, from whose fields the schema has built a plain object.
+    if (!isData(given) && (!isData(made) || Array.isArray(made) || ArrayBuffer.isView(given))) return
     ancestors.add(given)
     const isList = Array.isArray(given)
     for (const key of Object.keys(given)) {
