@@ -7,6 +7,7 @@ import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { prismaStorage } from '@litebus/storage-postgres/prisma'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
+import { z } from 'zod'
 import { writeGrants } from '../../../support/operations/installation.ts'
 import { arrange, placed, until } from '../../../support/operations/sql-caller.ts'
 
@@ -39,6 +40,22 @@ it('sends one of many concurrent requests with one idempotency key', async () =>
   await test.start()
   await test.untilIdle()
   expect([test.seen.length, await test.rowsOf('inbox_dead')]).toEqual([1, []])
+})
+
+it('sends only the declared fields of a request, with the defaults of the schema', async () => {
+  await using test = await arrange()
+  const schema = z.object({ n: z.number(), id: z.string().default(() => crypto.randomUUID()) })
+  const contract = defineContract({ name: 'placed', version: 1, schema })
+  const ids: string[] = []
+  await test.enqueue(`'placed', '{"n":1,"passwordHash":"secret"}'`)
+  const handlers = [defineHandler({ contract, handle: ({ id }) => void ids.push(id) })]
+  const bus = await test.start({ fromSql: [contract], handlers })
+  await test.untilIdle()
+  const { records } = await bus.storage.inbox.query({})
+  const sent = records.filter(({ message }) => message.contractName === 'placed')
+  expect(sent.map(({ message }) => JSON.parse(Buffer.from(message.body).toString()))).toEqual([
+    { n: 1, id: ids[0] },
+  ])
 })
 
 it('sends the first valid call of an idempotency key, although its repeats could run sooner', async () => {

@@ -10,6 +10,8 @@ import {
   silentLogger as logger,
   uuidV7,
 } from '@litebus/core'
+import { cipherOf } from '@litebus/core/internal'
+import { createSends } from '@litebus/operations'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -141,6 +143,22 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     await sendSignal(bus, signal, row, { job, id })
     await bus.runUntilIdle()
     expect(seen).toEqual([generated, generated])
+  })
+
+  it('an operator sends only the declared fields, and a repeat with a generated default is not called different', async () => {
+    await using service = await open()
+    const seen: unknown[] = []
+    const bus = await service.start({ handlers: [reading(paid, seen)] })
+    const access = { principal: 'on-call', credentials: { application: ['app'] }, logger, ...common }
+    const sends = createSends({ storage: bus.storage, bus, ...access })
+    const request = { contract: 'paid', body: JSON.stringify(row), idempotencyKey: 'k' }
+    await sends.act(request, { actor: 'on-call', reason: 'lost' })
+    const repeat = await sends.act(request, { actor: 'on-call', reason: 'lost' })
+    expect(repeat.existing?.payload).toBe('encryption' in common ? 'unknown' : 'same')
+    const [{ message }] = (await bus.storage.inbox.query({})).records as any
+    const { body } = (await cipherOf(encryption).decryptMessage(message)) ?? message
+    await bus.drain()
+    expect([JSON.parse(Buffer.from(body).toString())]).toEqual(seen)
   })
 
   it('each send of a loop keeps the options of its call', async () => {

@@ -111,7 +111,9 @@ describe.each(storageKinds)('in %s', (kind) => {
       await expect(plan('{"a":1,"a":2}')).rejects.toThrow('a repeated field at line 1, column 8')
       await expect(plan(Buffer.from('\uFEFF"Zoë"', 'utf16le'))).rejects.toThrow('save the file as UTF-8')
       await expect(plan('{"id":9007199254740993}')).rejects.toThrow('at message.id that it would round')
-      expect((await plan('[0.12345678901234567890]')).notes.join()).toContain('line 1, column 2 has more digits')
+      expect((await plan('[0.12345678901234567890]')).notes.join()).toContain(
+        'line 1, column 2 has more digits',
+      )
     }
     const body = Buffer.from('"Zoë"')
     await operations.act({ action: 'correct', id: behind, body }, by)

@@ -23,6 +23,16 @@ const uuid = expect.stringMatching(/^[0-9a-f-]{36}$/)
 const withId = z.object({ id: z.string().default(() => randomUUID()) })
 const columns = Array.from({ length: 100 }, (_, n) => `column_${n}`)
 
+class Account {
+  readonly #id: string
+  constructor(id: string) {
+    this.#id = id
+  }
+  get id() {
+    return this.#id
+  }
+}
+
 class Entity {
   id = '7'
   passwordHash = 'secret'
@@ -40,6 +50,18 @@ describe('a stored payload', () => {
     ['a model with toJSON', user, { id: '7', toJSON: () => row }, { id: '7' }],
     ['values that JSON would change', user, { ...row, at: new Date(), roles: new Set([1]) }, { id: '7' }],
     ['inherited names', user, JSON.parse('{"id":"7","constructor":1,"__proto__":2}'), { id: '7' }],
+    [
+      'a transform to an object with private fields',
+      z.object({ id: z.any().optional() }).transform(({ id }) => new Account(id)),
+      row,
+      { id: '7' },
+    ],
+    [
+      'a result that contains itself',
+      user.transform((one) => Object.assign(one, { children: [{ parent: one }, { parent: one }] })),
+      row,
+      { id: '7' },
+    ],
     ['a transform to text', user.transform(({ id }) => id), row, { id: '7' }],
     ['a transform that adds a secret', user.transform((one) => ({ ...one, key: 'k' })), row, { id: '7' }],
     [

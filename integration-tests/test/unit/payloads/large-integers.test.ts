@@ -65,7 +65,9 @@ describe('a received integer', () => {
 
   it('is read by a serializer that takes its digits', async () => {
     const deserialize = (body) =>
-      JSON.parse(new TextDecoder().decode(body), (key, value, context?) => (key === 'id' ? context.source : value))
+      JSON.parse(new TextDecoder().decode(body), (key, value, context?) =>
+        key === 'id' ? context.source : value,
+      )
     const serializer = { contentType: 'application/json', serialize: jsonSerializer.serialize, deserialize }
     expect(await decode({ ...contractOf(), serializer }, `{"id":${id}}`)).toEqual({ id })
   })

@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import { defineSaga } from '@litebus/saga'
 import { z } from 'zod'
 
 async function outcomeOf(contract, handler, options = {}) {
@@ -43,6 +44,28 @@ describe('the value of a step', () => {
       state: 'succeeded',
       result: {},
     })
+  })
+})
+
+describe('the state of a saga with a date', () => {
+  async function failuresOf(at, options = {}) {
+    const opened = defineContract<string>({ name: 'opened', version: 1 })
+    const saga = defineSaga({
+      name: 'trial',
+      state: { version: 1, schema: z.object({ at }) },
+      steps: ({ start }) => [start(opened, { key: (id) => id, handle: () => ({ at: new Date(0) }) })],
+    })
+    await using bus = await createTestBus({ sagas: [saga], logger, ...options })
+    await bus.send(opened, 'a')
+    await bus.runUntilIdle()
+    const { records } = await bus.storage.inbox.query({})
+    return records.flatMap(({ failures }) => failures.map(({ text }) => text))
+  }
+
+  it('is stored only if its schema restores it, or strictPayloads is false', async () => {
+    expect(await failuresOf(z.iso.datetime().transform((text) => new Date(text)))).toEqual([])
+    expect(await failuresOf(z.any())).toEqual([expect.stringContaining('message.at: a Date becomes text')])
+    expect(await failuresOf(z.any(), { strictPayloads: false })).toEqual([])
   })
 })
 

@@ -41,7 +41,8 @@ export function findLosses(text: string): Rounding {
     } else if (character === '-' || (character >= '0' && character <= '9')) {
       const source = matchAt(numberAt, text, at) ?? character
       const value = Number(source)
-      isOutOfRange ||= isRoundedInteger(value, source) || (/^-?\d+$/u.test(source) && !Number.isSafeInteger(value))
+      isOutOfRange ||=
+        isRoundedInteger(value, source) || (/^-?\d+$/u.test(source) && !Number.isSafeInteger(value))
       if (source !== String(value) && digitsOf(source) !== digitsOf(String(value))) {
         firstRounded ??= at
         rounded += 1

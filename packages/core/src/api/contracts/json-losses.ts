@@ -9,6 +9,9 @@ import { isDate, isValidDate } from '../../util/time/is-date.ts'
 /** The maximum number of faulty values that are listed for one message. */
 const mostNamed = 5
 
+/** Cycles are looked for only below this depth, which spares ordinary messages the cost. */
+const usualDepth = 16
+
 const unreadable = 'a value that is nested too deeply, or cannot be read'
 
 type Key = string | number
@@ -95,10 +98,11 @@ function namePlaces(
     if (fault !== undefined) goesOn = faults.push(`${placeOf(keys)}: ${fault}`) < mostNamed
     else if (isObject(value) && !hasToJson(value)) {
       // Stops the walk at a cycle. No fault is added for it, because the serializer throws for such a message anyway.
-      if (parents.has(value)) return false
-      parents.add(value)
+      const isDeep = keys.length > usualDepth
+      if (isDeep && parents.has(value)) return false
+      if (isDeep) parents.add(value)
       goesOn = visitMembers(value, visit)
-      parents.delete(value)
+      if (isDeep) parents.delete(value)
     }
     keys.pop()
     return goesOn

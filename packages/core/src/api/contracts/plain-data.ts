@@ -1,5 +1,4 @@
 /* What counts as plain data, and when two results of a schema are equal. */
-import { isDeepStrictEqual } from 'node:util'
 import { isDate } from '../../util/time/is-date.ts'
 
 /** An array or object, read by its keys. */
@@ -56,25 +55,54 @@ export function isSame(one: unknown, other: unknown): boolean {
  * same time in the trial.
  */
 export function agrees(before: unknown, after: unknown, trial: unknown): boolean {
-  if (before === trial || Object.is(before, trial)) return true
-  if (typeof before !== typeof trial || Array.isArray(before) !== Array.isArray(trial)) return false
-  if (!isObject(before) || !isObject(trial)) return typeof before === 'function' || !Object.is(before, after)
-  if (isDate(before) && isDate(trial)) return agrees(Number(before), Number(after), Number(trial))
-  if (!isData(before) || !isData(trial)) {
-    if (Reflect.getPrototypeOf(before) !== Reflect.getPrototypeOf(trial)) return false
-    if (isSameInstance(before, trial)) return true
-    if (before === after || isSameInstance(before, after)) return false
+  /** The pairs that have been entered. They are recorded only once a deep path suggests a cycle. */
+  let entered: Map<object, object> | undefined
+  const compare = (one: unknown, again: unknown, other: unknown, depth: number): boolean => {
+    if (one === other || Object.is(one, other)) return true
+    if (typeof one !== typeof other || Array.isArray(one) !== Array.isArray(other)) return false
+    if (!isObject(one) || !isObject(other)) return typeof one === 'function' || !Object.is(one, again)
+    if (depth > 32) entered ??= new Map()
+    if (entered?.get(one) === other) return true
+    entered?.set(one, other)
+    if (!isData(one) || !isData(other)) {
+      const isOneType =
+        Reflect.getPrototypeOf(one) === Reflect.getPrototypeOf(other) || (isDate(one) && isDate(other))
+      return isOneType && compare(contentOf(one), contentOf(again), contentOf(other), depth + 1)
+    }
+    if (Array.isArray(one))
+      return (
+        one.length === other['length'] &&
+        one.every((item, index) => compare(item, fieldOf(again, index), other[index], depth + 1))
+      )
+    for (const key in one)
+      if (one[key] !== other[key] && !compare(one[key], fieldOf(again, key), fieldOf(other, key), depth + 1))
+        return false
+    for (const key in other) if (other[key] !== undefined && !Object.hasOwn(one, key)) return false
+    return true
   }
-  if (Array.isArray(before) && before.length !== trial['length']) return false
-  for (const key of Object.keys(before))
-    if (!agrees(before[key], fieldOf(after, key), fieldOf(trial, key))) return false
-  return Object.keys(trial).every((key) => trial[key] === undefined || Object.hasOwn(before, key))
+  return compare(before, after, trial, 0)
 }
 
-/** Private fields are invisible to `isDeepStrictEqual`, but `toJSON` shows them. */
-function isSameInstance(one: Fields, other: unknown): boolean {
-  return (
-    isDeepStrictEqual(one, other) &&
-    (typeof one['toJSON'] !== 'function' || JSON.stringify(one) === JSON.stringify(other))
-  )
+/** What can be seen of an instance of a class, as plain data. Private fields show in `toJSON` or in accessors. */
+function contentOf(value: unknown): unknown {
+  if (!isObject(value)) return value
+  if (isDate(value)) return value.getTime()
+  if (value instanceof Map || value instanceof Set) return [...(value as Iterable<unknown>)]
+  if (value instanceof ArrayBuffer) return Buffer.from(value).toString('latin1')
+  if (ArrayBuffer.isView(value))
+    return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1')
+  const visible = (read: () => unknown): unknown => {
+    try {
+      const member = read()
+      return isObject(member) ? undefined : member
+    } catch {
+      return undefined
+    }
+  }
+  const accessors = Object.getOwnPropertyNames(Reflect.getPrototypeOf(value) ?? {})
+  return [
+    { ...value },
+    visible(() => 'toJSON' in value && JSON.stringify(value)),
+    accessors.map((name) => visible(() => value[name])),
+  ]
 }

@@ -110,13 +110,13 @@ function* findUndeclared(
  * Whether two results for one input differ by more than the time. A transform may note when a message is read. Refusing
  * that would also fail only now and then, when the clock moves between two validations.
  */
-function isRandom(one: unknown, other: unknown): boolean {
+function isRandom(one: unknown, other: unknown, seen = new Set<unknown>()): boolean {
   if (typeof one === 'string' && typeof other === 'string') return one !== other && !/\d:\d\d/u.test(one)
   if (typeof one === 'number' && typeof other === 'number')
     return !Object.is(one, other) && !(one > 1e9 && isSameTime(one, other))
-  return (
-    one !== other && isData(one) && Object.keys(one).some((key) => isRandom(one[key], fieldOf(other, key)))
-  )
+  if (one === other || !isData(one) || seen.has(one)) return false
+  seen.add(one)
+  return Object.keys(one).some((key) => isRandom(one[key], fieldOf(other, key), seen))
 }
 
 function isSameTime(oneMs: number, otherMs: number): boolean {

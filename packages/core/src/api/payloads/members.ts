@@ -31,17 +31,20 @@ export function differenceOf(holders: readonly Member[]): Difference {
     if (given === made || !isObject(given) || ancestors.has(given)) return
     // A custom serializer may get an entity with methods, from whose fields the schema has built a plain object.
     if (!isData(given) && (!isData(made) || Array.isArray(made) || ArrayBuffer.isView(given))) return
-    ancestors.add(given)
     const isList = Array.isArray(given)
     for (const key of Object.keys(given)) {
-      const [value, result] = [given[key], fieldOf(made, key)]
+      const value = given[key]
+      const result = fieldOf(made, key)
       if (value === result) continue
       const member = { holder, key, given: value, made: result }
       if (result === undefined && !isList) found.missing.push(member)
-      else visit(member)
+      else if (isObject(value)) {
+        ancestors.add(given)
+        visit(member)
+      }
     }
     if (!isList && isObject(made) && !Array.isArray(made))
-      for (const key of Object.keys(made))
+      for (const key in made)
         if (fieldOf(given, key) === undefined && made[key] !== undefined)
           found.added.push({ holder, key, given: undefined, made: made[key] })
     ancestors.delete(given)
