@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal, type WorkflowContext } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import { createServiceOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { by, hour, succeeded } from '../../../support/storages/workflow-service.ts'
 import { storageKinds, testStorage, type StorageKind } from '../../../support/storages/tested-storages.ts'
@@ -15,6 +16,7 @@ async function hotel(
   kind: StorageKind,
   flow: (booking: unknown, context: WorkflowContext, signal: typeof confirmed) => Promise<unknown>,
   options: object = {},
+  sendOptions: object = {},
 ) {
   const scope = new AsyncDisposableStack()
   const data = scope.use(await testStorage(kind))
@@ -24,7 +26,8 @@ async function hotel(
     defineHandler({ contract: offer, handle: () => booking as never }),
   ]
   const bus = scope.use(await createTestBus({ ...data.forTestBus(), handlers, logger, ...options }))
-  const { id } = await bus.deliver(book, booking)
+  const { id } = await bus.send(book, booking, sendOptions)
+  await bus.runUntilIdle()
   return Object.assign(scope, { bus, id, job: bus.jobOf(book, id) })
 }
 
@@ -119,8 +122,17 @@ describe.each(storageKinds)('in %s', (kind) => {
     expect(seen).toEqual([seen[0], seen[0], seen[0]])
   })
 
-  it('a correction keeps the generated defaults that it does not replace', async () => {
+  it('a correction must not omit a generated default', async () => {
     await using service = await hotel(kind, twice)
+    const operations = createServiceOperations({ storage: service.bus.storage, contracts: [book], logger })
+    const body = JSON.stringify({ ...booking, guests: [{ name: 'Anne' }] })
+    await expect(operations.preview({ action: 'correct', id: service.id, body })).rejects.toThrow(
+      'expected a value for message.guests[0].id',
+    )
+  })
+
+  it('a correction keeps the defaults that were generated for a body without them', async () => {
+    await using service = await hotel(kind, twice, {}, { body: Buffer.from(JSON.stringify(booking)) })
     const { bus, id, job } = service
     const body = JSON.stringify({ ...booking, guests: [{ name: 'Anne' }] })
     await operatorOf(bus.storage).operations.act({ action: 'correct', id, body }, by)

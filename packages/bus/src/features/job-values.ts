@@ -1,11 +1,12 @@
 /* Results and progress as stored: JSON text, or the empty text for `undefined`. */
-import type { MessageContract } from '@litebus/core'
+import { isLiteBusError, type MessageContract } from '@litebus/core'
 import {
   decodeResult,
   defaultMaxMessageBytes,
   encodeJobValue,
   jsonLosses,
   notJson,
+  stepValueLosses,
   storedValueLosses,
 } from '@litebus/core/internal'
 
@@ -35,7 +36,11 @@ export async function encodeResult(
   const { name, version, result: schema = true } = contract
   const what = `a result of ${name}`
   const text = encodeJobValue(value, what, maxBytes, isStrict && schema === true ? jsonLosses : undefined)
-  const received = await decodeResult(contract, text)
+  const received = await decodeResult(contract, text).catch((error: unknown) => {
+    // If JSON has emptied a value, that is the cause to report.
+    const emptied = isStrict && isLiteBusError(error, 'PAYLOAD_INVALID') ? stepValueLosses(value) : []
+    throw emptied.length > 0 ? notJson(what, emptied) : error
+  })
   if (!isStrict || schema === true || text === '') return text
   const losses = await storedValueLosses({ name, version, schema }, value, { text, received })
   if (losses.length > 0) throw notJson(what, losses)

@@ -7,8 +7,9 @@ import type { MessageContract } from '../contracts/message-contract.ts'
 import { isObject } from '../contracts/plain-data.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { ignoreRejection } from '../../util/time/ignore-rejection.ts'
-import { declaredPayloadOf } from './declared-payload.ts'
+import { declaredPayloadOf, isRandom } from './declared-payload.ts'
 import { runWork, wait, type Work } from './maybe-async.ts'
+import { differenceOf, locator, pathOf } from './members.ts'
 import { lossesDespiteSchema } from './schema-losses.ts'
 
 type Contract = MessageContract<unknown>
@@ -48,6 +49,16 @@ export function encodePayload(
  */
 export async function encodeMessage<T>(contract: MessageContract<T>, message: T): Promise<Uint8Array> {
   return (await encodePayload(contract, message, true)).body
+}
+
+/** The path of a field that a JSON payload omits, and for which its schema has a random default. */
+export async function omittedRandomDefault(contract: Contract, payload: unknown): Promise<string | undefined> {
+  const complete = async (): Promise<unknown> =>
+    JSON.parse(Buffer.from((await encodePayload(contract, payload, false)).body).toString())
+  const { added } = differenceOf([{ key: '', given: payload, made: await complete() }])
+  const again = locator(await complete())
+  const random = added.find((member) => isRandom(member.made, again(member)))
+  return random && pathOf(random)
 }
 
 function* encodeWithSchema(
