@@ -51,7 +51,6 @@ describe('the state of a saga with a date', () => {
   async function failuresOf(at, options = {}) {
     const opened = defineContract<string>({ name: 'opened', version: 1 })
     const saga = defineSaga({
-
       state: defineContract({ name: 'trial', version: 1, schema: z.object({ at }) }),
       steps: ({ start }) => [start(opened, { key: (id) => id, handle: () => ({ at: new Date(0) }) })],
     })

@@ -110,7 +110,7 @@ function* findUndeclared(
  * Whether two results for one input differ by more than the time. A transform may note when a message is read. Refusing
  * that would also fail only now and then, when the clock moves between two validations.
  */
-export function isRandom(one: unknown, other: unknown, seen = new Set<unknown>()): boolean {
+export function isRandom(one: unknown, other: unknown, seen: Set<unknown> = new Set()): boolean {
   if (typeof one === 'string' && typeof other === 'string') return one !== other && !/\d:\d\d/u.test(one)
   if (typeof one === 'number' && typeof other === 'number')
     return !Object.is(one, other) && !(one > 1e9 && isSameTime(one, other))

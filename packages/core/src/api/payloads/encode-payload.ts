@@ -52,7 +52,10 @@ export async function encodeMessage<T>(contract: MessageContract<T>, message: T)
 }
 
 /** The path of a field that a JSON payload omits, and for which its schema has a random default. */
-export async function omittedRandomDefault(contract: Contract, payload: unknown): Promise<string | undefined> {
+export async function omittedRandomDefault(
+  contract: Contract,
+  payload: unknown,
+): Promise<string | undefined> {
   const complete = async (): Promise<unknown> =>
     JSON.parse(Buffer.from((await encodePayload(contract, payload, false)).body).toString())
   const { added } = differenceOf([{ key: '', given: payload, made: await complete() }])
