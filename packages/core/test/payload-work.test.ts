@@ -65,8 +65,10 @@ test.each([
   ],
   [
     'keys that a transform consumes',
-    (size: number) => Object.fromEntries(Array.from({ length: size * 20 }, (_, n) => [`key${n}`, n])),
-    () => (input: unknown) => Object.values(input as object),
+    (size: number) => Object.fromEntries(Array.from({ length: size * 20 }, (_, n) => [`key${String(n)}`, n])),
+    () =>
+      (input: unknown): unknown =>
+        Object.values(input as object),
   ],
 ])('the validations of a payload do not grow with its %s', async (_, payloadOf, parserOf) => {
   const growth = await growthOf(async (size) => {

@@ -53,7 +53,7 @@ it('sends only the declared fields of a request, with the defaults of the schema
   await test.untilIdle()
   const { records } = await bus.storage.inbox.query({})
   const sent = records.filter(({ message }) => message.contractName === 'placed')
-  expect(sent.map(({ message }) => JSON.parse(Buffer.from(message.body).toString()))).toEqual([
+  expect(sent.map(({ message }) => JSON.parse(Buffer.from(message.body).toString()) as unknown)).toEqual([
     { n: 1, id: ids[0] },
   ])
 })

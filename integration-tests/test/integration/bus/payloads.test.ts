@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
-import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
+import { type BusOptions, createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
+  type MessageContract,
+  type SendReceipt,
   defineHandler,
   defineJob,
   reject,
@@ -20,7 +22,7 @@ const schema = z.object({ id: z.string().default(() => randomUUID()), cents: z.i
 const paid = defineContract({ name: 'paid', version: 1, schema })
 const stripped = defineContract({ name: 'paid', version: 1, schema: schema.omit({ id: true }) })
 /** Stores and reads the input unchanged, as release 1.7 has stored it under any schema. */
-const unchecked = defineContract<any>({ name: 'paid', version: 1 })
+const unchecked = defineContract<unknown>({ name: 'paid', version: 1 })
 const row = { cents: 100, passwordHash: 'secret' }
 const generated = { id: expect.any(String), cents: 100 }
 const cases = storageKinds.flatMap((kind) => [
@@ -33,16 +35,16 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     const scope = new AsyncDisposableStack()
     const data = scope.use(await testStorage(kind))
     const storage = data.open()
-    const start = async (options) => {
+    const start = async (options: Partial<BusOptions<unknown>>) => {
       const bus = scope.use(createBus({ storage: data.open(), logger, ...common, ...options }))
       await bus.start()
       return bus
     }
-    const test = async (options) =>
+    const test = async (options: Pick<BusOptions<unknown>, 'handlers'>) =>
       scope.use(await createTestBus({ ...data.forTestBus(), logger, ...common, ...options }))
     return Object.assign(scope, { start, test, storage })
   }
-  const reading = (contract, seen: unknown[]) =>
+  const reading = (contract: MessageContract<unknown>, seen: unknown[]) =>
     defineHandler({ contract, handle: (one) => void seen.push(one) })
 
   it('a repeat with a generated default is no conflict, unlike another input, also after retention', async () => {
@@ -90,13 +92,16 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
   it.each([unchecked, paid])('a follow-up keeps the id of its input in a later attempt', async (first) => {
     await using service = await open()
     const order = defineContract<null>({ name: 'order', version: 1 })
-    const receipts: any[] = []
-    const startWith = (contract) => {
-      const handle = async (_message, context) => {
-        receipts.push(await context.send(contract, row))
-        return reject({ code: 'BAD' })
-      }
-      return service.start({ handlers: [defineHandler({ contract: order, handle }), reading(contract, [])] })
+    const receipts: SendReceipt[] = []
+    const startWith = (contract: MessageContract<unknown>) => {
+      const handler = defineHandler({
+        contract: order,
+        async handle(_message, context) {
+          receipts.push(await context.send(contract, row))
+          return reject({ code: 'BAD' })
+        },
+      })
+      return service.start({ handlers: [handler, reading(contract, [])] })
     }
     const old = await startWith(first)
     const { id } = await old.send(order, null)
@@ -106,8 +111,8 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     await bus.storage.inbox.requeue({ ids: [id] })
     await bus.drain()
     expect(receipts).toEqual([
-      { id: receipts[0].id, outcome: 'sent' },
-      { id: receipts[0].id, outcome: 'alreadySent' },
+      { id: receipts[0]?.id, outcome: 'sent' },
+      { id: receipts[0]?.id, outcome: 'alreadySent' },
     ])
   })
 
@@ -115,20 +120,19 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     await using service = await open()
     const seen: unknown[] = []
     const job = defineJob<null, null>({ name: 'job', version: 1 })
-    const [signal, rawSignal] = [paid, unchecked].map((contract) =>
-      defineContract<any>({ ...contract, name: 'go' }),
-    )
+    const signal = { ...paid, name: 'go' }
+    const rawSignal = { ...unchecked, name: 'go' }
     const workflow = defineWorkflow({
       contract: job,
       async handle(_message, { receive }) {
-        seen.push((await receive('go', rawSignal, { timeoutMs: 60_000 })).payload)
+        seen.push(Reflect.get(await receive('go', rawSignal, { timeoutMs: 60_000 }), 'payload'))
         return null
       },
     })
     // Once the timer is set, its schema passes everything on, and so shows what is stored.
     let isSet = false
-    const validate = (value) => (isSet ? { value } : schema['~standard'].validate(value))
-    const timer = defineContract({
+    const validate = (value: unknown) => (isSet ? { value } : schema['~standard'].validate(value))
+    const timer = defineContract<unknown>({
       ...unchecked,
       schema: { '~standard': { version: 1, vendor: 'test', validate } },
     })
@@ -155,16 +159,19 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     await sends.act(request, { actor: 'on-call', reason: 'lost' })
     const repeat = await sends.act(request, { actor: 'on-call', reason: 'lost' })
     expect(repeat.existing?.payload).toBe('encryption' in common ? 'unknown' : 'same')
-    const [{ message }] = (await bus.storage.inbox.query({})).records as any
-    const { body } = (await cipherOf(encryption).decryptMessage(message)) ?? message
+    const bodies = (await bus.storage.inbox.query({})).records.map(async ({ message }) => {
+      const { body } = (await cipherOf(encryption).decryptMessage(message)) ?? message
+      return JSON.parse(Buffer.from(body).toString()) as unknown
+    })
     await bus.drain()
-    expect([JSON.parse(Buffer.from(body).toString())]).toEqual(seen)
+    expect(await Promise.all(bodies)).toEqual(seen)
   })
 
   it('each send of a loop keeps the options of its call', async () => {
     await using service = await open()
     const seen: string[] = []
-    const handle = (user, { headers }) => void seen.push(`${user} as ${headers['user']}`)
+    const handle = (user: unknown, { headers }: { headers: Readonly<Record<string, string>> }) =>
+      void seen.push(`${String(user)} as ${String(headers['user'])}`)
     const bus = await service.start({
       handlers: [defineHandler({ contract: unchecked, handle })],
       sendMiddleware: [async (_message, next) => Promise.resolve().then(() => next())],

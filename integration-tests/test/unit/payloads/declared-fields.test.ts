@@ -1,31 +1,43 @@
 import { randomUUID } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
 import { describe, expect, it } from '@jest/globals'
-import { defineContract, silentLogger as logger } from '@litebus/core'
+import {
+  defineContract,
+  silentLogger as logger,
+  jsonSerializer,
+  type MessageContract,
+  type PayloadSerializer,
+} from '@litebus/core'
 import { createOutbox } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { type } from 'arktype'
 import * as v from 'valibot'
 import { z } from 'zod'
 
+type Schema = NonNullable<MessageContract<unknown>['schema']>
+
 /** Sends a message, and returns the body that would be published. */
-async function stored(schema, message, { serializer, ...options }: any = {}) {
+async function stored(
+  schema: Schema,
+  message: unknown,
+  { serializer, ...options }: { serializer?: PayloadSerializer; strictPayloads?: boolean } = {},
+) {
   const contract = defineContract({ name: 'placed', version: 1, schema, ...(serializer && { serializer }) })
   const store = memoryStorage().outbox
   await createOutbox({ store, contracts: [contract], logger, ...options }).enqueue(contract, message)
-  const body = Buffer.from((await store.query({})).records[0]!.message.body)
-  return serializer ? serializer.deserialize(body) : JSON.parse(body.toString())
+  const { records } = await store.query({})
+  return (serializer ?? jsonSerializer).deserialize(Buffer.from(records[0]?.message.body ?? []))
 }
 
 const user = z.object({ id: z.string() })
 const row = Object.freeze({ id: '7', passwordHash: 'secret' })
 const uuid = expect.stringMatching(/^[0-9a-f-]{36}$/)
 const withId = z.object({ id: z.string().default(() => randomUUID()) })
-const columns = Array.from({ length: 100 }, (_, n) => `column_${n}`)
+const columns = Array.from({ length: 100 }, (_, n) => `column_${String(n)}`)
 
 class Account {
-  readonly #id: string
-  constructor(id: string) {
+  readonly #id: unknown
+  constructor(id: unknown) {
     this.#id = id
   }
   get id() {
@@ -40,11 +52,11 @@ class Entity {
 }
 
 describe('a stored payload', () => {
-  it.each<[string, unknown, unknown, unknown]>([
+  it.each<[string, Schema, unknown, unknown]>([
     ['zod', user, row, { id: '7' }],
     ['valibot', v.object({ id: v.string() }), row, { id: '7' }],
     ['ArkType', type({ '+': 'delete', id: 'string' }), { ...row }, { id: '7' }],
-    ['an asynchronous schema', user.refine(async () => true), row, { id: '7' }],
+    ['an asynchronous schema', user.refine(() => Promise.resolve(true)), row, { id: '7' }],
     ['a list', z.array(user), [row, { id: '8' }], [{ id: '7' }, { id: '8' }]],
     ['an entity of an ORM', user, new Entity(), { id: '7' }],
     ['a model with toJSON', user, { id: '7', toJSON: () => row }, { id: '7' }],
@@ -52,7 +64,7 @@ describe('a stored payload', () => {
     ['inherited names', user, JSON.parse('{"id":"7","constructor":1,"__proto__":2}'), { id: '7' }],
     [
       'a transform to an object with private fields',
-      z.object({ id: z.any().optional() }).transform(({ id }) => new Account(id)),
+      z.object({ id: z.unknown().optional() }).transform(({ id }) => new Account(id)),
       row,
       { id: '7' },
     ],
@@ -114,7 +126,7 @@ describe('a stored payload', () => {
     expect(await stored(user.loose(), row)).toEqual(row)
   })
 
-  it.each<[string, unknown, unknown, unknown]>([
+  it.each<[string, Schema, unknown, unknown]>([
     ['zod', withId, { passwordHash: 'secret' }, { id: uuid }],
     ['valibot', v.object({ id: v.optional(v.string(), () => randomUUID()) }), {}, { id: uuid }],
     ['ArkType', type({ id: type.string.default(() => randomUUID()) }), {}, { id: uuid }],
@@ -132,7 +144,7 @@ describe('a stored payload', () => {
     expect(await stored(schema, message)).toEqual(expected)
   })
 
-  it.each<[string, unknown]>([
+  it.each<[string, Schema]>([
     ['message.paymentId', withId.transform(({ id }) => ({ paymentId: id }))],
     ['message.id', withId.transform(({ id }) => ({ id: `pay-${id}` }))],
     ['message.at', z.object({ at: z.date().default(() => new Date()) })],
@@ -144,7 +156,7 @@ describe('a stored payload', () => {
   it('is taken at the call, also with an asynchronous schema', async () => {
     const message = { ...row, id: 'first' }
     const sending = stored(
-      user.refine(async () => true),
+      user.refine(() => Promise.resolve(true)),
       message,
     )
     message.id = 'second'

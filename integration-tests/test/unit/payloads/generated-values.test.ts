@@ -1,7 +1,13 @@
 /* Sends seeded values. Each has to arrive as the schema's library itself reads the original, or its send has to throw. */
 import { expect, test } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  silentLogger as logger,
+  isLiteBusError,
+  type MessageContract,
+} from '@litebus/core'
 import { encodeMessage } from '@litebus/core/adapter'
 import { type } from 'arktype'
 import * as v from 'valibot'
@@ -23,7 +29,7 @@ function generator(seed: number) {
   const unsafe = [
     ...[Number.NaN, Infinity, 1n, new Date(5), new Date(Number.NaN), new Set([1]), new Map([[1, 2]])],
     ...[new Money(), new URL('https://example.org'), Buffer.from('a'), /a/, new Error('e'), new Blob(['a'])],
-    ...[[undefined], () => 1, Symbol('s'), Object('boxed')],
+    ...[[undefined], () => 1, Symbol('s'), Object('boxed') as object],
   ]
   return () => {
     let isSafe = true
@@ -78,18 +84,23 @@ const arkType = type({
   lines: type({ sku: 'string', count: 'number = 1' }).array(),
   'at?': type('string | Date').pipe((at) => new Date(at)),
 })
-const rename = ({ id, data, lines, ...rest }) => ({
+const rename = <T extends { id: string; data: unknown; lines: object[] }>({
+  id,
+  data,
+  lines,
+  ...rest
+}: T) => ({
   ...rest,
   key: id,
   content: data,
   items: lines.toReversed(),
 })
 
-test.each<[string, any, boolean]>([
+test.each<[string, MessageContract<unknown>['schema'], boolean]>([
   ['no schema', undefined, false],
   ['zod', zod, true],
   ['zod with renamed fields', zod.transform(rename), true],
-  ['asynchronous zod', zod.refine(async () => true), true],
+  ['asynchronous zod', zod.refine(() => Promise.resolve(true)), true],
   ['valibot', valibot, true],
   ['valibot with renamed fields', v.pipe(valibot, v.transform(rename)), true],
   ['ArkType', arkType, false],
@@ -100,24 +111,25 @@ test.each<[string, any, boolean]>([
   const handlers = [defineHandler({ contract, handle: (one) => void arrived.push(one) })]
   await using bus = await createTestBus({ logger, handlers })
   const next = generator(20_270_105)
-  const counts = { sent: 0, refused: 0 }
+  const refusals: object[] = []
+  const bodies: string[] = []
   for (let round = 0; round < 300; round++) {
     const { message, isSafe } = next()
-    const error = await bus.send(contract, message).then(
-      () => undefined,
-      (cause) => cause,
-    )
-    counts[error === undefined ? 'sent' : 'refused'] += 1
-    if (error !== undefined) {
-      expect({ isSafe, code: error.code, message }).toMatchObject({ isSafe: false, code: 'PAYLOAD_INVALID' })
-      expect(error.message).toMatch(/(found message\.|issue\(s\) at )(data|lines|at|secret)/)
+    try {
+      await bus.send(contract, message)
+    } catch (error) {
+      if (!isLiteBusError(error, 'PAYLOAD_INVALID')) throw error
+      refusals.push({ isSafe, text: error.message })
       continue
     }
     await bus.drain()
-    const meant = schema === undefined ? message : (await schema['~standard'].validate(message)).value
-    expect(arrived.splice(0)).toEqual([meant])
-    if (strips) expect(Buffer.from(await encodeMessage(contract, message)).toString()).not.toContain('secret')
+    const meant = (await schema?.['~standard'].validate(message)) ?? { value: message }
+    expect(arrived.splice(0)).toEqual([Reflect.get(meant, 'value')])
+    bodies.push(Buffer.from(await encodeMessage(contract, message)).toString())
   }
-  expect(counts.sent).toBeGreaterThan(100)
-  expect(counts.refused).toBeGreaterThan(20)
+  const text = expect.stringMatching(/(found message\.|issue\(s\) at )(data|lines|at|secret)/)
+  expect(refusals).toEqual(refusals.map(() => ({ isSafe: false, text })))
+  expect(bodies.some((body) => body.includes('secret'))).toBe(!strips)
+  expect(bodies.length).toBeGreaterThan(100)
+  expect(refusals.length).toBeGreaterThan(20)
 })

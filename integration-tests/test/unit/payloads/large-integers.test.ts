@@ -1,13 +1,23 @@
 import { describe, expect, it } from '@jest/globals'
-import { defineContract, failureOf, fromCloudEvents, fromDebezium, jsonSerializer } from '@litebus/core'
+import {
+  defineContract,
+  failureOf,
+  fromCloudEvents,
+  fromDebezium,
+  jsonSerializer,
+  type InboundMessage,
+  type MessageContract,
+} from '@litebus/core'
 import { createContractRegistry } from '@litebus/core/adapter'
 import { z } from 'zod'
 
 const id = '1724442618569203714'
-const contractOf = (schema?) => defineContract({ name: 'closed', version: 1, ...(schema && { schema }) })
-const decode = async (contract, body: string) =>
+const contractOf = (schema?: z.ZodType) =>
+  defineContract<unknown>({ name: 'closed', version: 1, ...(schema && { schema }) })
+const decode = async (contract: MessageContract<unknown>, body: string) =>
   (await createContractRegistry([contract]).decode(contract.name, 1, Buffer.from(body))).message
-const delivery = (body: string): any => ({ destination: 'in', headers: {}, body: Buffer.from(body) })
+const delivery = (body: string) =>
+  ({ destination: 'in', headers: {}, body: Buffer.from(body) }) as unknown as InboundMessage
 
 describe('a received integer', () => {
   // JavaScript prints 2^60, which is 1152921504606846976, with other digits.
@@ -20,14 +30,14 @@ describe('a received integer', () => {
     '1152921504606846976',
     '1e400',
   ])('%s is refused with its path, and without its digits', async (number) => {
-    const error: any = await decode(contractOf(), `{"a":1,"lines":[{},{"id":${number}}]}`).catch(
-      (cause) => cause,
+    const error = await decode(contractOf(), `{"a":1,"lines":[{},{"id":${number}}]}`).catch(
+      (cause: unknown) => cause,
     )
     expect(error).toMatchObject({
       code: 'PAYLOAD_INVALID',
       message: expect.stringContaining('message.lines[1].id'),
     })
-    expect(error.message).not.toContain(number.slice(0, 5))
+    expect(String(error)).not.toContain(number.slice(0, 5))
   })
 
   it.each([2 ** 53, 2 ** 60, -(2 ** 63), 1e20, 1.2345e21, Number.MAX_VALUE])(
@@ -64,11 +74,15 @@ describe('a received integer', () => {
   })
 
   it('is read by a serializer that takes its digits', async () => {
-    const deserialize = (body) =>
-      JSON.parse(new TextDecoder().decode(body), (key, value, context?) =>
-        key === 'id' ? context.source : value,
+    const deserialize = (body: Uint8Array): unknown =>
+      JSON.parse(new TextDecoder().decode(body), (key, value: unknown, context?: { source?: string }) =>
+        key === 'id' ? context?.source : value,
       )
-    const serializer = { contentType: 'application/json', serialize: jsonSerializer.serialize, deserialize }
+    const serializer = {
+      contentType: 'application/json',
+      serialize: (message: unknown) => jsonSerializer.serialize(message),
+      deserialize,
+    }
     expect(await decode({ ...contractOf(), serializer }, `{"id":${id}}`)).toEqual({ id })
   })
 
@@ -82,8 +96,8 @@ describe('a received integer', () => {
 
   it('is text in the timestamps of Debezium, which every change has', () => {
     const change = `{"after":{"ts_ns":1},"source":{"table":"orders","ts_ns":${id}},"op":"c","ts_ns":${id}}`
-    const { body } = fromDebezium()(delivery(change))!
-    expect(jsonSerializer.deserialize(Buffer.from(body!))).toEqual({
+    const { body = '' } = fromDebezium()(delivery(change)) ?? {}
+    expect(jsonSerializer.deserialize(Buffer.from(body))).toEqual({
       after: { ts_ns: 1 },
       source: { table: 'orders', ts_ns: id },
       op: 'c',

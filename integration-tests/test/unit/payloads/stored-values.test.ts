@@ -1,13 +1,24 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  silentLogger as logger,
+  type AnyMessageHandler,
+  type JobContract,
+} from '@litebus/core'
 import { defineSaga } from '@litebus/saga'
 import { z } from 'zod'
 
-async function outcomeOf(contract, handler, options = {}) {
+async function outcomeOf<T, R, I, O>(
+  contract: JobContract<T, R, I, O>,
+  handler: AnyMessageHandler<never>,
+  options = {},
+) {
   await using bus = await createTestBus({ handlers: [handler], logger, ...options })
-  const { id } = await bus.send(contract, null)
+  const { id } = await bus.send<unknown>(contract, null)
   await bus.runUntilIdle()
   return await bus.jobOf(contract, id).status()
 }
@@ -18,7 +29,7 @@ const failed = (code: string, text: string) => ({
 
 describe('the value of a step', () => {
   const contract = defineJob<null, unknown>({ name: 'job', version: 1 })
-  const returning = (value, options?) =>
+  const returning = (value: unknown, options = {}) =>
     outcomeOf(
       contract,
       defineWorkflow({ contract, handle: (_, { step }) => step('call', () => value) }),
@@ -48,7 +59,7 @@ describe('the value of a step', () => {
 })
 
 describe('the state of a saga with a date', () => {
-  async function failuresOf(at, options = {}) {
+  async function failuresOf(at: z.ZodType, options = {}) {
     const opened = defineContract<string>({ name: 'opened', version: 1 })
     const saga = defineSaga({
       state: defineContract({ name: 'trial', version: 1, schema: z.object({ at }) }),
@@ -69,7 +80,7 @@ describe('the state of a saga with a date', () => {
 })
 
 describe('a result with a date', () => {
-  const returning = (at, options?) => {
+  const returning = (at: z.ZodType, options = {}) => {
     const contract = defineJob({ name: 'job', version: 1, result: z.object({ at }) })
     return outcomeOf(contract, defineHandler({ contract, handle: () => ({ at: new Date(0) }) }), options)
   }
