@@ -1,6 +1,5 @@
 import {
   DuplicateInFlightError,
-  IdempotencyConflictError,
   type ConflictingSlot,
   type StoredMessage,
 } from '@litebus/core'
@@ -8,14 +7,14 @@ import {
   assertRoom,
   assertStorable,
   decideSlot,
-  isSameBody,
+  repeatsPayload,
   type AppendResult,
   type KnownMessage,
   type Mutable,
   type NewMessage,
   type StoredReceipt,
 } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { conflictError, defaultGroup } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
 import { sentDigestOf, type Row } from './row.ts'
@@ -81,10 +80,7 @@ export function append(context: AppendContext, messages: readonly NewMessage[]):
     return { status: 'inserted', receipt: receiptOf(row) }
   })
   if (conflicts.length > 0) {
-    throw new IdempotencyConflictError(
-      `${String(conflicts.length)} of ${String(messages.length)} messages have an id or a key that is taken, for example by a message with another body, contract or topic; nothing was written`,
-      conflicts,
-    )
+    throw conflictError(conflicts, messages.length)
   }
   for (const row of written) {
     transaction.pending.push({ state, row })
@@ -163,7 +159,7 @@ function knownMessage(row: Row, message: NewMessage): KnownMessage {
   const { idempotencyKey } = row.message
   return {
     receipt: receiptOf(row),
-    sameBody: isSameBody(sentDigestOf(row), message.body, message.inputDigest),
+    sameBody: repeatsPayload(message, { id: row.message.id, digest: sentDigestOf(row) }),
     otherTopic: row.payload === 'stored' && row.message.topic !== message.topic,
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   }

@@ -150,7 +150,7 @@ describe('litebus send, as the operator role', () => {
       { count: 1 },
     ])
     const corrected = await send('{"a":1,"cents":700}', '--tenant', 'acme')
-    expect([corrected.code, corrected.out]).toEqual([0, id])
+    expect([corrected.code, corrected.out]).toEqual([3, id])
     await send('1', '--wait')
     expect((await send('2')).err).toMatch(/NOT stored. Use a new --idempotency-key\.$/u)
     expect(corrected.err).toMatch(/No job would be stored[^]*differs, and was NOT stored.*litebus correct /u)

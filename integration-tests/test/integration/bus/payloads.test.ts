@@ -73,6 +73,41 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect(seen).toEqual([generated])
   })
 
+  it.each([
+    [paid, 'default'],
+    [stripped, 'billing'],
+  ])('an idempotency key refuses another payload, also after retention (%#)', async (contract, group) => {
+    await using service = await open()
+    const seen: unknown[] = []
+    const bus = await service.start({ handlers: [{ ...reading(contract, seen), group }] })
+    const options = { idempotency: { key: 'refund-7' } }
+    const conflict = { code: 'IDEMPOTENCY_CONFLICT', message: expect.stringContaining("'keepFirst'") }
+    const sendAll = (...amounts: number[]) =>
+      bus.sendBatch(
+        contract,
+        amounts.map((cents) => ({ message: { cents }, options })),
+      )
+    const compare = async () => {
+      expect(await bus.send(contract, row, options)).toMatchObject({ outcome: 'alreadySent' })
+      await expect(bus.send(contract, { cents: 2500 }, options)).rejects.toMatchObject(conflict)
+      expect(
+        await bus.send(contract, { cents: 2500 }, { idempotency: { key: 'refund-7', mode: 'keepFirst' } }),
+      ).toMatchObject({ outcome: 'alreadySent' })
+    }
+    await expect(sendAll(100, 2500)).rejects.toMatchObject(conflict)
+    expect((await sendAll(100, 100)).map(({ outcome }) => outcome)).toEqual(['sent', 'alreadySent'])
+    await compare()
+    await bus.drain()
+    expect(await service.storage.inbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
+    await compare()
+    await bus.transaction(async (transaction) => {
+      await expect(bus.send(contract, { cents: 1 }, { ...options, transaction })).rejects.toMatchObject(conflict)
+      await bus.send(contract, { cents: 2 }, { transaction })
+    })
+    await bus.drain()
+    expect(seen).toMatchObject([{ cents: 100 }, { cents: 2 }])
+  })
+
   it.each([stripped, paid])(
     'a send that was stored with all its fields is repeated without effect',
     async (contract) => {
@@ -158,7 +193,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     const request = { contract: 'paid', body: JSON.stringify(row), idempotencyKey: 'k' }
     await sends.act(request, { actor: 'on-call', reason: 'lost' })
     const repeat = await sends.act(request, { actor: 'on-call', reason: 'lost' })
-    expect(repeat.existing?.payload).toBe('encryption' in common ? 'unknown' : 'same')
+    expect(repeat.existing?.payload).toBe('same')
     const bodies = (await bus.storage.inbox.query({})).records.map(async ({ message }) => {
       const { body } = (await cipherOf(encryption).decryptMessage(message)) ?? message
       return JSON.parse(Buffer.from(body).toString()) as unknown

@@ -89,16 +89,17 @@ async function perform(
   for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
   if (result.count === 0) tellOfDifference(invocation, result)
+  const isStored = result.existing?.payload !== 'different'
   if (options.wait === undefined) {
     terminal.out(json ? toJson(result) : result.id)
-    return true
+    return isStored
   }
   // The id is printed first, since the wait may be interrupted.
   terminal[json ? 'err' : 'out'](result.id)
   const outcomes = await awaitJobs(ofOperations, result.ids, options.wait * 1000)
   if (json) terminal.out(toJson({ ...result, outcomes }))
   else printOutcomes(invocation, outcomes)
-  return outcomes.every(({ state }) => state === 'succeeded')
+  return isStored && outcomes.every(({ state }) => state === 'succeeded')
 }
 
 function tellOfDifference(

@@ -189,7 +189,7 @@ export const appendFaults: readonly BrokenStore[] = [
       'dedup: answers the first receipt for the same id and body',
       'dedup: refuses the id of another body',
       'dedup: refuses the id of a message of another tenant',
-      'dedup: answers the stored receipt for a taken key, whatever the new body',
+      'dedup: answers the stored receipt for a taken key, and refuses another body except under keepFirst',
       'dedup: refuses any taken key under strict and names the slot',
       'dedup: refuses an id and a key that point at different messages',
       'dedup: refuses a known id under a new key, which it could not remember',

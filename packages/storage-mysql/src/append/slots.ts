@@ -4,7 +4,7 @@ import {
   bodyDigest,
   decideSlot,
   defaultGroup,
-  isSameBody,
+  repeatsPayload,
   type KnownMessage,
   type NewMessage,
   type StoredReceipt,
@@ -139,7 +139,7 @@ function compared(known: Known | undefined, message: NewMessage): KnownMessage |
   const { topic, idempotencyKey, id } = known.metadata
   return {
     receipt: receiptOf(known, 0),
-    sameBody: id === message.id && isSameBody(known.digest(), message.body, message.inputDigest),
+    sameBody: repeatsPayload(message, { id, digest: known.digest() }),
     otherTopic: !known.isStripped && topic !== message.topic,
     ...(idempotencyKey !== undefined && { idempotencyKey }),
   }

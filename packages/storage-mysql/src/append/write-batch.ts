@@ -8,8 +8,9 @@
  * 3. With what it has learnt, it decides the batch again, and deletes those of its own rows that are no longer wanted.
  * 4. It inserts the queue rows, in the order of the batch.
  */
-import { IdempotencyConflictError, InboxStorageError } from '@litebus/core'
+import { InboxStorageError } from '@litebus/core'
 import { assertStorable, type AppendResult, type NewMessage } from '@litebus/core/adapter'
+import { conflictError } from '@litebus/core/internal'
 import { binary, bySize, deleteFrom, inChunks, isAmong, literal, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { nameOrNull, uuid, type Run } from '../sql/rows.ts'
@@ -87,10 +88,7 @@ export async function writeBatch(
     const fresh = conflicts.length > 0 ? [] : slots.filter(({ isNew }) => isNew)
     await batch.keepOnly(fresh)
     if (conflicts.length > 0)
-      throw new IdempotencyConflictError(
-        `expected each id and idempotency key to be free or to name the same message, found ${String(conflicts.length)} in use for one with another body, contract or topic. Nothing was written`,
-        conflicts,
-      )
+      throw conflictError(conflicts, messages.length)
     if ((await batch.insertKeys(fresh)) && (await batch.insertMessages(fresh))) {
       if (fresh.length === 0 && slots.length > 0) await batch.awaitReplica()
       const writtenAt = await batch.insertQueueRows(fresh)

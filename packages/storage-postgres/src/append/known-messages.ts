@@ -1,4 +1,4 @@
-import { isSameBody, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
+import { repeatsPayload, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
@@ -81,7 +81,7 @@ export function compareWithStored(known: Known | undefined, message: NewMessage)
   if (known === undefined) return undefined
   return {
     receipt: known.receipt,
-    sameBody: known.receipt.id === message.id && isSameBody(known.digest, message.body, message.inputDigest),
+    sameBody: repeatsPayload(message, { id: known.receipt.id, digest: known.digest }),
     otherTopic: known.metadata !== undefined && decodeMetadataIfAny(known.metadata).topic !== message.topic,
     ...(known.idempotencyKey === undefined ? {} : { idempotencyKey: known.idempotencyKey }),
   }

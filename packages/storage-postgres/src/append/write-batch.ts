@@ -18,6 +18,7 @@ import {
   type NewMessage,
   type StoredReceipt,
 } from '@litebus/core/adapter'
+import { conflictError } from '@litebus/core/internal'
 import { SequenceBehindError } from '../errors/internal-errors.ts'
 import { refuseSequenceBehind } from '../schema/sequences.ts'
 import type { AxisNames } from '../sql/names.ts'
@@ -300,10 +301,7 @@ async function resolveTaken(
     else free.push(index)
   }
   if (conflicts.length > 0) {
-    throw new IdempotencyConflictError(
-      `${String(conflicts.length)} of ${String(messages.length)} messages have an id or a key that is taken, for example by a message with another body, contract or topic; nothing was written`,
-      conflicts,
-    )
+    throw conflictError(conflicts, messages.length)
   }
   return free
 }

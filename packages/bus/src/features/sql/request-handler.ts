@@ -66,7 +66,8 @@ export function requestHandler<TTransaction>(
           : { uniqueKey }),
         ...(priority != null && { priority }),
         ...(Object.keys(headers).length > 0 && { headers }),
-        ...(key != null && { idempotency: { key } }),
+        // The caller's transaction has committed long ago, so no conflict could reach it.
+        ...(key != null && { idempotency: { key, mode: 'keepFirst' } }),
         ...(runAt != null && { at: new Date(runAt) }),
       })
       return undefined

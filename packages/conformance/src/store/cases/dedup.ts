@@ -64,11 +64,16 @@ export const dedupCases: readonly StoreCase[] = [
   },
   {
     concern,
-    title: 'answers the stored receipt for a taken key, whatever the new body',
+    title: 'answers the stored receipt for a taken key, and refuses another body except under keepFirst',
     async run({ inbox }) {
       const first = only(await inbox.append([aMessage({ idempotency: { key: 'k' } })]))
-      const again = aMessage({ idempotency: { key: 'k' }, body: Buffer.from('other') })
-      deepStrictEqual(only(await inbox.append([again])), { status: 'existing', receipt: first.receipt })
+      const body = Buffer.from('other')
+      await rejects(inbox.append([aMessage({ idempotency: { key: 'k' }, body })]), 'IDEMPOTENCY_CONFLICT')
+      for (const again of [
+        aMessage({ idempotency: { key: 'k' } }),
+        aMessage({ idempotency: { key: 'k', mode: 'keepFirst' }, body }),
+      ])
+        deepStrictEqual(only(await inbox.append([again])), { status: 'existing', receipt: first.receipt })
       only(await leaseAll(inbox))
     },
   },

@@ -14,7 +14,7 @@ export interface ConflictingSlot {
  * An idempotency key or a message id is already in use.
  *
  * In the mode `strict`, any stored message with that key or id is a conflict. In the mode `returnExisting`, only a
- * different message is: for example, one with the same id and another body, or a key and an id that belong to two
+ * different message is: for example, one with the same id or key and another body, or a key and an id that belong to two
  * stored messages.
  *
  * Nothing of the batch was written, and the caller's transaction can still be used.

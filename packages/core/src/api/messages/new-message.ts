@@ -7,8 +7,11 @@ import type { TraceContext } from './trace-context.ts'
  */
 export type Visibility = { readonly at: Date } | { readonly afterMs: number }
 
-/** What happens if the idempotency key is taken: the stored receipt is returned, or the write fails. */
-export type IdempotencyMode = 'returnExisting' | 'strict'
+/**
+ * What happens if the idempotency key is taken. `returnExisting` returns the stored receipt for an equal payload, and
+ * fails for another one. `keepFirst` returns it for any payload, and `strict` always fails.
+ */
+export type IdempotencyMode = 'returnExisting' | 'keepFirst' | 'strict'
 
 /**
  * The idempotency of one write. Inbox and outbox have separate keys, and so does each tenant. Messages without a tenant
@@ -81,7 +84,8 @@ export interface MessageMetadata {
   readonly hasSendKey?: true
   /**
    * Set if the body is unencrypted and contains defaults of its schema: the `bodyDigest` of the payload without them. A
-   * default may be random, so a store recognizes a repeat by this digest, and keeps it when it deletes the body.
+   * default may be random, so a store recognizes a repeat by this digest, and keeps it when it deletes the body. An
+   * encrypted message has one if it was sent with an idempotency key.
    */
   readonly inputDigest?: string
   /**

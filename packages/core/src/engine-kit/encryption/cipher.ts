@@ -9,7 +9,7 @@ import type { Clock } from '../../ports/clock.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { isolateLogger } from '../../util/logging/isolate.ts'
 import { systemClock } from '../../util/time/system-clock.ts'
-import { formsOf, sentForms } from './body-digest.ts'
+import { digestByKey, formsOf, sentForms } from './body-digest.ts'
 import { altered, missingKeyOf, type DataKey } from './data-key.ts'
 import { cipherBrand, keyIdFault, type EncryptionOptions } from './encryption-options.ts'
 import {
@@ -144,11 +144,16 @@ export class Cipher implements EncryptionOptions {
               forms.input === forms.declared
                 ? undefined
                 : envelopePrefix + identity.digest(message.id, forms.input)
-            if (message.idIsNew !== true || forms.input !== forms.body)
+            const { idempotency, tenantId = '' } = message
+            if (message.idIsNew !== true || idempotency !== undefined || forms.input !== forms.body)
               sentForms.set(body, { ...forms, keyedInput })
             const encrypted = { ...message, body }
             // The keyed digest takes its place. A plain hash would let a reader confirm a guessed payload.
             if (encrypted.inputDigest !== undefined) delete encrypted.inputDigest
+            if (idempotency !== undefined && wait === 'full')
+              encrypted.inputDigest = digestByKey(
+                identity.digest(JSON.stringify([tenantId, idempotency.key]), forms.declared),
+              )
             return encrypted
           }),
     )

@@ -129,7 +129,7 @@ export function refuseMisspelt(axis: string, options: object, names: Readonly<Re
 }
 
 const maxKeyLength = 512
-const modes: ReadonlySet<string> = new Set(['returnExisting', 'strict'])
+const modes: ReadonlySet<string> = new Set(['returnExisting', 'keepFirst', 'strict'])
 const maxDelayMs = 10 * 365 * 24 * 3600 * 1000
 
 /** Lists every fault in the options of one write, without quoting values: keys and headers can be personal data. */
@@ -155,7 +155,7 @@ export function writeFaults(options: WriteOptions): readonly string[] {
       typeof key === 'string' ? textFault('idempotency.key', key) : 'expected idempotency.key to be text'
     if (fault !== undefined) faults.push(fault)
     if (mode !== undefined && !modes.has(mode)) {
-      faults.push(`expected idempotency.mode to be 'returnExisting' or 'strict', found ${mode}`)
+      faults.push(`expected idempotency.mode to be 'returnExisting', 'keepFirst' or 'strict', found ${mode}`)
     }
   }
   if (body !== undefined && !ArrayBuffer.isView(body)) {
