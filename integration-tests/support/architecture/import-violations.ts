@@ -40,7 +40,8 @@ interface UsedImport {
 }
 
 /** Subpath entry points of the packages. */
-const entryPoints = /^@litebus\/(?:bus\/testing|core\/(?:adapter|internal)|storage-postgres\/[a-z-]+)$/u
+const entryPoints =
+  /^@litebus\/(?:bus\/testing|core\/adapter|(?:core|inbox|ingress|outbox|processing)\/internal|storage-postgres\/[a-z-]+)$/u
 
 function internalsViolations(
   one: PackageModel,

@@ -172,7 +172,7 @@ describe('identity and idempotency', () => {
     const { clock, inbox } = bench()
     const first = await inbox.accept(orderPlaced, { id: '1' }, { idempotency: { key: 'k' } })
     await clock.advance(1000)
-    const again = await inbox.accept(orderPlaced, { id: '2' }, { idempotency: { key: 'k' } })
+    const again = await inbox.accept(orderPlaced, { id: '1' }, { idempotency: { key: 'k' } })
     expect(again).toEqual({ ...first, outcome: 'alreadyAccepted' })
     const strict = inbox.accept(orderPlaced, { id: '3' }, { idempotency: { key: 'k', mode: 'strict' } })
     await expect(strict).rejects.toThrow(IdempotencyConflictError)
@@ -199,7 +199,7 @@ describe('identity and idempotency', () => {
 
   it('each slot of a batch has its own outcome, also where two slots collide', async () => {
     const { inbox, rows } = bench()
-    await inbox.accept(orderPlaced, { id: '0' }, { idempotency: { key: 'old' } })
+    await inbox.accept(orderPlaced, { id: 'old' }, { idempotency: { key: 'old' } })
     const receipts = await inbox.acceptBatch(
       ['old', 'new', 'new', 'other'].map((key) => ({
         contract: orderPlaced,

@@ -1,8 +1,4 @@
-import {
-  DuplicateInFlightError,
-  type ConflictingSlot,
-  type StoredMessage,
-} from '@litebus/core'
+import { DuplicateInFlightError, type ConflictingSlot, type StoredMessage } from '@litebus/core'
 import {
   assertRoom,
   assertStorable,

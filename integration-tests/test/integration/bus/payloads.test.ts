@@ -101,7 +101,9 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect(await service.storage.inbox.runRetention({ retentionMs: 0 })).toMatchObject({ payloads: 1 })
     await compare()
     await bus.transaction(async (transaction) => {
-      await expect(bus.send(contract, { cents: 1 }, { ...options, transaction })).rejects.toMatchObject(conflict)
+      await expect(bus.send(contract, { cents: 1 }, { ...options, transaction })).rejects.toMatchObject(
+        conflict,
+      )
       await bus.send(contract, { cents: 2 }, { transaction })
     })
     await bus.drain()

@@ -87,8 +87,7 @@ export async function writeBatch(
     const { slots, conflicts } = planSlots(messages, known)
     const fresh = conflicts.length > 0 ? [] : slots.filter(({ isNew }) => isNew)
     await batch.keepOnly(fresh)
-    if (conflicts.length > 0)
-      throw conflictError(conflicts, messages.length)
+    if (conflicts.length > 0) throw conflictError(conflicts, messages.length)
     if ((await batch.insertKeys(fresh)) && (await batch.insertMessages(fresh))) {
       if (fresh.length === 0 && slots.length > 0) await batch.awaitReplica()
       const writtenAt = await batch.insertQueueRows(fresh)

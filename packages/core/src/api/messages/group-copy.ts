@@ -94,7 +94,9 @@ export function forwardedCopy(
   if (from !== defaultGroup && idOfGroupCopy(sourceId, from) !== originalId)
     messageId = idOfGroupCopy(id, from)
   const prefix = keyPrefixOf(from)
-  const idempotency = key?.startsWith(prefix) === true && { idempotency: { key: key.slice(prefix.length), mode: 'keepFirst' as const } }
+  const idempotency = key?.startsWith(prefix) === true && {
+    idempotency: { key: key.slice(prefix.length), mode: 'keepFirst' as const },
+  }
   const copy = copyForGroup({ ...message, id: messageId, ...idempotency }, group, lineage)
   // If a rerun has created the old row, derive the new id from the `rerunId` too. Otherwise the new row could get the
   // id under which the target group has already handled the message, and would be dropped as a duplicate. With the

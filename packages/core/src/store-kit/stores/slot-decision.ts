@@ -55,7 +55,10 @@ export function decideSlot(
 }
 
 /** The error for the messages of an append that `decideSlot` has found to conflict. */
-export function conflictError(conflicts: readonly ConflictingSlot[], total: number): IdempotencyConflictError {
+export function conflictError(
+  conflicts: readonly ConflictingSlot[],
+  total: number,
+): IdempotencyConflictError {
   const remedy = conflicts.some(({ on }) => on === 'key')
     ? " Use a new key for a new message. If the payloads of repeats differ, as by a timestamp, set idempotency.mode to 'keepFirst'."
     : ''
