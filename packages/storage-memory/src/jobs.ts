@@ -49,6 +49,13 @@ export function createMemoryJobs(
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },
     findByKey: (...key) => Promise.resolve(rowOfKey(state, [], ...key)?.message.id),
+    isKeyOfTenant: (contractName, keys) =>
+      Promise.resolve(
+        [...state.byKey.values()].some(
+          ({ message: { tenantId = '', idempotencyKey = '', ...message } }) =>
+            tenantId !== '' && message.contractName === contractName && keys.includes(idempotencyKey),
+        ),
+      ),
     setProgress(lease, progress) {
       const row = fenced(state, lease)
       if (row !== undefined) row.progress = progress

@@ -249,6 +249,22 @@ export function createMemoryTimers(
     setWhenReady: whenReady(set),
     trigger: whenReady(trigger),
     cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
+    isKeyOfTenant(contractName, key) {
+      const waiting = [...timers.committed, ...triggers.log.committed()].filter(
+        ([, { message, firingId = '' }]) =>
+          message !== undefined || firings.committed.get(firingId)?.isCancelled === false,
+      )
+      return Promise.resolve(
+        waiting.some(([name]) => {
+          const [, itsKey, itsContract, tenantId] = JSON.parse(name) as string[]
+          return (
+            tenantId !== '' &&
+            itsContract === contractName &&
+            [key, uniqueSendPrefix + key].includes(String(itsKey))
+          )
+        }),
+      )
+    },
     inbox: {
       startTimers(ids) {
         triggers.merge()

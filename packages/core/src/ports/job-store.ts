@@ -42,6 +42,11 @@ export interface JobStore {
     tenantId: string | undefined,
     keys: readonly string[],
   ): Promise<string | undefined>
+  /**
+   * Whether a row of a contract has one of these idempotency keys and any tenant. The store may stop after 1,000 tenants.
+   * A caller that is in a transaction passes it, so that the store need not wait for another connection.
+   */
+  isKeyOfTenant(contractName: string, keys: readonly string[], transaction?: unknown): Promise<boolean>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
   /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */

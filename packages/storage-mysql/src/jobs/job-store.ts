@@ -1,8 +1,9 @@
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
 import { awaitingReplica, awaitReplicaAlone } from '../database/await-replica.ts'
-import { keyNameOf } from '../append/slots.ts'
+import { keyNameOf, keyNamesOfAllTenants } from '../append/slots.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, failuresOf, isQueued } from '../database/queue-row.ts'
+import { hasJson } from '../database/selection-sql.ts'
 import { Unit } from '../database/unit.ts'
 import { binary, isAmong, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
@@ -62,6 +63,18 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
       return found
     },
     findByKey: (...key) => findByKey(read, t, ...key),
+    async isKeyOfTenant(contractName, keys) {
+      for (const key of keys) {
+        const [first, last] = keyNamesOfAllTenants(key)
+        const found = await read(`SELECT 1 FROM (SELECT id FROM ${t.key} FORCE INDEX (PRIMARY)
+            WHERE name BETWEEN ${binary(first)} AND ${binary(last)} LIMIT 1000) k
+          STRAIGHT_JOIN ${t.queue} FORCE INDEX (id) USING (id) STRAIGHT_JOIN ${t.message} USING (id)
+          WHERE contract = ${literal(contractName)} AND tenant <> ''
+            AND ${hasJson('metadata', `"idempotencyKey":${JSON.stringify(key)}`)} LIMIT 1`)
+        if (found.length > 0) return true
+      }
+      return false
+    },
     async setProgress(lease, progress) {
       await Unit.run(context, { doing: 'store the progress of a job' }, async (unit) => {
         const row = await unit.lockLeased(lease)

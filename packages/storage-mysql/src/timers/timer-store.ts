@@ -31,6 +31,7 @@ import {
 import { integer, integerOrNull, nameOrNull, parsed, rowsOf, text, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { createFire, firingCell, readShares } from './fire.ts'
+import { isKeyOfTenant } from './tenant-keys.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
 import { timerNamesOf } from './timer-document.ts'
 import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf } from './timer-table.ts'
@@ -110,6 +111,7 @@ export function createTimers<TTransaction>(
       )
       return new Map(rows.map(({ contract, count }) => [text(contract), integer(count)]))
     },
+    isKeyOfTenant: (contractName, key) => isKeyOfTenant(read, t, contractName, key),
     async prune() {
       const counts = [
         await pruneTimers(),

@@ -12,6 +12,7 @@ import { selectByKey } from '../schema/current/wake-ups.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
 import { plainArray, textArray, type Run } from '../sql/statement.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
+import { readWithin } from '../transaction/read-within.ts'
 
 /** Dependencies of the stores of jobs and steps. */
 export interface JobParts {
@@ -98,6 +99,22 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         [contractName, tenantId, textArray(keys)],
       )
       return row?.[0] ?? undefined
+    },
+    isKeyOfTenant(contractName, keys, transaction) {
+      // The index of the keys begins with the tenant, so the query steps through it from one tenant to the next.
+      const tenantAfter = (tenant: string): string => `(select k.tenant from ${axis.message} k
+        where k.idempotency_key is not null and k.tenant > ${tenant} order by k.tenant limit 1)`
+      const sql = `with recursive t(tenant, n) as (select ${tenantAfter("''")}, 1
+          union all select ${tenantAfter('t.tenant')}, t.n + 1 from t where t.tenant is not null and t.n < 1000)
+        select null from t where (${selectByKey(axis, '$1::text', 't.tenant', '$2::text::text[]')}) is not null limit 1`
+      return readWithin(
+        transaction,
+        'read jobs',
+        async (run = (...given) => database.read('read jobs', ...given)) => {
+          await ready(run)
+          return (await run(sql, [contractName, textArray(keys)])).length > 0
+        },
+      )
     },
     async setProgress({ sequence, generation, owner }, progress) {
       // A longer lock is that of `completeIn`, after which the progress no longer matters.

@@ -7,10 +7,8 @@ import type {
 } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
-import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray, type Run } from '../sql/statement.ts'
-import { HeldTransactionEnded, holdTransaction } from '../transaction/callers-transaction.ts'
-import { LentTransactionOver } from '../transaction/lent-transaction.ts'
+import { readWithin } from '../transaction/read-within.ts'
 
 /** Builds the store of subscriptions. `ready` rejects while the database schema is not migrated. */
 export function createSubscriptionStore(
@@ -60,21 +58,7 @@ export function createSubscriptionStore(
   return {
     streams: createStreamNotes(database, streamNote),
     list: async () => (await read()).subscriptions,
-    async read(transaction) {
-      if (transaction === undefined) return read()
-      const held = holdTransaction(transaction as PostgresTransaction, { doing, atOnce: false })
-      try {
-        return await read(held.run)
-      } catch (error) {
-        // The caller's transaction has ended, because the caller did not await the write that needs these
-        // subscriptions. So they are read through the pool. That cannot deadlock on a full pool, since the
-        // caller no longer holds a connection.
-        if (error instanceof HeldTransactionEnded || error instanceof LentTransactionOver) return await read()
-        throw error
-      } finally {
-        held.release()
-      }
-    },
+    read: (transaction) => readWithin(transaction, doing, read),
     // Both inserts sort their rows (`order by 1, 2`), so that instances that start together lock the rows in
     // the same order, and cannot deadlock.
     add: (rows) =>

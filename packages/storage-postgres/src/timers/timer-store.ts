@@ -1,11 +1,17 @@
 import type { CancelOutcome } from '@litebus/core'
-import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
+import {
+  uniqueSendPrefix,
+  type NewMessage,
+  type NewTimer,
+  type ScheduleRow,
+  type TimerStore,
+} from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
-import { standsForTimer } from '../schema/current/timer-tables.ts'
+import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -13,6 +19,7 @@ import type { Run } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
 import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
+import { readWithin } from '../transaction/read-within.ts'
 import { KnownFronts } from './known-fronts.ts'
 import { createTakeDue } from './take-due.ts'
 import {
@@ -180,6 +187,18 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     merge,
     cancel: async (given, transaction) =>
       (await change(sql.cancel, { values: cancelValues(given), rows: [] }, transaction)) as CancelOutcome,
+    isKeyOfTenant(contractName, key, transaction) {
+      const ofTenants = `t.contract_name = $1::text and t.tenant > ''`
+      const text = `select null from (select t.fired_at, t.firing_id from ${timer} t
+            where t.key in ($2::text, $3::text) and ${ofTenants} limit 1000) t
+          where ${isPending} or exists (select from ${timerFiring} f where f.id = t.firing_id and not f.is_cancelled ${rowByRow})
+        union all select null from ${timer} t where t.trigger_key in ($2::text, $3::text) and ${isTrigger} and ${ofTenants}
+        limit 1`
+      return readWithin(transaction, 'read timers', async (run = read) => {
+        await ready(run)
+        return (await run(text, [contractName, key, uniqueSendPrefix + key])).length > 0
+      })
+    },
     prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()

@@ -2,6 +2,7 @@
 import { ArgumentError } from '@litebus/core'
 import { isStorableText, optionFaults, type JobStore } from '@litebus/core/adapter'
 import { defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
+import { missingTenant, withoutEmptyTenant } from '../../send/missing-tenant.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import type { JobKey } from './job.ts'
 
@@ -9,7 +10,11 @@ import type { JobKey } from './job.ts'
 export interface JobKeys {
   /** The keys that the row of a job can have. A caller that is in a transaction passes it. */
   storedKeys(contractName: string, key: string, transaction?: unknown): Promise<readonly string[]>
-  /** The id of the job, if it exists. */
+  /**
+   * The id of the job, if it exists.
+   *
+   * @throws ArgumentError if no tenant is given, and only a tenant has the key.
+   */
   find(contractName: string, key: JobKey): Promise<string | undefined>
 }
 
@@ -25,7 +30,11 @@ export function createJobKeys(store: JobStore, { groupsOf, lineageOf, refresh }:
     storedKeys,
     async find(contractName, { idempotencyKey, tenantId }) {
       const keys = await storedKeys(contractName, idempotencyKey)
-      return isStorableText(tenantId ?? '') ? store.findByKey(contractName, tenantId, keys) : undefined
+      if (!isStorableText(tenantId ?? '')) return undefined
+      const id = await store.findByKey(contractName, tenantId, keys)
+      if ((id ?? tenantId) === undefined && (await store.isKeyOfTenant(contractName, keys)))
+        throw missingTenant('job', contractName)
+      return id
     },
   }
 }
@@ -36,6 +45,8 @@ export function checkJobKey(given: unknown): void {
     throw new ArgumentError(
       `expected the id from the receipt of send, or { idempotencyKey }, found ${typeof given}`,
     )
-  const faults = optionFaults('', given as JobKey, { shape: { idempotencyKey: 'text', tenantId: 'text?' } })
+  const faults = optionFaults('', withoutEmptyTenant(given as JobKey), {
+    shape: { idempotencyKey: 'text', tenantId: 'text?' },
+  })
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
 }

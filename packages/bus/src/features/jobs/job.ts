@@ -23,7 +23,7 @@ export type JobOutcome<TResult> =
 export interface JobKey {
   /** The `idempotency.key` with which the job was sent. */
   readonly idempotencyKey: string
-  /** The tenant of the job. @defaultValue none */
+  /** The tenant of the job, or `''` for none. If it is omitted, and only a tenant has the key, calls throw. @defaultValue none */
   readonly tenantId?: string | undefined
 }
 

@@ -57,7 +57,7 @@ export const inboxStoreMembers: Members<InboxStore> = {
   ...messageStoreMembers,
   startTimers: true,
   forgetTimerCalls: true,
-  jobs: { read: true, findByKey: true, setProgress: true, cancel: true },
+  jobs: { read: true, findByKey: true, isKeyOfTenant: true, setProgress: true, cancel: true },
   steps: {
     read: true,
     save: true,
@@ -125,6 +125,7 @@ export const storageMembers: Members<{
     cancel: true,
     state: true,
     fire: true,
+    isKeyOfTenant: true,
     countPending: true,
     prune: true,
     advance: true,
