@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 9, checksum 2b65d9b7c33a8d64bdbdb4d3a141b692e59e12f705a09e3eb30dbf04ddc6b27e
+-- Version 9, checksum b928f7a52e86ea66a7e33d3067fc51500f77004a782cf358ec654c04e3e8998e
 
 -- ======== 1. Sequences ========
 
@@ -440,10 +440,12 @@ CREATE INDEX timer_firing_owner ON litebus.timer_firing USING btree (owner) WHER
 -- The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows reserve the derived id of a timer, or record that the job of an id has joined another, or was cancelled before it fired.
 CREATE TABLE litebus.timer_call (
   id uuid NOT NULL,                          -- Derived from the handled message and the timer
-  called_at timestamp with time zone NOT NULL, -- Time of the first call; for a reserved id, the due time
+  called_at timestamp with time zone NOT NULL, -- Time of the first call; for a reserved id, the due time. Advanced while the sender can repeat the call
   message_id uuid,                           -- The message that it scheduled
   outcome text,                              -- What it returned
   rerun_position bigint,                     -- For a call in a rerun, and for the last change that a rerun has made to a timer: the seq of the original message
+  sender_id uuid,                            -- The message whose handler has made the call
+  first_called_at timestamp with time zone,  -- Time of the first call, if called_at has been advanced
   PRIMARY KEY (id)
 );
 
@@ -2904,7 +2906,7 @@ begin
 end $function$;
 
 -- Sets, joins or cancels a timer.
-CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone, p_rerun_mark uuid DEFAULT NULL::uuid, p_rerun_position bigint DEFAULT NULL::bigint)
+CREATE OR REPLACE FUNCTION litebus.timer_change(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_undoes uuid[], p_due timestamp with time zone DEFAULT NULL::timestamp with time zone, p_id uuid DEFAULT NULL::uuid, p_message text DEFAULT NULL::text, p_body bytea DEFAULT NULL::bytea, p_deadline timestamp with time zone DEFAULT NULL::timestamp with time zone, p_is_unique boolean DEFAULT false, p_recurrence text DEFAULT NULL::text, p_tick_ms bigint DEFAULT NULL::bigint, p_skips_overlap boolean DEFAULT NULL::boolean, p_id_seed text DEFAULT NULL::text, p_triggered_at timestamp with time zone DEFAULT NULL::timestamp with time zone, p_rerun_mark uuid DEFAULT NULL::uuid, p_rerun_position bigint DEFAULT NULL::bigint, p_sender_id uuid DEFAULT NULL::uuid)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -2928,7 +2930,7 @@ begin
     insert into "litebus"."timer_call" (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
     if not found and (p_call = any (p_undoes)) is not true then
       select concat_ws(' ', c.outcome, c.message_id) into v_outcome from "litebus"."timer_call" c where c.id = p_call
-        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > c.called_at
+        and not exists (select from "litebus"."timer_call" m where m.id = p_rerun_mark and m.called_at > coalesce(c.first_called_at, c.called_at)
           and (m.rerun_position < p_rerun_position or m.rerun_position = p_rerun_position and c.rerun_position is null));
       if found then return v_outcome; end if;
     end if;
@@ -3033,14 +3035,15 @@ begin
   end if;
   p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from "litebus"."timer_call" c where c.id = any (p_undoes); end if;
-  if p_call is not null then update "litebus"."timer_call" c set called_at = v_now, outcome = v_outcome, message_id = p_id, rerun_position = p_rerun_position
+  if p_call is not null then update "litebus"."timer_call" c set called_at = v_now, outcome = v_outcome, message_id = p_id, rerun_position = p_rerun_position,
+    sender_id = p_sender_id, first_called_at = null
     where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
     when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;
 end $function$;
 
 -- Stores a call for a unique or debounced timer, without locking that timer.
-CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean, p_id_seed text)
+CREATE OR REPLACE FUNCTION litebus.timer_trigger(p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamp with time zone, p_id uuid, p_message text, p_body bytea, p_deadline timestamp with time zone, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean, p_id_seed text, p_sender_id uuid DEFAULT NULL::uuid)
  RETURNS text
  LANGUAGE plpgsql
  SET enable_seqscan TO 'off'
@@ -3059,7 +3062,7 @@ declare
 begin
   if not p_all_merge then
     return "litebus"."timer_change"(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique,
-      p_id_seed => p_id_seed);
+      p_id_seed => p_id_seed, p_sender_id => p_sender_id);
   end if;
   select * into v_waiting from "litebus"."timer_forecast"(p_key, p_contract, p_tenant, p_is_unique);
   v_outcome := case when found then 'rescheduled' else 'scheduled' end;
@@ -3077,8 +3080,8 @@ begin
     end loop;
   end if;
   if p_call is not null then
-    insert into "litebus"."timer_call" (id, called_at, message_id, outcome)
-    values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome) on conflict do nothing;
+    insert into "litebus"."timer_call" (id, called_at, message_id, outcome, sender_id)
+    values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome, p_sender_id) on conflict do nothing;
     if not found then
       return (select concat_ws(' ', c.outcome, c.message_id) from "litebus"."timer_call" c where c.id = p_call);
     end if;

@@ -14,6 +14,7 @@ import {
   type RetentionScope,
 } from '@litebus/core/adapter'
 import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
+import { isActiveAfter } from './senders.ts'
 import type { AxisState } from './axis-state.ts'
 import { dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
 import { selectRows } from './select-rows.ts'
@@ -112,7 +113,7 @@ export function statusCounts(state: AxisState, now: number, includeBlocked = fal
 
 /** Deletes payloads, later identities, of succeeded messages. */
 export function runRetention(
-  state: AxisState,
+  { state, inbox }: { readonly state: AxisState; readonly inbox: AxisState },
   { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
   now: number,
   { groups, isExcluded }: RetentionScope = { groups: [], isExcluded: true },
@@ -130,6 +131,7 @@ export function runRetention(
       if (!isExcluded) row.message = { ...row.message, group }
     }
     if (age >= dedupRetentionMs && row.payload === 'deleted' && identities < limit) {
+      if (isActiveAfter(inbox, [row.senderId, row.movedTo], now - dedupRetentionMs)) continue
       identities += 1
       state.forget(row)
     }
@@ -140,6 +142,7 @@ export function runRetention(
 /** Reduces a row to its identity. */
 export function stripPayload(row: Row): void {
   row.bodyDigest ??= bodyDigest(row.message.body)
+  row.senderId ??= row.message.senderId ?? row.message.causationId
   row.originalBody = undefined
   row.result = undefined
   row.steps = undefined

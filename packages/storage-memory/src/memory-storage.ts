@@ -137,7 +137,7 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
       },
     })
     const store = (axis: Axis): MessageStore<MemoryTransaction> =>
-      createMemoryStore({ ...axes[axis], options: resolved, transactions, gate })
+      createMemoryStore({ ...axes[axis], inbox: axes.inbox.state, options: resolved, transactions, gate })
     timers ??= createMemoryTimers(store('inbox'), axes.inbox.state, transactions, resolved.clock)
     const jobs = createMemoryJobs({ ...axes.inbox, options: resolved }, timers.jobs)
     const steps = createMemorySteps({ ...axes.inbox, options: resolved, transactions })

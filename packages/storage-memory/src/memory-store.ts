@@ -33,6 +33,8 @@ import { applyWakeUps } from './wake-ups.ts'
 export interface StoreParts {
   readonly options: ResolvedOptions
   readonly state: AxisState
+  /** The state of the inbox, which has the senders of the messages of both stores. */
+  readonly inbox: AxisState
   readonly transactions: Transactions
   readonly gate: SuspectGate
   readonly signal: MemoryWorkSignal
@@ -99,11 +101,11 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     statusCounts,
     queueStatistics: statusCounts,
     runRetention: (request) =>
-      attempt(() => administration.runRetention(state, readRetention(request), clock.now())),
+      attempt(() => administration.runRetention(parts, readRetention(request), clock.now())),
     runGroupRetention: (request, scope) =>
       attempt(() => {
         const { payloads, identities } = administration.runRetention(
-          state,
+          parts,
           readRetention(request),
           clock.now(),
           scope,

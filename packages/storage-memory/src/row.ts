@@ -43,6 +43,8 @@ export interface Row {
   currentStep?: CurrentStep | undefined
   timing?: Timing
   movedTo?: string | undefined
+  /** Once its payload is deleted: the message whose handler has sent it. */
+  senderId?: string | undefined
   steps?: Map<string, StepRecord> | undefined
   /** Whether a step with a `writer` was saved. */
   hasWriter?: boolean | undefined

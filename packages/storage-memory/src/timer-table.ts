@@ -48,7 +48,12 @@ export interface TimerTable {
   readonly firings: TransactionalMap<Firing>
   /** By `callId`. */
   readonly calls: TransactionalMap<
-    Answer & { readonly at: number; readonly order: number; readonly position?: number | undefined }
+    Answer & {
+      readonly at: number
+      readonly order: number
+      readonly position?: number | undefined
+      readonly senderId?: string | undefined
+    }
   >
   /** The message ids that were derived from an `idSeed`, with their due times. */
   readonly reservedIds: TransactionalMap<{ readonly at: number }>

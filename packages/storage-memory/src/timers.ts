@@ -20,6 +20,7 @@ import {
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
+import { isActiveAfter } from './senders.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -142,7 +143,7 @@ export function createMemoryTimers(
   let callCount = 0
   /** Makes a call, unless it is a repeat. */
   const once = (
-    { callId, undoes = [], rerunMark, onRepeat }: TimerCall,
+    { callId, senderId, undoes = [], rerunMark, onRepeat }: TimerCall,
     transaction: OpenTransaction,
     make: () => Answer,
   ): CancelOutcome => {
@@ -153,7 +154,7 @@ export function createMemoryTimers(
     if (first !== undefined) return first.found
     for (const id of undoes) calls.write(id, undefined, transaction)
     const answer = { ...make(), at: clock.now(), order: ++callCount, position: rerunMark?.position }
-    if (callId !== undefined) calls.write(callId, answer, transaction)
+    if (callId !== undefined) calls.write(callId, { ...answer, senderId }, transaction)
     if (rerunMark !== undefined && (answer.messageId !== undefined || answer.found === 'cancelled'))
       calls.write(rerunMark.id, answer, transaction)
     return answer.found
@@ -279,8 +280,11 @@ export function createMemoryTimers(
     },
     prune() {
       const now = clock.now()
-      for (const records of [calls.committed, table.reservedIds.committed, triggers.ended])
-        for (const [id, { at }] of records) if (at < now - timerLimits.callMs) records.delete(id)
+      const before = now - timerLimits.callMs
+      for (const [id, { at, senderId }] of calls.committed)
+        if (at < before && !isActiveAfter(state, [senderId], before)) calls.committed.delete(id)
+      for (const records of [table.reservedIds.committed, triggers.ended])
+        for (const [id, { at }] of records) if (at < before) records.delete(id)
       const expired = new Set(
         [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),
       )

@@ -98,7 +98,17 @@ export function openServer(options: ResolvedOptions): Server {
     })
     const signals = createWorkSignals(database, names, options.idlePollMs)
     const contextOf = (axis: Axis): Context => ({
-      ...{ axis, t: names[axis], database, maintenance, probes, kill, logger, ready: schema.ready },
+      ...{
+        axis,
+        t: names[axis],
+        inbox: names.inbox,
+        database,
+        maintenance,
+        probes,
+        kill,
+        logger,
+        ready: schema.ready,
+      },
       rules: axis === 'inbox' ? inboxRules : undefined,
       wake(group) {
         signals.raise(axis, group)

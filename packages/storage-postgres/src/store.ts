@@ -16,7 +16,7 @@ import { purge } from './admin/purge.ts'
 import { get, query } from './admin/query.ts'
 import { queueStatistics, statusCounts } from './admin/queue-statistics.ts'
 import { requeue } from './admin/requeue.ts'
-import { runGroupRetention, runRetention } from './admin/retention.ts'
+import { createRetention } from './admin/retention.ts'
 import { append, type AppendTarget } from './append/append.ts'
 import { createPendingLimit } from './append/pending-limit.ts'
 import { awaitStandbyAlone } from './sql/await-standby.ts'
@@ -106,6 +106,7 @@ export function createStore(
     },
   }
   const administration = { database: maintenance, axis }
+  const retention = createRetention({ ...administration, inbox: parts.installation.inbox, monotonic })
   const { maxPendingRows, leaseOnWrite = true } = options
   const pending = maxPendingRows === undefined ? undefined : createPendingLimit(context, maxPendingRows)
   const groups = new GroupLeasings(context)
@@ -263,9 +264,8 @@ export function createStore(
     },
     statusCounts: (counting) => statusCounts(maintenance, axis, counting?.includeBlocked),
     queueStatistics: (counting) => queueStatistics(context.database, axis, { ...counting, chores }),
-    runRetention: (request) => retain(request, (wanted) => runRetention(administration, wanted)),
-    runGroupRetention: (request, scope) =>
-      retain(request, (wanted) => runGroupRetention(administration, wanted, scope)),
+    runRetention: (request) => retain(request, (wanted) => retention.run(wanted)),
+    runGroupRetention: (request, scope) => retain(request, (wanted) => retention.runForGroups(wanted, scope)),
     schemaInfo: () => parts.schema.version(),
     waitForWork: (abort, maxWaitMs, group = defaultGroup) => signals.of(group).wait(abort, maxWaitMs),
     isWorkSignalDegraded: () => signals.listener?.isDegraded ?? false,

@@ -98,7 +98,7 @@ export interface RetentionRequest {
   readonly retentionMs?: number
   /**
    * The id and idempotency key of a succeeded message are deleted after this time, in milliseconds, but not before its
-   * payload.
+   * payload. If a handler has sent the message, the message of that handler must have ended this long ago too.
    * @defaultValue 30 days
    */
   readonly dedupRetentionMs?: number
@@ -133,6 +133,11 @@ export interface RetentionResult {
   readonly payloads: number
   /** Identities and keys deleted. */
   readonly identities: number
+  /**
+   * The identities that have counted towards the limit of the run, but were kept, because the message that sent them has
+   * not ended long enough ago. Later runs get past them. @defaultValue 0
+   */
+  readonly held?: number
 }
 
 /** Version and state of the schema of a store. */

@@ -69,6 +69,8 @@ export interface TimerCall {
    * first call.
    */
   readonly callId?: string | undefined
+  /** The `messageId` of the calling handler. The store remembers the call until that message has ended, and for 30 days more. */
+  readonly senderId?: string | undefined
   /**
    * The `callId` values of earlier calls that the store is to forget, unless this call is a repeat. If the list has
    * this call's own `callId`, the call does not count as a repeat, and replaces the record of the earlier call.

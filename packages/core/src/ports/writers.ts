@@ -15,6 +15,7 @@ export interface WriteOptions extends Omit<
   | 'contentType'
   | 'lineage'
   | 'originalId'
+  | 'senderId'
   | 'timerId'
   | 'rerunId'
   | 'rerunPosition'

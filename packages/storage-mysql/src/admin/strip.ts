@@ -1,5 +1,5 @@
 /* Deletes the payloads of succeeded messages, for retention and for an erasure. */
-import { bodyDigest } from '@litebus/core/adapter'
+import { bodyDigest, isUuid } from '@litebus/core/adapter'
 import { sentBody } from '../append/slots.ts'
 import { endingIn, endingOf, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
@@ -37,13 +37,14 @@ export async function strip(
         ...(!isErased && { trace }),
         ...(keepsGroup && { group }),
       }
+      const senderId = [metadata.senderId ?? metadata.causationId ?? ''].find(isUuid)
       // Results and the texts of errors can quote the payload.
       Object.assign(row, {
         line: Line.stripped,
         place: row.endedAt ?? unit.now,
         failures: null,
         job: {},
-        ending: endingOf({ ...endingIn(row), result: undefined }),
+        ending: endingOf({ senderId, ...endingIn(row), result: undefined }),
       })
       const digest = isErased ? '' : bodyDigest(columns.body ?? new Uint8Array())
       return `(${binary(id)}, 0, 0, ${literal(digest)}, ${jsonLiteral(kept)})`

@@ -99,6 +99,8 @@ export interface Ending extends Pick<Lease, 'result' | 'resultVersion' | 'movedT
   readonly isReported?: boolean | undefined
   /** Set if `movedTo` is the copy of a rerun. */
   readonly wasRerun?: boolean | undefined
+  /** Once its payload is deleted: the message whose handler has sent it. */
+  readonly senderId?: string | undefined
 }
 
 /** The column of each member that can change in the table `queue`. */
@@ -180,8 +182,16 @@ export function failuresOf(row: QueueRow): readonly FailureRecord[] {
 
 /** The column `ending` for a success. */
 export function endingOf(given: Ending): string | null {
-  const { result, resultVersion, movedTo, isCancelled, isReported, wasRerun } = given
-  const ending = JSON.stringify({ result, resultVersion, movedTo, isCancelled, isReported, wasRerun })
+  const { result, resultVersion, movedTo, isCancelled, isReported, wasRerun, senderId } = given
+  const ending = JSON.stringify({
+    result,
+    resultVersion,
+    movedTo,
+    isCancelled,
+    isReported,
+    wasRerun,
+    senderId,
+  })
   return ending === '{}' ? null : ending
 }
 

@@ -27,6 +27,8 @@ export interface RulesFor<TUnit> {
 export interface ContextFor<TUnit> {
   readonly axis: Axis
   readonly t: Tables
+  /** The tables of the inbox, which has the senders of the messages of both stores. */
+  readonly inbox: Tables
   readonly database: Database
   /** For administrative statements. It has a longer time limit, and cannot take the last connections. */
   readonly maintenance: Database

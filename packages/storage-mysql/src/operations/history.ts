@@ -44,7 +44,8 @@ export async function endedIn(read: Read, { t }: Context, from: string, until: s
   for (const line of [Line.dead, Line.done, Line.stripped])
     for await (const group of groupsOf(read, t, line))
       ranges.push(
-        `line = ${literal(line)} AND grp = ${literal(group)} AND place >= ${from} AND place < ${until}`,
+        `line = ${literal(line)} AND grp = ${literal(group)} AND place >= ${from} AND place < ${until}
+          AND COALESCE(ended_at, place) >= ${from}`,
       )
   return `(${ranges.join(' OR ')})`
 }

@@ -36,7 +36,7 @@ export const Line = {
   /** In the last three lines, `place` is the time at which the row ended. */
   dead: 9,
   done: 10,
-  /** Succeeded rows whose payload retention has deleted. */
+  /** Succeeded rows whose payload retention has deleted. Retention advances the `place` of those that it has to keep. */
   stripped: 11,
 } as const
 

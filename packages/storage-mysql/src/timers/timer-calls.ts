@@ -75,7 +75,7 @@ export function createTimerCalls<TTransaction>(
 
   /** Makes a call, unless it is a repeat. */
   async function once(writer: Writer, call: TimerCall, make: () => Promise<Answer>): Promise<CancelOutcome> {
-    const { callId, undoes = [], rerunMark, onRepeat } = call
+    const { callId, senderId, undoes = [], rerunMark, onRepeat } = call
     const recordOf = async (id: string | undefined) =>
       id === undefined ? undefined : lockCell(writer.run, t, cellOf.call(id), { isTransient: true })
     const cell = await recordOf(callId)
@@ -94,7 +94,7 @@ export function createTimerCalls<TTransaction>(
     await runAll(writer, [
       ...undoes.map((id) => forgetting(t, cellOf.call(id))),
       ...ids.map((id) =>
-        remembering(t, cellOf.call(id), { found, messageId, order, position: rerunMark?.position }),
+        remembering(t, cellOf.call(id), { found, messageId, order, position: rerunMark?.position, senderId }),
       ),
     ])
     return found

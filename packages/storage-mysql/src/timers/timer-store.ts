@@ -8,7 +8,7 @@ import {
   type TimerInbox,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { deleteNamed } from '../admin/forget.ts'
+import { expireCells } from '../admin/senders.ts'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
@@ -113,10 +113,7 @@ export function createTimers<TTransaction>(
     },
     isKeyOfTenant: (contractName, key) => isKeyOfTenant(read, t, contractName, key),
     async prune() {
-      const counts = [
-        await pruneTimers(),
-        await deleteNamed(maintenance, t.cell, `expires_at <= ${now}`, pruneSize),
-      ]
+      const counts = [await pruneTimers(), await expireCells(context, pruneSize)]
       return counts.includes(pruneSize)
     },
     advance: (schedule, expectedAt, messages) =>

@@ -1,78 +1,149 @@
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
-import type { RetentionProgress, RetentionScope } from '@litebus/core/adapter'
+import type { MessageAdministration, RetentionScope } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
-import { fromMicros, micros } from '../schema/current/function-parts.ts'
+import { fromMicros, micros, rowByRow } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
+import { lastEndOf, senderOf } from './senders.ts'
 
 interface Target {
   readonly database: Database
   readonly axis: AxisNames
-}
-
-/**
- * Deletes by completion time, oldest first: payloads after `retentionMs`, ids and keys after the longer
- * `dedupRetentionMs`. The done table holds only succeeded messages, so pending or delayed ones are never affected.
- */
-export async function runRetention(
-  { database, axis }: Target,
-  { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
-): Promise<RetentionResult> {
-  const oldest = (stage: string): string => `select d.seq from ${axis.done} d
-    where ${stage} and ${olderThan('d.ended_at', '$1')} order by d.ended_at limit $2::bigint for update skip locked`
-  return database.transaction('run retention', async (run) => {
-    if (!(await takeTurn(run, axis))) return { payloads: 0, identities: 0 }
-    const count = async (change: string, ageMs: number): Promise<number> =>
-      Number((await run(`with ${change} select count(*)::text from m`, [ageMs, limit]))[0]?.[0] ?? 0)
-    return {
-      payloads: await count(deletePayloads(axis, oldest('not d.payload_deleted'), 'null'), retentionMs),
-      identities: await count(deleteIdentities(axis, oldest('d.payload_deleted')), dedupRetentionMs),
-    }
-  })
+  readonly inbox: AxisNames
+  /** Monotonic milliseconds. */
+  readonly monotonic: () => number
 }
 
 /** Completion time in microseconds, and sequence. */
 type Position = readonly [string, string]
 
-/** The same for some groups. The rows of the others stay at the front of the indexes, so each stage keeps a position. */
-export async function runGroupRetention(
-  { database, axis }: Target,
-  { retentionMs, dedupRetentionMs, limit }: Required<RetentionRequest>,
-  { groups, isExcluded, after }: RetentionScope,
-): Promise<RetentionProgress> {
-  const positions = JSON.parse(after ?? '{}') as Partial<Record<'payloads' | 'identities', Position>>
-  const chosen = `select w.seq from w join ${axis.message} m using (seq)
-    where (${groupOf('m')} = any ($5::text[])) <> $6::boolean`
-  const keptGroup = isExcluded ? 'null' : groupOf('m')
+/** Where the stages of the next run begin. Rows that stay would otherwise be read in each run, and hide those behind them. */
+interface Cursor {
+  readonly payloads?: Position | undefined
+  readonly identities?: Position | undefined
+  /** Present if `identities` has passed held rows: where to read them again, and when, in monotonic milliseconds. */
+  readonly revisit?: { readonly from: Position | undefined; readonly at: number } | undefined
+}
+
+/** What one statement has read. `held` rows are old enough, but their senders can still repeat them. */
+interface Batch {
+  readonly examined: number
+  readonly changed: number
+  readonly held: number
+  readonly last: Position | undefined
+}
+
+const start: Position = ['0', '0']
+const revisitMs = 86_400_000
+
+/** The retention of one axis. The done table holds only succeeded messages, so pending or delayed ones are never affected. */
+export interface Retention {
+  /** Deletes by completion time, oldest first: payloads after `retentionMs`, ids and keys after `dedupRetentionMs`. */
+  run(request: Required<RetentionRequest>): Promise<RetentionResult>
+  /** The same for some groups. The rows of the others stay at the front of the indexes. */
+  runForGroups(
+    request: Required<RetentionRequest>,
+    scope: RetentionScope,
+  ): ReturnType<MessageAdministration['runGroupRetention']>
+}
+
+export function createRetention({ database, axis, inbox, monotonic }: Target): Retention {
+  /** The cursor of the runs for all groups. */
+  let own: Cursor = {}
+
+  /** Moves the position of the identities past a batch, or back to the held rows once a day, if nothing else is left. */
+  const advance = (cursor: Cursor, { last, held }: Batch, isFull: boolean): Cursor => {
+    const { identities, revisit } = cursor
+    if (!isFull && revisit !== undefined && revisit.at <= monotonic())
+      return { ...cursor, identities: revisit.from, revisit: undefined }
+    const next = revisit ?? (held > 0 ? { from: identities, at: monotonic() + revisitMs } : undefined)
+    return { ...cursor, identities: last ?? identities, revisit: next }
+  }
   const from = fromMicros('$3::bigint')
-  return database.transaction('run retention', async (run) => {
-    const examine = async (stage: keyof typeof positions, change: string, ageMs: number): Promise<number> => {
-      const [last] = await run(
-        `with w as materialized (
-          select d.seq, d.ended_at from ${axis.done} d
-          where ${stage === 'payloads' ? 'not' : ''} d.payload_deleted
-            and d.ended_at between ${from} and now() - $1::float8 * interval '1 millisecond'
-            and (d.ended_at, d.seq) > (${from}, $4::bigint)
-          order by d.ended_at, d.seq limit $2::bigint
-        ), ${change}
-        select ${micros('w.ended_at')}::text, w.seq::text, count(*) over ()::text
-        from w order by w.ended_at desc, w.seq desc limit 1`,
-        [ageMs, limit, ...(positions[stage] ?? ['0', '0']), textArray(groups), isExcluded],
-      )
-      if (last !== undefined) positions[stage] = [String(last[0]), String(last[1])]
-      return Number(last?.[2] ?? 0)
+  const window = (stage: string, locking = ''): string => `w as materialized (
+    select d.seq, d.ended_at, d.moved_to from ${axis.done} d
+    where ${stage} and d.ended_at between ${from} and now() - $1::float8 * interval '1 millisecond'
+      and (d.ended_at, d.seq) > (${from}, $4::bigint)
+    order by d.ended_at, d.seq limit $2::bigint ${locking})`
+  const end = lastEndOf(inbox, `array[${senderOf('m')}::uuid, w.moved_to]`)
+  const identities = (condition: string): string => `c as materialized (
+      select w.seq, (${end} > now() - $1::float8 * interval '1 millisecond') is true as is_held
+      from w, lateral (select * from ${axis.message} m where m.seq = w.seq ${rowByRow}) m where ${condition}
+    ), ${deleteIdentities(axis, 'select c.seq from c where not c.is_held')}`
+  const examine = async (run: Run, clauses: string, held: string, values: unknown[]): Promise<Batch> => {
+    const [row] = await run(
+      `with ${clauses} select ${micros('w.ended_at')}::text, w.seq::text, count(*) over ()::text,
+        (select count(*) from m)::text, (${held})::text from w order by w.ended_at desc, w.seq desc limit 1`,
+      values,
+    )
+    return {
+      examined: Number(row?.[2] ?? 0),
+      changed: Number(row?.[3] ?? 0),
+      held: Number(row?.[4] ?? 0),
+      last: row && [String(row[0]), String(row[1])],
     }
-    if (!(await takeTurn(run, axis))) return { examined: 0, next: after }
-    let examined = await examine('payloads', deletePayloads(axis, chosen, keptGroup), retentionMs)
-    // The second position must not pass a row whose payload is still to be deleted.
-    if (examined < limit)
-      examined = await examine('identities', deleteIdentities(axis, chosen), dedupRetentionMs)
-    return { examined, next: JSON.stringify(positions) }
-  })
+  }
+  const countHeld = 'select count(*) from c where c.is_held'
+
+  return {
+    async run({ retentionMs, dedupRetentionMs, limit }) {
+      const oldest = `select d.seq from ${axis.done} d
+        where not d.payload_deleted and ${olderThan('d.ended_at', '$1')} order by d.ended_at limit $2::bigint for update skip locked`
+      const cursor = own
+      const result = await database.transaction('run retention', async (run) => {
+        if (!(await takeTurn(run, axis))) return undefined
+        const [[payloads] = []] = await run(
+          `with ${deletePayloads(axis, oldest, 'null')} select count(*)::text from m`,
+          [retentionMs, limit],
+        )
+        const clauses = `${window('d.payload_deleted', 'for update skip locked')}, ${identities('true')}`
+        const values = [dedupRetentionMs, limit, ...(cursor.identities ?? start)]
+        return { payloads: Number(payloads), batch: await examine(run, clauses, countHeld, values) }
+      })
+      if (result === undefined) return { payloads: 0, identities: 0 }
+      const { payloads, batch } = result
+      const { changed, held, examined } = batch
+      // A few held rows cost less to read again than to keep for another day.
+      const passes = examined === limit && held > 0
+      own = advance(cursor, passes ? batch : { ...batch, held: 0, last: undefined }, examined === limit)
+      return { payloads, identities: changed, ...(held > 0 && { held }) }
+    },
+    runForGroups({ retentionMs, dedupRetentionMs, limit }, { groups, isExcluded, after }) {
+      const given = JSON.parse(after ?? '{}') as Cursor
+      const isChosen = `(${groupOf('m')} = any ($5::text[])) <> $6::boolean`
+      const chosen = `select w.seq from w join ${axis.message} m using (seq) where ${isChosen}`
+      const valuesOf = (ageMs: number, position = start): unknown[] => [
+        ageMs,
+        limit,
+        ...position,
+        textArray(groups),
+        isExcluded,
+      ]
+      return database.transaction('run retention', async (run) => {
+        if (!(await takeTurn(run, axis))) return { examined: 0, next: after }
+        const strip = deletePayloads(axis, chosen, isExcluded ? 'null' : groupOf('m'))
+        const first = await examine(
+          run,
+          `${window('not d.payload_deleted')}, ${strip}`,
+          '0',
+          valuesOf(retentionMs, given.payloads),
+        )
+        const cursor = { ...given, payloads: first.last ?? given.payloads }
+        // The second position must not pass a row whose payload is still to be deleted.
+        if (first.examined === limit) return { examined: limit, next: JSON.stringify(cursor) }
+        const clauses = `${window('d.payload_deleted')}, ${identities(isChosen)}`
+        const batch = await examine(run, clauses, countHeld, valuesOf(dedupRetentionMs, cursor.identities))
+        return {
+          examined: batch.examined,
+          next: JSON.stringify(advance(cursor, batch, batch.examined === limit)),
+        }
+      })
+    },
+  }
 }
 
 /** One instance at a time: others would read the same rows only to skip them, so they return without waiting. */
@@ -88,7 +159,7 @@ function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): 
     update ${axis.done} d set payload_deleted = true, result = null where d.seq = any (array(${sequences})) returning d.seq
   ), m as (
     update ${axis.message} m set body = null, original_body = null, body_digest = ${storedDigest}, ordering_key = null,
-      correlation_id = null, causation_id = null, source_id = null, group_name = ${keptGroup},
+      correlation_id = null, causation_id = ${senderOf('m')}, source_id = null, group_name = ${keptGroup},
       metadata = '{"group":"' || ${keptGroup} || '"}'
     where m.seq in (select d.seq from d) returning m.id
   ), f as (${forgetErrorTexts(axis, 'array(select m.id from m)')})`

@@ -1,4 +1,5 @@
 import type { ErasureSelection, TracedErasure } from '@litebus/core/adapter'
+import { senderOf } from '../admin/senders.ts'
 import {
   addedIdsOf,
   erases,
@@ -76,7 +77,7 @@ export function messageSource(names: AxisNames, erasure: TracedErasure): Source 
       await run(
         `with d as (update ${done} set payload_deleted = true, result = null where seq = any ($1::bigint[])), m as (
           update ${message} m set body = null, original_body = null, body_digest = '', trace = null, ordering_key = null,
-            correlation_id = null, causation_id = null, source_id = null, metadata = '{"group":"' || nullif(${groupOf('m')}, '') || '"}'
+            correlation_id = null, causation_id = ${senderOf('m')}, source_id = null, metadata = '{"group":"' || nullif(${groupOf('m')}, '') || '"}'
           where m.seq = any ($1::bigint[]) returning m.id)
         ${forgetErrorTexts(names, 'array(select m.id from m)')}`,
         [seqs],

@@ -87,6 +87,7 @@ type Metadata = Pick<
   | 'replayId'
   | 'rerunId'
   | 'rerunPosition'
+  | 'senderId'
 >
 
 /**
@@ -109,6 +110,7 @@ export function encodeMetadata(message: Metadata): string | null {
     rerunId: message.rerunId,
     rerunPosition: message.rerunPosition,
     hasSendKey: message.hasSendKey,
+    senderId: message.senderId,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,
     topic,

@@ -1,6 +1,6 @@
 /* The statements that change timers. All values are sent as text, which every library passes on unchanged. */
 import type { TimerReceipt } from '@litebus/core'
-import { assertStorable, type NewTimer, type TimerCall, type TimerKey } from '@litebus/core/adapter'
+import { assertStorable, isUuid, type NewTimer, type TimerCall, type TimerKey } from '@litebus/core/adapter'
 import { allWorkers } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'
@@ -14,13 +14,24 @@ const dueOf = (at: string, afterMs: string): string =>
 /** Cancels a timer. */
 export function cancelSql(names: Names): GuardedText {
   return evaluate(
-    `${names.fn('timer_change')}(${callArguments}, p_rerun_mark => $7::text::uuid, p_rerun_position => $8::text::bigint)`,
+    `${names.fn('timer_change')}(${callArguments}, p_rerun_mark => $7::text::uuid, p_rerun_position => $8::text::bigint,
+    p_sender_id => $9::text::uuid)`,
   )
 }
 
 /** The values of {@link cancelSql}. */
 export function cancelValues(call: TimerKey & TimerCall): unknown[] {
-  return [...callValues(call), call.rerunMark?.id ?? null, call.rerunMark?.position.toString() ?? null]
+  return [
+    ...callValues(call),
+    call.rerunMark?.id ?? null,
+    call.rerunMark?.position.toString() ?? null,
+    senderOf(call) ?? null,
+  ]
+}
+
+/** Only a message with a UUID can be in the inbox. */
+function senderOf({ senderId = '' }: TimerCall): string | undefined {
+  return isUuid(senderId) ? senderId : undefined
 }
 
 function callValues(call: TimerKey & TimerCall): unknown[] {
@@ -33,7 +44,7 @@ export function setSql(names: Names): GuardedText {
   return evaluate(`${names.fn('timer_change')}(${callArguments},
     ${dueOf('$7::text', '$8::text')}, $9::text::uuid, $10::text, decode($11::text, 'base64'),
     clock_timestamp() + ${ms('$12::text')}, $13::text::boolean, $14::text, $15::text::bigint, $16::text::boolean, $17::text,
-    p_rerun_mark => $18::text::uuid, p_rerun_position => $19::text::bigint)`)
+    p_rerun_mark => $18::text::uuid, p_rerun_position => $19::text::bigint, p_sender_id => $20::text::uuid)`)
 }
 
 /** The values of {@link setSql}. */
@@ -54,6 +65,7 @@ export function setValues(timer: NewTimer): unknown[] {
     timer.idSeed,
     timer.rerunMark?.id,
     timer.rerunMark?.position,
+    senderOf(timer),
   ]
   return [...callValues({ ...message, ...timer }), ...values.map((value) => value?.toString() ?? null)]
 }
@@ -62,9 +74,9 @@ export function setValues(timer: NewTimer): unknown[] {
 export function triggerSql(names: Names, { isAlone }: { readonly isAlone: boolean }): GuardedText {
   return evaluate(`array_to_string(array(select ${names.fn('timer_trigger')}(c.key, c.contract, c.tenant, c."callId", c."isSerialized",
       ${dueOf('c.at', 'c.after')}, c.id, c.json, decode(c.body, 'base64'),
-      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')}, c."idSeed")
+      clock_timestamp() + ${ms('c."maxWaitMs"')}, c."isUnique", c."isJob", ${String(isAlone)}, ${allWorkers(names, 'mergesTriggers')}, c."idSeed", c."senderId")
     from json_to_recordset($1::text::json) c (key text, contract text, tenant text, "callId" uuid, "isSerialized" boolean, "at" float8,
-      "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean, "idSeed" text)), ',', 'scheduled')`)
+      "after" float8, id uuid, "json" text, body text, "maxWaitMs" float8, "isUnique" boolean, "isJob" boolean, "idSeed" text, "senderId" uuid)), ',', 'scheduled')`)
 }
 
 /** The values of {@link triggerSql}. */
@@ -82,6 +94,7 @@ export function triggerValues(timers: readonly NewTimer[]): unknown[] {
       isUnique,
       isJob,
       idSeed,
+      senderId: senderOf(timer),
       ...encode(timer),
     }
   })

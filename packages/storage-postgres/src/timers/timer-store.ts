@@ -7,6 +7,7 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
+import { lastEndOf } from '../admin/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
@@ -160,7 +161,15 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   const oldestUnfinished = `(select created_at from ${inbox.message}
     where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
   const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`
-  const pruneSql = `with calls as (${expire(timerCall, 'called_at', `now() - ${ms(timerLimits.callMs)}`)}),
+  // A call whose sender can still repeat it moves back in the index by age, so it is read once in `callMs`.
+  const callsBefore = `now() - ${ms(timerLimits.callMs)}`
+  const pruneSql = `with calls as materialized (
+        select c.id, coalesce(${lastEndOf(inbox, 'array[c.sender_id]')}, '-infinity') as ended_at from (
+          select id, sender_id from ${timerCall} where called_at < ${callsBefore}
+          order by called_at limit ${String(pruneBatch)} for update skip locked) c),
+      expired as (delete from ${timerCall} where id = any (array(select id from calls where ended_at < ${callsBefore}))),
+      held as (update ${timerCall} t set first_called_at = coalesce(t.first_called_at, t.called_at), called_at = least(now(), c.ended_at)
+        from calls c where t.id = c.id and t.id = any (array(select id from calls where ended_at >= ${callsBefore}))),
       firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)}),
       timers as (${expire(timer, 'fired_at', `now() - ${ms(timerLimits.firedMs)}`, hasNoFiring)})
     select greatest((select count(*) from calls), (select count(*) from firings), (select count(*) from timers))::text`

@@ -229,11 +229,14 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     "The outcomes of handlers' timer calls, so that a retry does not repeat them. Other rows reserve the derived id of a timer, or record that the job of an id has joined another, or was cancelled before it fired",
     {
       id: 'Derived from the handled message and the timer',
-      called_at: 'Time of the first call; for a reserved id, the due time',
+      called_at:
+        'Time of the first call; for a reserved id, the due time. Advanced while the sender can repeat the call',
       message_id: 'The message that it scheduled',
       outcome: 'What it returned',
       rerun_position:
         'For a call in a rerun, and for the last change that a rerun has made to a timer: the seq of the original message',
+      sender_id: 'The message whose handler has made the call',
+      first_called_at: 'Time of the first call, if called_at has been advanced',
     },
   ],
   schedule: [

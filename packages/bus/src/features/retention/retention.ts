@@ -99,8 +99,8 @@ function deletionTask<TTransaction>(
             `this process deletes nothing from the ${axis}, because another process has set ${optionOf(scope)}.retention to false: set it here too, or to true to delete old ones`,
           )
       } else if (policies.length === 1) {
-        const { payloads, identities } = await storage[axis].runRetention({ ...times, limit })
-        most = Math.max(payloads, identities)
+        const { payloads, identities, held = 0 } = await storage[axis].runRetention({ ...times, limit })
+        most = Math.max(payloads, identities + held)
       } else {
         const selection = {
           groups: index === 0 ? groups.slice(1) : groups.slice(index, index + 1),

@@ -39,6 +39,11 @@ export interface MessageMetadata {
   readonly correlationId?: string
   /** Id of the message that caused this one. */
   readonly causationId?: string
+  /**
+   * The `messageId` of the handler that has sent this message, if `causationId` is another id. Retention keeps the id of a
+   * message for as long as its sender can send it again.
+   */
+  readonly senderId?: string
   /** W3C trace context. */
   readonly trace?: TraceContext
   /** Application headers; names of the `litebus-` and `msg.` families are reserved. */

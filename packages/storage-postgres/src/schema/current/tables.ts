@@ -192,7 +192,9 @@ function timerTables(names: Names): readonly string[] {
   called_at timestamptz not null,
   message_id uuid,
   outcome text,
-  rerun_position bigint
+  rerun_position bigint,
+  sender_id uuid,
+  first_called_at timestamptz
 )`,
     `create index ${names.index('timer_call_age')} on ${names.timerCall} (called_at)`,
     `create table ${names.schedule} (

@@ -61,7 +61,7 @@ function changeFunction(names: Names): string {
   p_due timestamptz default null, p_id uuid default null, p_message text default null, p_body bytea default null,
   p_deadline timestamptz default null, p_is_unique boolean default false, p_recurrence text default null, p_tick_ms bigint default null,
   p_skips_overlap boolean default null, p_id_seed text default null, p_triggered_at timestamptz default null,
-  p_rerun_mark uuid default null, p_rerun_position bigint default null
+  p_rerun_mark uuid default null, p_rerun_position bigint default null, p_sender_id uuid default null
 ) returns text
 ${settings}
 as $litebus$
@@ -83,7 +83,7 @@ begin
     insert into ${timerCall} (id, called_at, message_id) values (p_call, v_now, p_id) on conflict do nothing;
     if not found and (p_call = any (p_undoes)) is not true then
       select concat_ws(' ', c.outcome, c.message_id) into v_outcome from ${timerCall} c where c.id = p_call
-        and not exists (select from ${timerCall} m where m.id = p_rerun_mark and m.called_at > c.called_at
+        and not exists (select from ${timerCall} m where m.id = p_rerun_mark and m.called_at > coalesce(c.first_called_at, c.called_at)
           and (m.rerun_position < p_rerun_position or m.rerun_position = p_rerun_position and c.rerun_position is null));
       if found then return v_outcome; end if;
     end if;
@@ -170,7 +170,8 @@ begin
   end if;
   p_undoes := array_remove(p_undoes, p_call);
   if p_undoes <> '{}' then delete from ${timerCall} c where c.id = any (p_undoes); end if;
-  if p_call is not null then update ${timerCall} c set called_at = v_now, outcome = v_outcome, message_id = p_id, rerun_position = p_rerun_position
+  if p_call is not null then update ${timerCall} c set called_at = v_now, outcome = v_outcome, message_id = p_id, rerun_position = p_rerun_position,
+    sender_id = p_sender_id, first_called_at = null
     where c.id = p_call; end if;
   return case when v_joins then concat_ws(' ', v_outcome, p_id, 'joined')
     when p_id_seed is not null then concat_ws(' ', v_outcome, p_id, 'derived') else v_outcome end;

@@ -57,7 +57,7 @@ function triggerFunction(names: Names): string {
   return `create or replace function ${names.fn('timer_trigger')}(
   p_key text, p_contract text, p_tenant text, p_call uuid, p_is_serialized boolean, p_due timestamptz, p_id uuid,
   p_message text, p_body bytea, p_deadline timestamptz, p_is_unique boolean, p_is_job boolean, p_is_alone boolean, p_all_merge boolean,
-  p_id_seed text
+  p_id_seed text, p_sender_id uuid default null
 ) returns text
 ${settings}
 as $litebus$
@@ -70,7 +70,7 @@ declare
 begin
   if not p_all_merge then
     return ${names.fn('timer_change')}(p_key, p_contract, p_tenant, p_call, p_is_serialized, '{}', p_due, p_id, p_message, p_body, p_deadline, p_is_unique,
-      p_id_seed => p_id_seed);
+      p_id_seed => p_id_seed, p_sender_id => p_sender_id);
   end if;
   select * into v_waiting from ${names.fn('timer_forecast')}(p_key, p_contract, p_tenant, p_is_unique);
   v_outcome := case when found then 'rescheduled' else 'scheduled' end;
@@ -88,8 +88,8 @@ begin
     end loop;
   end if;
   if p_call is not null then
-    insert into ${timerCall} (id, called_at, message_id, outcome)
-    values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome) on conflict do nothing;
+    insert into ${timerCall} (id, called_at, message_id, outcome, sender_id)
+    values (p_call, clock_timestamp(), coalesce(v_joins_id, p_id), v_outcome, p_sender_id) on conflict do nothing;
     if not found then
       return (select concat_ws(' ', c.outcome, c.message_id) from ${timerCall} c where c.id = p_call);
     end if;
