@@ -84,6 +84,7 @@ test('handlers reserve no id for a replaced timer, and none beyond 30 days', asy
   await bus.advance(3_700_000)
   expect((await world.sql("select from timer_call where outcome = 'reserved'")).rowCount).toBe(3)
   await world.sql("update timer_call set called_at = called_at - interval '31 days'")
+  await world.sql("update inbox_done set ended_at = ended_at - interval '31 days'")
   await world.storage.timers.prune()
   expect((await world.sql('select from timer_call')).rowCount).toBe(0)
 })

@@ -98,7 +98,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     })
     const bus = await testBus(scope, { handlers: [handler, recorder(seen)], publishes: [issued] })
     for (const key of ['good', 'bad']) await bus.deliver(placed, key, { tenantId: 'acme' })
-    expect(await bus.cancel(remind, { key: 'good' })).toBe('notFound')
+    await expect(bus.cancel(remind, { key: 'good' })).rejects.toThrow('only a tenant has this key')
     await bus.advance(day)
     expect(seen).toEqual(['good'])
     expect(await bus.sent(issued)).toMatchObject([{ payload: 'good', tenantId: 'acme' }])

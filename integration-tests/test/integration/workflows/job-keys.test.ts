@@ -60,6 +60,14 @@ describe.each(storageKinds)('a job in %s', (kind) => {
       await using bus = await createTestBus({ storage, handlers: [workflow(waits)] })
       const key = { idempotencyKey: 'order 1', tenantId: 'acme' }
       await bus.deliver(job, 1, { tenantId: 'acme', idempotency: { key: 'order 1' } })
+      await bus.schedule(job, 2, { key: 'k', tenantId: 'acme', afterMs: 100 * hour })
+      for (const withoutTenant of [
+        () => sendSignal(bus, note, 'paid', { job, idempotencyKey: 'order 1' }),
+        () => bus.jobOf(job, { idempotencyKey: 'order 1' }).status(),
+        () => bus.cancel(job, { key: 'k' }),
+      ])
+        await expect(withoutTenant()).rejects.toThrow('only a tenant has this key')
+      expect(await bus.cancel(job, { key: 'k', tenantId: 'acme' })).toBe('cancelled')
       expect(await sendSignal(bus, note, 'paid', { job, ...key })).toBe('sent')
       await bus.runUntilIdle()
       expect(await bus.jobOf(job, key).status()).toEqual(got('paid'))

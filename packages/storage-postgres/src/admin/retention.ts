@@ -146,11 +146,15 @@ export function createRetention({ database, axis, inbox, monotonic }: Target): R
   }
 }
 
-/** One instance at a time: others would read the same rows only to skip them, so they return without waiting. */
+/**
+ * One instance at a time: others would read the same rows only to skip them, so they return without waiting. It also turns
+ * JIT off, since compiling the search for senders takes far longer than running it.
+ */
 async function takeTurn(run: Run, axis: AxisNames): Promise<boolean> {
-  const [lock] = await run('select pg_try_advisory_xact_lock(hashtextextended($1::text, 0))::text', [
-    `retention of ${axis.done}`,
-  ])
+  const [lock] = await run(
+    `select pg_try_advisory_xact_lock(hashtextextended($1::text, 0))::text, set_config('jit', 'off', true)`,
+    [`retention of ${axis.done}`],
+  )
   return lock?.[0] === 'true'
 }
 

@@ -10,6 +10,7 @@ import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/c
 import { lastEndOf } from '../admin/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
 import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
@@ -208,7 +209,8 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
         return (await run(text, [contractName, key, uniqueSendPrefix + key])).length > 0
       })
     },
-    prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
+    prune: async () =>
+      Number((await withPlannerSettings(database, 'prune timers')(pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()
       const rows = await read(
