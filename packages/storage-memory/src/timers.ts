@@ -21,6 +21,7 @@ import {
 import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { isActiveAfter } from './senders.ts'
+import { isKeyOfTenant, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -47,9 +48,6 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
     isPreview: boolean,
   ): Promise<readonly string[] | undefined>
 }
-
-const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
-  JSON.stringify(['timer', key, contractName, tenantId])
 
 const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
@@ -250,22 +248,7 @@ export function createMemoryTimers(
     setWhenReady: whenReady(set),
     trigger: whenReady(trigger),
     cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
-    isKeyOfTenant(contractName, key) {
-      const waiting = [...timers.committed, ...triggers.log.committed()].filter(
-        ([, { message, firingId = '' }]) =>
-          message !== undefined || firings.committed.get(firingId)?.isCancelled === false,
-      )
-      return Promise.resolve(
-        waiting.some(([name]) => {
-          const [, itsKey, itsContract, tenantId] = JSON.parse(name) as string[]
-          return (
-            tenantId !== '' &&
-            itsContract === contractName &&
-            [key, uniqueSendPrefix + key].includes(String(itsKey))
-          )
-        }),
-      )
-    },
+    isKeyOfTenant: (contractName, key) => Promise.resolve(isKeyOfTenant(table, triggers, contractName, key)),
     inbox: {
       startTimers(ids) {
         triggers.merge()

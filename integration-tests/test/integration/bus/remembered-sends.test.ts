@@ -9,7 +9,7 @@ import {
   defineJob,
   reject,
   uuidV7,
-  type HandlerContext,
+  type BusContext,
   type MessageStore,
 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
@@ -75,7 +75,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       }
       return Object.assign(scope, { bus, pass, redriveLate })
     }
-    const calls: Record<string, (context: HandlerContext) => Promise<unknown>> = {
+    const calls: Record<string, (context: BusContext<unknown>) => Promise<unknown>> = {
       'an equal send': ({ send }) => send(pay, 'a'),
       'a send with a key': ({ send }) => send(pay, uuidV7(), { sendKey: 'payment' }),
       'a send with a causation id of its own': ({ send }) => send(pay, 'a', { causationId: uuidV7() }),
@@ -136,7 +136,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       const handlers = [
         defineHandler({ contract: pay, handle: (text) => String(paid.push(text)) }),
         defineWorkflow({
-          contract: defineJob<string, void>({ name: close.name, version: 1 }),
+          contract: defineJob<string>({ name: close.name, version: 1 }),
           async handle(_, { run, step }) {
             await run('child', pay, 'child')
             await step('archive', async ({ send }) => {
