@@ -75,7 +75,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       }
       return Object.assign(scope, { bus, pass, redriveLate })
     }
-    const calls: Record<string, (context: BusContext<unknown>) => Promise<unknown>> = {
+    const calls: Record<string, (context: BusContext) => Promise<unknown>> = {
       'an equal send': ({ send }) => send(pay, 'a'),
       'a send with a key': ({ send }) => send(pay, uuidV7(), { sendKey: 'payment' }),
       'a send with a causation id of its own': ({ send }) => send(pay, 'a', { causationId: uuidV7() }),

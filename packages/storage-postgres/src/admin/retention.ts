@@ -4,11 +4,11 @@ import type { Database } from '../database/database.ts'
 import { fromMicros, micros, rowByRow } from '../schema/current/function-parts.ts'
 import { forgetErrorTexts } from '../schema/current/history-tables.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
+import { lastEndOf, senderOf } from '../schema/current/senders.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray, type Run } from '../sql/statement.ts'
 import { olderThan } from '../sql/time-sql.ts'
-import { lastEndOf, senderOf } from './senders.ts'
 
 interface Target {
   readonly database: Database

@@ -1,5 +1,5 @@
 import type { ErasureSelection, TracedErasure } from '@litebus/core/adapter'
-import { senderOf } from '../admin/senders.ts'
+import { senderOf } from '../schema/current/senders.ts'
 import {
   addedIdsOf,
   erases,

@@ -7,7 +7,7 @@ import {
   type TimerStore,
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
-import { lastEndOf } from '../admin/senders.ts'
+import { lastEndOf } from '../schema/current/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'

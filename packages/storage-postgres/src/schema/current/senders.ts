@@ -1,7 +1,7 @@
 /* A handler that runs again repeats its sends and timer calls. So their records are kept for as long as it can run again. */
-import { rowByRow } from '../schema/current/function-parts.ts'
-import { fieldsOf } from '../schema/current/message-columns.ts'
-import type { AxisNames } from '../sql/names.ts'
+import { rowByRow } from './function-parts.ts'
+import { fieldsOf } from './message-columns.ts'
+import type { AxisNames } from '../../sql/names.ts'
 
 const uuidPattern = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
 
