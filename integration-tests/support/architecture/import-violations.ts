@@ -40,7 +40,8 @@ interface UsedImport {
 }
 
 /** Subpath entry points of the packages. */
-const entryPoints = /^@litebus\/(?:bus\/testing|core\/(?:adapter|internal)|storage-postgres\/[a-z-]+)$/u
+const entryPoints =
+  /^@litebus\/(?:bus\/testing|core\/adapter|(?:core|inbox|ingress|outbox|processing)\/internal|storage-postgres\/[a-z-]+)$/u
 
 function internalsViolations(
   one: PackageModel,
@@ -79,7 +80,8 @@ function packageViolations(one: PackageModel, { source, used, rules }: UsedImpor
   const name = packageName(used.specifier)
   if (name === undefined || builtinModules.includes(name)) return []
   const place = `${one.name}/${source.path}`
-  if (![...one.dependencies, ...one.optionalDependencies, ...one.peerDependencies].includes(name)) {
+  const peers = [...one.peerDependencies, ...(one.optionalPeers ?? [])]
+  if (![...one.dependencies, ...one.optionalDependencies, ...peers].includes(name)) {
     const found = one.devDependencies.includes(name) ? 'it in devDependencies only' : 'it undeclared'
     return [`${place}: "${used.specifier}" must be a dependency or a peer in package.json, found ${found}`]
   }

@@ -1,11 +1,13 @@
 /* Results and progress as stored: JSON text, or the empty text for `undefined`. */
-import type { MessageContract } from '@litebus/core'
+import { isLiteBusError, type MessageContract } from '@litebus/core'
 import {
   decodeResult,
   defaultMaxMessageBytes,
   encodeJobValue,
   jsonLosses,
-  jsonLossesButDates,
+  notJson,
+  stepValueLosses,
+  storedValueLosses,
 } from '@litebus/core/internal'
 
 /** Larger progress is skipped. */
@@ -25,19 +27,27 @@ export function valueLimits({
   return { each, total: 4 * Math.max(each, defaultMaxMessageBytes) }
 }
 
-/** @throws PayloadError unless callers will be able to read the result. */
+/** @throws PayloadError unless callers will be able to read the result, and get what the handler has returned. */
 export async function encodeResult(
   contract: MessageContract<unknown>,
   value: unknown,
-  maxBytes: number,
+  { maxBytes, isStrict }: { readonly maxBytes: number; readonly isStrict: boolean },
 ): Promise<string> {
-  const lossesOf = contract.result === true ? jsonLosses : jsonLossesButDates
-  const text = encodeJobValue(value, `a result of ${contract.name}`, maxBytes, lossesOf)
-  await decodeResult(contract, text)
+  const { name, version, result: schema = true } = contract
+  const what = `a result of ${name}`
+  const text = encodeJobValue(value, what, maxBytes, isStrict && schema === true ? jsonLosses : undefined)
+  const received = await decodeResult(contract, text).catch((error: unknown) => {
+    // If JSON has emptied a value, that is the cause to report.
+    const emptied = isStrict && isLiteBusError(error, 'PAYLOAD_INVALID') ? stepValueLosses(value) : []
+    throw emptied.length > 0 ? notJson(what, emptied) : error
+  })
+  if (!isStrict || schema === true || text === '') return text
+  const losses = await storedValueLosses({ name, version, schema }, value, { text, received })
+  if (losses.length > 0) throw notJson(what, losses)
   return text
 }
 
-/** @throws PayloadError if JSON would change it. */
-export function encodeProgress(value: unknown): string {
-  return encodeJobValue(value, 'progress', Infinity, jsonLosses)
+/** @throws PayloadError if JSON cannot carry it or, with `isStrict`, would change it. */
+export function encodeProgress(value: unknown, isStrict: boolean): string {
+  return encodeJobValue(value, 'progress', Infinity, isStrict ? jsonLosses : undefined)
 }

@@ -40,6 +40,17 @@ export const appendFaults: readonly BrokenStore[] = [
     foundBy: ['append: keeps the first body if the id identifies one send'],
   },
   {
+    name: 'ignores the inputDigest',
+    damage: (store) => ({
+      append: (messages, options) =>
+        store.append(
+          messages.map((message) => without(message, 'inputDigest')),
+          options,
+        ),
+    }),
+    foundBy: ['append: compares a repeat by its inputDigest, if its body contains generated values'],
+  },
+  {
     name: 'loses the end of a large batch',
     damage: (store) => ({
       async append(messages, options) {
@@ -178,7 +189,7 @@ export const appendFaults: readonly BrokenStore[] = [
       'dedup: answers the first receipt for the same id and body',
       'dedup: refuses the id of another body',
       'dedup: refuses the id of a message of another tenant',
-      'dedup: answers the stored receipt for a taken key, whatever the new body',
+      'dedup: answers the stored receipt for a taken key, and refuses another body except under keepFirst',
       'dedup: refuses any taken key under strict and names the slot',
       'dedup: refuses an id and a key that point at different messages',
       'dedup: refuses a known id under a new key, which it could not remember',

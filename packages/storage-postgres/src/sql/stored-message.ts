@@ -80,6 +80,7 @@ type Metadata = Pick<
   | 'startsWithLease'
   | 'hasSagaKey'
   | 'hasSendKey'
+  | 'inputDigest'
   | 'sourceKey'
   | 'sagaInstance'
   | 'sagaRequests'
@@ -111,6 +112,7 @@ export function encodeMetadata(message: Metadata): string | null {
     rerunPosition: message.rerunPosition,
     hasSendKey: message.hasSendKey,
     senderId: message.senderId,
+    inputDigest: message.inputDigest,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,
     topic,
