@@ -20,6 +20,8 @@ import {
 } from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
+import { isActiveAfter } from './senders.ts'
+import { isKeyOfTenant, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -46,9 +48,6 @@ export interface MemoryTimers extends TimerStore<MemoryTransaction> {
     isPreview: boolean,
   ): Promise<readonly string[] | undefined>
 }
-
-const nameOf = ({ key, contractName, tenantId = '' }: TimerKey): string =>
-  JSON.stringify(['timer', key, contractName, tenantId])
 
 const outcomeOf = (found: CancelOutcome): 'scheduled' | 'rescheduled' =>
   found === 'cancelled' ? 'rescheduled' : 'scheduled'
@@ -142,7 +141,7 @@ export function createMemoryTimers(
   let callCount = 0
   /** Makes a call, unless it is a repeat. */
   const once = (
-    { callId, undoes = [], rerunMark, onRepeat }: TimerCall,
+    { callId, senderId, undoes = [], rerunMark, onRepeat }: TimerCall,
     transaction: OpenTransaction,
     make: () => Answer,
   ): CancelOutcome => {
@@ -153,7 +152,7 @@ export function createMemoryTimers(
     if (first !== undefined) return first.found
     for (const id of undoes) calls.write(id, undefined, transaction)
     const answer = { ...make(), at: clock.now(), order: ++callCount, position: rerunMark?.position }
-    if (callId !== undefined) calls.write(callId, answer, transaction)
+    if (callId !== undefined) calls.write(callId, { ...answer, senderId }, transaction)
     if (rerunMark !== undefined && (answer.messageId !== undefined || answer.found === 'cancelled'))
       calls.write(rerunMark.id, answer, transaction)
     return answer.found
@@ -249,6 +248,7 @@ export function createMemoryTimers(
     setWhenReady: whenReady(set),
     trigger: whenReady(trigger),
     cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
+    isKeyOfTenant: (contractName, key) => Promise.resolve(isKeyOfTenant(table, triggers, contractName, key)),
     inbox: {
       startTimers(ids) {
         triggers.merge()
@@ -263,8 +263,11 @@ export function createMemoryTimers(
     },
     prune() {
       const now = clock.now()
-      for (const records of [calls.committed, table.reservedIds.committed, triggers.ended])
-        for (const [id, { at }] of records) if (at < now - timerLimits.callMs) records.delete(id)
+      const before = now - timerLimits.callMs
+      for (const [id, { at, senderId }] of calls.committed)
+        if (at < before && !isActiveAfter(state, [senderId], before)) calls.committed.delete(id)
+      for (const records of [table.reservedIds.committed, triggers.ended])
+        for (const [id, { at }] of records) if (at < before) records.delete(id)
       const expired = new Set(
         [...firings.committed].flatMap(([id, { at }]) => (at < now - timerLimits.firedMs ? id : [])),
       )

@@ -69,6 +69,8 @@ export interface TimerCall {
    * first call.
    */
   readonly callId?: string | undefined
+  /** The `messageId` of the calling handler. The store remembers the call until that message has ended, and for 30 days more. */
+  readonly senderId?: string | undefined
   /**
    * The `callId` values of earlier calls that the store is to forget, unless this call is a repeat. If the list has
    * this call's own `callId`, the call does not count as a repeat, and replaces the record of the earlier call.
@@ -217,6 +219,11 @@ export interface TimerStore<TTransaction = unknown> {
   merge(): Promise<boolean>
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
+  /**
+   * Whether any tenant has a timer or a unique send with this contract and key whose handler has not started. The store
+   * may stop after 1,000 timers with this key. See `JobStore.isKeyOfTenant` for `transaction`.
+   */
+  isKeyOfTenant(contractName: string, key: string, transaction?: TTransaction): Promise<boolean>
   /** Reads the state, in one statement. */
   state(): Promise<TimerState>
   /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */

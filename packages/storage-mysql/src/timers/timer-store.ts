@@ -8,7 +8,7 @@ import {
   type TimerInbox,
   type TimerStore,
 } from '@litebus/core/adapter'
-import { deleteNamed } from '../admin/forget.ts'
+import { expireCells } from '../admin/senders.ts'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { Unit } from '../database/unit.ts'
@@ -31,6 +31,7 @@ import {
 import { integer, integerOrNull, nameOrNull, parsed, rowsOf, text, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { createFire, firingCell, readShares } from './fire.ts'
+import { isKeyOfTenant } from './tenant-keys.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
 import { timerNamesOf } from './timer-document.ts'
 import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf } from './timer-table.ts'
@@ -110,11 +111,9 @@ export function createTimers<TTransaction>(
       )
       return new Map(rows.map(({ contract, count }) => [text(contract), integer(count)]))
     },
+    isKeyOfTenant: (contractName, key) => isKeyOfTenant(read, t, contractName, key),
     async prune() {
-      const counts = [
-        await pruneTimers(),
-        await deleteNamed(maintenance, t.cell, `expires_at <= ${now}`, pruneSize),
-      ]
+      const counts = [await pruneTimers(), await expireCells(context, pruneSize)]
       return counts.includes(pruneSize)
     },
     advance: (schedule, expectedAt, messages) =>

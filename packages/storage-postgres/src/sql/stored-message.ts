@@ -88,6 +88,7 @@ type Metadata = Pick<
   | 'replayId'
   | 'rerunId'
   | 'rerunPosition'
+  | 'senderId'
 >
 
 /**
@@ -110,6 +111,7 @@ export function encodeMetadata(message: Metadata): string | null {
     rerunId: message.rerunId,
     rerunPosition: message.rerunPosition,
     hasSendKey: message.hasSendKey,
+    senderId: message.senderId,
     inputDigest: message.inputDigest,
     sagaInstance: message.sagaInstance,
     sagaRequests: message.sagaRequests,

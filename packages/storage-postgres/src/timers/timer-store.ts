@@ -1,11 +1,19 @@
 import type { CancelOutcome } from '@litebus/core'
-import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
+import {
+  uniqueSendPrefix,
+  type NewMessage,
+  type NewTimer,
+  type ScheduleRow,
+  type TimerStore,
+} from '@litebus/core/adapter'
 import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
+import { lastEndOf } from '../schema/current/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
-import { standsForTimer } from '../schema/current/timer-tables.ts'
+import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -13,6 +21,7 @@ import type { Run } from '../sql/statement.ts'
 import { ms, timeOf } from '../sql/time-sql.ts'
 import { HeldTransactionEnded, type GuardedText } from '../transaction/callers-transaction.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
+import { readWithin } from '../transaction/read-within.ts'
 import { KnownFronts } from './known-fronts.ts'
 import { createTakeDue } from './take-due.ts'
 import {
@@ -153,7 +162,15 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
   const oldestUnfinished = `(select created_at from ${inbox.message}
     where seq = least((select min(seq) from ${inbox.queue}), (select min(seq) from ${inbox.dead})))`
   const hasNoFiring = `not exists (select from ${timerFiring} f where f.id = t.firing_id ${rowByRow})`
-  const pruneSql = `with calls as (${expire(timerCall, 'called_at', `now() - ${ms(timerLimits.callMs)}`)}),
+  // A call whose sender can still repeat it moves back in the index by age, so it is read once in `callMs`.
+  const callsBefore = `now() - ${ms(timerLimits.callMs)}`
+  const pruneSql = `with calls as materialized (
+        select c.id, coalesce(${lastEndOf(inbox, 'array[c.sender_id]')}, '-infinity') as ended_at from (
+          select id, sender_id from ${timerCall} where called_at < ${callsBefore}
+          order by called_at limit ${String(pruneBatch)} for update skip locked) c),
+      expired as (delete from ${timerCall} where id = any (array(select id from calls where ended_at < ${callsBefore}))),
+      held as (update ${timerCall} t set first_called_at = coalesce(t.first_called_at, t.called_at), called_at = least(now(), c.ended_at)
+        from calls c where t.id = c.id and t.id = any (array(select id from calls where ended_at >= ${callsBefore}))),
       firings as (${expire(timerFiring, 'fired_at', `least(now(), ${oldestUnfinished}) - ${ms(timerLimits.firedMs)}`)}),
       timers as (${expire(timer, 'fired_at', `now() - ${ms(timerLimits.firedMs)}`, hasNoFiring)})
     select greatest((select count(*) from calls), (select count(*) from firings), (select count(*) from timers))::text`
@@ -180,7 +197,20 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     merge,
     cancel: async (given, transaction) =>
       (await change(sql.cancel, { values: cancelValues(given), rows: [] }, transaction)) as CancelOutcome,
-    prune: async () => Number((await database.run('prune timers', pruneSql, []))[0]?.[0]) === pruneBatch,
+    isKeyOfTenant(contractName, key, transaction) {
+      const ofTenants = `t.contract_name = $1::text and t.tenant > ''`
+      const text = `select null from (select t.fired_at, t.firing_id from ${timer} t
+            where t.key in ($2::text, $3::text) and ${ofTenants} limit 1000) t
+          where ${isPending} or exists (select from ${timerFiring} f where f.id = t.firing_id and not f.is_cancelled ${rowByRow})
+        union all select null from ${timer} t where t.trigger_key in ($2::text, $3::text) and ${isTrigger} and ${ofTenants}
+        limit 1`
+      return readWithin(transaction, 'read timers', async (run = read) => {
+        await ready(run)
+        return (await run(text, [contractName, key, uniqueSendPrefix + key])).length > 0
+      })
+    },
+    prune: async () =>
+      Number((await withPlannerSettings(database, 'prune timers')(pruneSql, []))[0]?.[0]) === pruneBatch,
     async countPending() {
       await migrated()
       const rows = await read(
