@@ -46,6 +46,8 @@ interface Instance extends Pick<BusOptions<MysqlTransaction>, 'worker'> {
   readonly more?: (storage: MysqlStorage) => NonNullable<BusOptions<MysqlTransaction>['handlers']>
 }
 
+const isolation = 'read committed'
+
 await describeMysql('the shortcuts of the storage', (server) => {
   let database: TestDatabase
   let scope: AsyncDisposableStack
@@ -70,12 +72,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
     const taken: [Path, string | undefined][] = []
     const { wrap, connection } = tracePaths((path, json) => void taken.push([path, json]))
     const storage = wrap(
-      mysqlStorage({
-        connection: connection(database.url),
-        idlePollMs: never,
-        isolation: 'read committed',
-        ...ofStorage,
-      }),
+      mysqlStorage({ connection: connection(database.url), idlePollMs: never, isolation, ...ofStorage }),
     )
     const handled: string[] = []
     const run = async (text: string, { attempt }: { attempt: number }): Promise<void> => {
@@ -111,8 +108,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
     }
     return { bus, storage, handled, taken, pathsOf, sendUntil }
   }
-  const otherProcess = () =>
-    scope.use(mysqlStorage({ connection: database.url, isolation: 'read committed' }))
+  const otherProcess = () => scope.use(mysqlStorage({ connection: database.url, isolation }))
 
   describe.each([
     ['a plain', false],
@@ -190,9 +186,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
     ['the row that has ended', 'min'],
     ['the next row of its key', 'max'],
   ])('signals work again if it could not continue a key, because of a lock on %s', async (_, which) => {
-    const { inbox } = scope.use(
-      mysqlStorage({ connection: database.url, idlePollMs: never, isolation: 'read committed' }),
-    )
+    const { inbox } = scope.use(mysqlStorage({ connection: database.url, idlePollMs: never, isolation }))
     const other = otherProcess()
     const request = { owner: 'w', limit: 1, leaseMs: 30_000, maxAttempts: 3 }
     const next = { ...aMessage(), orderingKey: 'key' }
@@ -212,7 +206,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
 
   // An empty batch ends a drain.
   it('looks if a hint has named a row that is gone', async () => {
-    const storage = scope.use(mysqlStorage({ connection: database.url, isolation: 'read committed' }))
+    const storage = scope.use(mysqlStorage({ connection: database.url, isolation }))
     const request = { owner: 'w', limit: 5, leaseMs: 30_000, maxAttempts: 3, freeSlots: 5 }
     const due = aMessage()
     const gone = { ...aMessage(), orderingKey: 'key' }
@@ -230,9 +224,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
     ['its own row would take the last slot', { freeSlots: 1, idlePollMs: never, busySeconds: 0 }],
     ['its worker has had no time to peek', { freeSlots: 5, idlePollMs: 10, busySeconds: 0.02 }],
   ])('prefers the urgent row of another process if %s', async (_, { freeSlots, idlePollMs, busySeconds }) => {
-    const storage = scope.use(
-      mysqlStorage({ connection: database.url, idlePollMs, isolation: 'read committed' }),
-    )
+    const storage = scope.use(mysqlStorage({ connection: database.url, idlePollMs, isolation }))
     const request = { owner: 'w', limit: freeSlots, leaseMs: 30_000, maxAttempts: 3, freeSlots }
     const urgent = { ...aMessage(), priority: 'high' as const }
     await storage.inbox.lease(request)
@@ -282,9 +274,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
     })
 
     it('gives the handler the message that a lease call would read', async () => {
-      const storage = scope.use(
-        mysqlStorage({ connection: database.url, isolation: 'read committed', ...ofStorage }),
-      )
+      const storage = scope.use(mysqlStorage({ connection: database.url, isolation, ...ofStorage }))
       const { inbox } = storage
       const message = {
         ...aMessage(),
@@ -403,9 +393,7 @@ await describeMysql('the shortcuts of the storage', (server) => {
   })
 
   it('finds a row that commits late with its next lease call, although the network is slow', async () => {
-    const { inbox } = scope.use(
-      mysqlStorage({ connection: await withLatency(database.url, 9), isolation: 'read committed' }),
-    )
+    const { inbox } = scope.use(mysqlStorage({ connection: await withLatency(database.url, 9), isolation }))
     const request = { owner: 'w', limit: 5, leaseMs: 30_000, maxAttempts: 3 }
     const other = otherProcess()
     // The store judges its scans by the last eight.
