@@ -7,7 +7,8 @@
  * - A savepoint of other work is open. A rollback to that savepoint would undo the call without its caller's knowledge.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { InvalidOperationError } from '@litebus/core'
+import { InvalidOperationError, systemClock } from '@litebus/core'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import { BesideSavepoint } from './calls.ts'
 import { hook, memberOf, type Method } from './hooks.ts'
 import type { JoinedTransaction } from './joined-transaction.ts'
@@ -18,6 +19,8 @@ interface Scope {
   readonly isSerial: boolean
   isOver: boolean
   openSavepoints: number
+  /** Resolved when no savepoint is open any more. Undefined unless a refused call waits for that. */
+  closing?: PromiseWithResolvers<undefined> | undefined
   /** Settles when the library has sent the tickets of this scope. Undefined while none is under way. */
   tickets?: Promise<unknown> | undefined
   /** The functions to call if this scope is rolled back. */
@@ -73,7 +76,9 @@ export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseL
     if (scope.isOver)
       throw new InvalidOperationError('the callback of the transaction or savepoint has ended')
     const allowed = inner === undefined ? 0 : inner.isSerial ? Infinity : 1
-    if (scope.openSavepoints > allowed) throw new BesideSavepoint()
+    if (scope.openSavepoints <= allowed) continue
+    if (inner === undefined) return refuseOnceClosed(scope)
+    throw new BesideSavepoint()
   }
   const sent = send()
   // Prisma and Sequelize defer statements, so a savepoint and the end of the callback have to wait for this one.
@@ -82,6 +87,19 @@ export function inScope(key: object, send: () => PromiseLike<unknown>): PromiseL
   })
   own.tickets = tickets
   return sent
+}
+
+/** The savepoint may itself be waiting for the call. */
+const patience = { clock: systemClock, limitMs: 5000 }
+
+/**
+ * The refusal usually makes the caller roll back. The remaining statements of an open savepoint would then run outside
+ * any transaction, and commit. So the refusal waits for that savepoint.
+ */
+async function refuseOnceClosed(scope: Scope): Promise<never> {
+  scope.closing ??= Promise.withResolvers()
+  await withTimeoutOr(scope.closing.promise, patience, undefined)
+  throw new BesideSavepoint()
 }
 
 /** How a library begins transactions and savepoints with a callback. */
@@ -132,7 +150,9 @@ export function trackCallbacks(target: unknown, name: string, how: Beginning): v
     if (parent !== undefined) parent.openSavepoints += 1
     const close = (): void => {
       end()
-      if (parent !== undefined) parent.openSavepoints -= 1
+      if (parent === undefined || (parent.openSavepoints -= 1) > 0) return
+      parent.closing?.resolve(undefined)
+      parent.closing = undefined
     }
     outcome.then(undefined, () => {
       undoWrites(scope)

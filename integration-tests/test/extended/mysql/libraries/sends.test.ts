@@ -156,18 +156,25 @@ await describeMysql('a send in a transaction of the application', (server) => {
     })
 
     if (library.savepoints === 'callbacks') {
-      it('is refused while the savepoint of other work is open', async () => {
-        const { transaction, nested, send } = shop()
+      it('is refused beside the savepoint of other work, once that has closed', async () => {
+        const { transaction, nested, send, place, stored } = shop()
         const inside = Promise.withResolvers<void>()
-        let refusal: unknown
-        await transaction(async (tx) => {
-          const sending = errorOf(inside.promise.then(() => send(tx, newName())))
-          await nested(tx, () => {
-            inside.resolve()
-            return sending.then(fail)
-          }).catch(ignore)
-          refusal = await sending
-        })
+        const name = newName()
+        let sibling: Promise<unknown> | undefined
+        const refusal = await errorOf(
+          transaction(async (tx) => {
+            const sending = inside.promise.then(() => send(tx, newName()))
+            sibling = nested(tx, async (inner) => {
+              inside.resolve()
+              await place(inner, newName())
+              await place(inner, name)
+            })
+            await Promise.all([sending, sibling])
+          }),
+        )
+        // An earlier refusal would have rolled the transaction back under the sibling.
+        await sibling
+        expect(await stored(name)).toEqual(neither)
         expect(refusal).toMatchObject({
           code: 'INVALID_OPERATION',
           message: expect.stringContaining('one at a time'),
