@@ -110,6 +110,7 @@ describe('a connection string', () => {
     `${url}?allowPublicKeyRetrieval=true?ssl-mode=REQUIRED`,
     `${url}?timezone=Z;ssl=true`,
     `${url}?reconnect=true&amp;sslMode=REQUIRED`,
+    `${url}?sll-mode=REQUIRED`,
     `${url}?secure=true`,
     `jdbc:${url}?requireSSL=yes`,
     `jdbc:${url}?verifyServerCertificate=yes`,

@@ -1,5 +1,6 @@
 /* Translates the TLS settings of a connection string into the option `ssl` of `mysql2`. */
 import { readFileSync } from 'node:fs'
+import { likelyName } from '@litebus/core/internal'
 import type { SslOptions } from 'mysql2'
 import { ConnectionStringFault, isOn, lettersOf, type Settings } from './string-settings.ts'
 
@@ -21,7 +22,8 @@ export function seemsToAskForTls(name: string, value: string): boolean {
   if (/(?:ssl|tls|cert).*(?:verif|reject|check)|(?:verif|trust).*(?:cert|identity)/iu.test(name.slice(0, 80)))
     return true
   const isOff = /^(?:false|0|no|off|none|disabled?)$/iu.test(value) !== /skip|disable/iu.test(name)
-  return /ssl|tls|encrypt|cert|secure/iu.test(name) && !isOff
+  const meant = likelyName(lettersOf(name), ['sslmode']) ?? name
+  return /ssl|tls|encrypt|cert|secure/iu.test(meant) && !isOff
 }
 
 /** Settings of other clients that any encrypted connection satisfies: versions and ciphers, and waivers of verification. */
