@@ -183,7 +183,12 @@ async function verdictOf(writer: StandardSchemaV1, reader: StandardSchemaV1): Pr
 
 async function stateAfterSending(writer: StandardSchemaV1, reader: StandardSchemaV1, message: unknown) {
   const storage = memoryStorage()
-  await using sender = createBus({ storage, logger: silentLogger, sends: [eventOf(writer)] })
+  await using sender = createBus({
+    storage,
+    logger: silentLogger,
+    sends: [eventOf(writer)],
+    strictPayloads: false,
+  })
   await using receiver = createBus({
     storage: storage.another(),
     logger: silentLogger,

@@ -156,7 +156,11 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
     await using bus = await open(kind)
     const { id } = await bus.deliver(order, 'receives')
     await expect(
-      createSignals({ ...bus.options, contracts: [paid] }).preview({ id, signal: 'paid', body: '[\n1,]' }),
-    ).rejects.toMatchObject({ code: 'PAYLOAD_INVALID', message: expect.stringContaining('line 2, column 3') })
+      createSignals({ ...bus.options, contracts: [paid] }).preview({
+        id,
+        signal: 'paid',
+        body: '{\n"a":1,}',
+      }),
+    ).rejects.toMatchObject({ code: 'PAYLOAD_INVALID', message: expect.stringContaining('line 2, column 7') })
   })
 })
