@@ -6,7 +6,7 @@
 --
 -- Generated: run test/integration/schema-file.test.ts with LITEBUS_UPDATE_SCHEMA=1. The comments are in test/schema-comments.
 
--- Version 9, checksum b928f7a52e86ea66a7e33d3067fc51500f77004a782cf358ec654c04e3e8998e
+-- Version 9, checksum 881f85c76f6b9d9b45e2f896a726f75740554e7f31de96e949885d868f98105a
 
 -- ======== 1. Sequences ========
 
@@ -2772,6 +2772,7 @@ declare
   v_message_id uuid := (lpad(to_hex((date_part('epoch', clock_timestamp()) * 1000)::bigint), 12, '0') || '7' || substr(gen_random_uuid()::text, 16))::uuid;
   v_priority text := options->>'priority';
   v_unique_key text := options->>'uniqueKey';
+  v_keeps_first boolean := options->>'idempotencyMode' is not distinct from 'keepFirst';
 begin
   -- Errors quote no value, since keys and payloads can be personal data.
   <<check_arguments>>
@@ -2800,7 +2801,10 @@ begin
       when json_typeof(headers) <> 'object' or jsonb_path_match(headers::jsonb, 'strict $.*.type() != "string"', '{}', true)
         then 'headers to be an object of strings, found another value; cast each value to text'
       when json_typeof(options) <> 'object' then 'options to be an object, found another value'
-      when options::jsonb - 'priority' - 'uniqueKey' <> '{}' then 'options with only priority and uniqueKey, found another member'
+      when options::jsonb - 'priority' - 'uniqueKey' - 'idempotencyMode' <> '{}'
+        then 'options with only priority, uniqueKey and idempotencyMode, found another member'
+      when options->>'idempotencyMode' not in ('returnExisting', 'keepFirst')
+        then 'options.idempotencyMode to be returnExisting or keepFirst, found another value'
       when v_priority not in ('high', 'normal', 'low') then 'options.priority to be high, normal or low, found another value'
       when length(regexp_replace(left(v_unique_key, 501), '[𐀀-􏿿]', '..', 'g')) not between 1 and 500
         then 'options.uniqueKey of 1 to 500 characters, found ' || case when v_unique_key = '' then 'empty text; pass null instead' else 'more; shorten or hash it' end
@@ -2854,7 +2858,7 @@ begin
       p_contract => 'litebus.sql:' || contract, p_version => coalesce(version, 1), p_group_name => 'litebus-sql', p_tenant => m.tenant,
       p_body => convert_to(json_build_object('payload', payload, 'idempotencyKey', idempotency_key,
         'runAt', ceil(extract(epoch from run_at) * 1000), 'priority', v_priority, 'uniqueKey', v_unique_key,
-        'lacksVersion', version is null)::text, 'UTF8'),
+        'keepsFirst', v_keeps_first, 'lacksVersion', version is null)::text, 'UTF8'),
       p_metadata => json_strip_nulls(json_build_object('group', 'litebus-sql', 'correlationId', correlation_id,
         'headers', headers::jsonb, 'sourceId', v_message_id, 'priority', nullif(v_priority, 'normal')))::text,
       p_correlation_id => correlation_id, p_source_id => v_message_id::text, p_ordering_key => m.ordering_key,

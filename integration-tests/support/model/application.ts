@@ -218,7 +218,14 @@ export class Instance {
         const idempotencyKey = once && place.label
         const values = [name, JSON.stringify(message), options.headers, key, idempotencyKey, { priority }]
         // It has no ordering key and a higher priority, and must still lose.
-        const repeat = [name, '"repeat"', { label: 'repeat' }, null, idempotencyKey, { priority: 'high' }]
+        const repeat = [
+          name,
+          '"repeat"',
+          { label: 'repeat' },
+          null,
+          idempotencyKey,
+          { priority: 'high', idempotencyMode: 'keepFirst' },
+        ]
         return this.#call(what, place, async () => {
           for (const call of once ? [values, repeat] : [values])
             await postgres.enqueue(place.transaction, service, call)

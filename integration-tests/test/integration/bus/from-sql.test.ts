@@ -32,10 +32,21 @@ it('sends committed requests once and in key order on two instances, beside an o
   expect([...(await test.rowsOf('inbox_queue')), ...(await test.rowsOf('inbox_dead'))]).toEqual([])
 })
 
+it('drops an equal repeat of an idempotency key, and keeps another payload as a dead letter', async () => {
+  await using test = await arrange()
+  for (const n of [1, 1, 2])
+    await test.enqueue(`'placed', '{"n":${String(n)}}', idempotency_key => 'o', ordering_key => 'a'`)
+  const bus = await test.start()
+  await bus.drain()
+  const { records } = await bus.storage.inbox.query({ states: ['parked'] })
+  expect([test.numbers(), records]).toMatchObject([[1], [{ failures: [{ code: 'IDEMPOTENCY_CONFLICT' }] }]])
+})
+
 it('sends one of many concurrent requests with one idempotency key', async () => {
   await using test = await arrange()
   await test.caller.query(
-    `select enqueue('placed', json_build_object('n', n), idempotency_key => 'o') from generate_series(1, 30) n`,
+    `select enqueue('placed', json_build_object('n', n), idempotency_key => 'o', options => '{"idempotencyMode":"keepFirst"}')
+    from generate_series(1, 30) n`,
   )
   await test.start()
   await test.untilIdle()
@@ -63,8 +74,12 @@ it('sends the first valid call of an idempotency key, although its repeats could
   await test.enqueue(`'placed', '{"n":"invalid"}', idempotency_key => 'o'`)
   await test.enqueue(`'placed', '{"n":0}', ordering_key => 'a'`)
   await test.enqueue(`'placed', '{"n":1}', ordering_key => 'a', idempotency_key => 'o'`)
-  await test.enqueue(`'placed', '{"n":2}', idempotency_key => 'o', options => '{"priority":"high"}'`)
-  await test.enqueue(`'placed', '{"n":3}', ordering_key => 'b', idempotency_key => 'o'`)
+  await test.enqueue(
+    `'placed', '{"n":2}', idempotency_key => 'o', options => '{"priority":"high","idempotencyMode":"keepFirst"}'`,
+  )
+  await test.enqueue(
+    `'placed', '{"n":3}', ordering_key => 'b', idempotency_key => 'o', options => '{"idempotencyMode":"keepFirst"}'`,
+  )
   await test.enqueue(`'placed', '{"n":4}', ordering_key => 'b'`)
   const bus = await test.start()
   expect(await bus.drain()).toMatchObject({ unhandled: 0 })
@@ -301,6 +316,7 @@ it('raises an error that names a missing, malformed or oversized argument', asyn
       `'{"a":1}'`,
       `'1'`,
       `'{"priority":"top"}'`,
+      `'{"idempotencyMode":"strict"}'`,
       `'{"uniqueKey":""}'`,
       `'{"uniqueKey":"u"}', ordering_key => 'k'`,
     ],
@@ -407,7 +423,7 @@ it('does not lease the repeats of a blocked call one by one, and ends them when 
   const bus = await test.start()
   await bus.drain()
   await test.caller.query(
-    `select enqueue('placed', '{"n":2}', idempotency_key => 'o') from generate_series(1, 300)`,
+    `select enqueue('placed', '{"n":1}', idempotency_key => 'o') from generate_series(1, 300)`,
   )
   await test.enqueue(`'placed', '{"n":3}'`)
   await until(() => {

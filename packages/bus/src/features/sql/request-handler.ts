@@ -18,6 +18,8 @@ import { roundingOf, type Rounding } from './rounded-number.ts'
 export interface SqlRequest extends Rounding {
   readonly payload: unknown
   readonly idempotencyKey: string | null
+  /** Whether a repeat of that key may have another payload. Absent before schema 9, when each could. */
+  readonly keepsFirst?: boolean
   /** Milliseconds since the epoch. */
   readonly runAt: number | null
   readonly priority?: Priority | null
@@ -45,6 +47,7 @@ export function requestHandler<TTransaction>(
     context: HandlerContext<TTransaction>,
   ): Promise<HandlerResult> => {
     const { payload, idempotencyKey: key, runAt, priority, uniqueKey, unsafeField } = request
+    const mode = request.keepsFirst === false ? 'returnExisting' : 'keepFirst'
     const { sourceId: messageId, orderingKey, headers } = context
     if (unsafeField !== undefined)
       return reject({
@@ -66,8 +69,7 @@ export function requestHandler<TTransaction>(
           : { uniqueKey }),
         ...(priority != null && { priority }),
         ...(Object.keys(headers).length > 0 && { headers }),
-        // The caller's transaction has committed long ago, so no conflict could reach it.
-        ...(key != null && { idempotency: { key, mode: 'keepFirst' } }),
+        ...(key != null && { idempotency: { key, mode } }),
         ...(runAt != null && { at: new Date(runAt) }),
       })
       return undefined

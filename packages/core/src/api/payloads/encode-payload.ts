@@ -113,7 +113,7 @@ function* readBack(
     if (cause instanceof PayloadError && cause.deliveryFault?.part === 'schema') {
       if (!isStrict) return undefined
       throw new PayloadError(
-        `${cause.message} after serialization; let the schema describe the serialized form, such as text for a date`,
+        `${cause.message} after serialization; let the schema accept the serialized form, as z.coerce.date() does for a date`,
         { cause },
       )
     }

@@ -60,7 +60,7 @@ export function conflictError(
   total: number,
 ): IdempotencyConflictError {
   const remedy = conflicts.some(({ on }) => on === 'key')
-    ? " Use a new key for a new message. If the payloads of repeats differ, as by a timestamp, set idempotency.mode to 'keepFirst'."
+    ? " Use a new key for a new message. If the payloads of repeats differ, as by a timestamp, set idempotency.mode, or idempotencyMode in SQL, to 'keepFirst'."
     : ''
   return new IdempotencyConflictError(
     `${String(conflicts.length)} of ${String(total)} messages have an id or a key that is taken, for example by a message with another body, contract or topic; nothing was written.${remedy}`,

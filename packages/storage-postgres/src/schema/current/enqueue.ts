@@ -54,6 +54,7 @@ function enqueueFunction(names: Names, name: string): string {
       v_message_id uuid := ${uuidV7};
       v_priority text := options->>'priority';
       v_unique_key text := options->>'uniqueKey';
+      v_keeps_first boolean := options->>'idempotencyMode' is not distinct from 'keepFirst';
     begin
       ${checkArguments}
       ${warnIfUnlisted(names)}
@@ -126,7 +127,10 @@ const checkArguments = block(
       when json_typeof(headers) <> 'object' or jsonb_path_match(headers::jsonb, 'strict $.*.type() != "string"', '{}', true)
         then 'headers to be an object of strings, found another value; cast each value to text'
       when json_typeof(options) <> 'object' then 'options to be an object, found another value'
-      when options::jsonb - 'priority' - 'uniqueKey' <> '{}' then 'options with only priority and uniqueKey, found another member'
+      when options::jsonb - 'priority' - 'uniqueKey' - 'idempotencyMode' <> '{}'
+        then 'options with only priority, uniqueKey and idempotencyMode, found another member'
+      when options->>'idempotencyMode' not in ('returnExisting', 'keepFirst')
+        then 'options.idempotencyMode to be returnExisting or keepFirst, found another value'
       when v_priority not in ('high', 'normal', 'low') then 'options.priority to be high, normal or low, found another value'
       ${lengthFault('options.uniqueKey', 1, maxUniqueKeyLength, 'v_unique_key')}
       when v_unique_key is not null and coalesce(ordering_key, idempotency_key) is not null
@@ -212,7 +216,7 @@ function appendRequest(names: Names): string {
         p_contract => ${requestContract}, p_version => coalesce(version, 1), p_group_name => ${group}, p_tenant => m.tenant,
         p_body => convert_to(json_build_object('payload', payload, 'idempotencyKey', idempotency_key,
           'runAt', ceil(extract(epoch from run_at) * 1000), 'priority', v_priority, 'uniqueKey', v_unique_key,
-          'lacksVersion', version is null)::text, 'UTF8'),
+          'keepsFirst', v_keeps_first, 'lacksVersion', version is null)::text, 'UTF8'),
         p_metadata => json_strip_nulls(json_build_object('group', ${group}, 'correlationId', correlation_id,
           'headers', headers::jsonb, 'sourceId', v_message_id, 'priority', nullif(v_priority, 'normal')))::text,
         p_correlation_id => correlation_id, p_source_id => v_message_id::text, p_ordering_key => m.ordering_key,
