@@ -250,7 +250,7 @@ describe.each(storageKinds)('in %s', (kind) => {
           contract: job,
           handle: (_, { attempt }) =>
             attempt === 1
-              ? retry({ afterMs: 0 })
+              ? retry({ code: 'FIRST', afterMs: 0 })
               : Promise.reject<undefined>(new DOMException('', 'TimeoutError')),
         }),
       ],
