@@ -9,7 +9,6 @@ import {
   silentLogger as logger,
   StoreUnavailableError,
 } from '@litebus/core'
-import type { StepStore } from '@litebus/core/adapter'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
   child,
@@ -97,7 +96,7 @@ it('a short outage after the work of a step does not repeat it', async () => {
   await using data = await testStorage('memory')
   const handlers = [workflow(({ step }) => step('charge', ({ attempt }) => attempt))]
   await using bus = createBus({ storage: data.open(), logger, handlers })
-  const { steps = {} as StepStore } = bus.storage.inbox
+  const { steps } = bus.storage.inbox
   const save = jest.spyOn(steps, 'save').mockRejectedValueOnce(new StoreUnavailableError('down'))
   await bus.start()
   const { id } = await bus.send(parent, 1)

@@ -10,7 +10,6 @@ import {
   retry,
   silentLogger as logger,
 } from '@litebus/core'
-import type { StepStore } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
@@ -348,7 +347,7 @@ it('a race keeps its winner if the write of the loser is answered first', async 
     await sleep('nap', 100)
   })
   await using bus = createBus({ storage: memoryStorage(), handlers: [handler], logger })
-  const { steps = {} as StepStore } = bus.storage.inbox
+  const { steps } = bus.storage.inbox
   const plain = { ...steps }
   steps.save = (lease, step) => delay(step.name === 'a' ? 50 : 0).then(() => plain.save(lease, step))
   await bus.start()
