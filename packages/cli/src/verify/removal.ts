@@ -31,9 +31,14 @@ export async function removeAll(
       left.delete(one.resource)
       await untilAborted(remove(one, id), signal).catch((error: unknown) => left.set(one.resource, error))
     }
-    open = open.filter(({ resource }) => isLiteBusError(left.get(resource), 'TRANSPORT_UNAVAILABLE'))
+    open = open.filter(({ resource }) => mayPass(left.get(resource)))
   }
   return left
+}
+
+/** A stop does not wait for a subscription that is still being opened, so its queue can have a reader a moment longer. */
+function mayPass(error: unknown): boolean {
+  return isLiteBusError(error, 'TRANSPORT_UNAVAILABLE') || isLiteBusError(error, 'INVALID_OPERATION')
 }
 
 async function remove({ resource, topology }: Planned, id: string): Promise<void> {
