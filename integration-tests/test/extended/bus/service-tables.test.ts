@@ -48,7 +48,7 @@ it('a service that gets a name keeps its rows, and no other service takes them',
   const unnamed = await start({ sendOnly: true })
   await unnamed.send(job, 'before', once)
   const named = await start({ service: 'billing', sendOnly: true })
-  expect(await named.send(job, 'again', once)).toMatchObject({ outcome: 'alreadySent' })
+  expect(await named.send(job, 'before', once)).toMatchObject({ outcome: 'alreadySent' })
   await unnamed.send(job, 'during')
   await (await start({ service: 'mail' })).drain()
   await (await start({ service: 'billing' })).drain()
