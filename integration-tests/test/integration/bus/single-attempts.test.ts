@@ -54,9 +54,7 @@ describe.each([
   })
 
   /** Stops a bus while `work` runs, and returns the message as the next release finds it. */
-  async function afterStop(
-    handlerOf: (work: (signal: AbortSignal) => Promise<void>) => AnyMessageHandler<unknown>,
-  ) {
+  async function afterStop(handlerOf: (work: (signal: AbortSignal) => Promise<void>) => AnyMessageHandler) {
     await using database = await testDatabase(databaseKind)
     const storage = database.open({ logger })
     const began = Promise.withResolvers<undefined>()
