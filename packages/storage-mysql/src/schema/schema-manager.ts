@@ -5,6 +5,9 @@
  *
  * A waiting DDL statement stalls every later statement on its table. So a step waits for a table for at most a second,
  * lets the other statements pass, and tries again.
+ *
+ * Instances of the previous release keep running during an upgrade, so a version only adds to the one before it. The
+ * column `is_complete` says so: a package reads every value except 1 as "the version before this one is installed".
  */
 import { OptionsError, StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
 import { sleep, type SchemaInfo } from '@litebus/core/adapter'
@@ -13,6 +16,7 @@ import { errors, ifBusy, ifServerSays } from '../errors/server-errors.ts'
 import { nameOf } from '../sql/literals.ts'
 import type { Names } from '../sql/names.ts'
 import { integer, type Row, type Run } from '../sql/rows.ts'
+import { secondVersion } from './second-version.ts'
 import { examineServer, type ServerFacts } from './server.ts'
 import { createTable, firstVersion } from './tables.ts'
 
@@ -23,7 +27,7 @@ export interface SchemaManager {
    * it at once. If the schema is up to date, it needs no right to create tables.
    *
    * @throws OptionsError if the server or the tables would be unsafe; nothing is touched.
-   * @throws StoreUnavailableError if the schema is newer than this package, or the server cannot be used now.
+   * @throws StoreUnavailableError if the schema is too new for this package, or the server cannot be used now.
    */
   migrate(): Promise<SchemaInfo>
   /** The SQL that `migrate` would run now, for review or for another tool. */
@@ -38,7 +42,7 @@ export interface SchemaManager {
 export type Migrations = readonly ((names: Names) => readonly string[])[]
 
 /** The migrations of this package. */
-export const released: Migrations = [firstVersion]
+export const released: Migrations = [firstVersion, secondVersion]
 
 /** Dependencies of {@link createSchema}. */
 export interface SchemaParts {
@@ -76,7 +80,12 @@ export interface Schema {
 interface Progress {
   readonly installed: number
   readonly steps: number
+  /** Set if packages that expect the version before `installed` can use the schema. */
+  readonly servesPrevious?: boolean
 }
+
+/** The values of the column `is_complete`. */
+const completion = { unfinished: 0, complete: 1, servesPrevious: 2 } as const
 
 const doing = 'migrate the schema'
 const pauseMs = 1000
@@ -96,9 +105,10 @@ export function createSchema(parts: SchemaParts): Schema {
       ifServerSays([errors.noSuchTable], []),
     )
     if (row === undefined) return { installed: 0, steps: 0 }
-    return integer(row.is_complete) === 1
-      ? { installed: integer(row.version), steps: 0 }
-      : { installed: integer(row.version) - 1, steps: integer(row.steps) }
+    const [version, state] = [integer(row.version), integer(row.is_complete)]
+    return state === completion.unfinished
+      ? { installed: version - 1, steps: integer(row.steps) }
+      : { installed: version, steps: 0, servesPrevious: state === completion.servesPrevious }
   }
   const progress = (): Promise<Progress> =>
     readProgress((sql) => database.read('read the version of the schema', sql))
@@ -108,15 +118,17 @@ export function createSchema(parts: SchemaParts): Schema {
     const statements = migrations.slice(installed).flatMap((migration, later) =>
       migration(names).flatMap((step, index, { length }) => {
         if (later === 0 && index < done) return []
-        const values = [installed + later + 1, index + 1, Number(index + 1 === length)]
+        const version = installed + later + 1
+        const complete = version === 1 ? completion.complete : completion.servesPrevious
+        const values = [version, index + 1, index + 1 === length ? complete : completion.unfinished]
         return [step, `REPLACE INTO ${table} VALUES (${values.join(', ')})`]
       }),
     )
     return installed === 0 ? [createLog, ...statements] : statements
   }
 
-  function versionFault({ installed }: Progress): string | undefined {
-    if (installed === expected) return undefined
+  function versionFault({ installed, servesPrevious = false }: Progress): string | undefined {
+    if (installed === expected || (servesPrevious && installed === expected + 1)) return undefined
     const remedy =
       installed > expected
         ? 'update @litebus/storage-mysql'
@@ -188,9 +200,10 @@ export function createSchema(parts: SchemaParts): Schema {
     async migrate() {
       await refuseUnsafe()
       if ((await progress()).installed < expected) await maintenance.session(doing, migrateAlone)
-      const fault = versionFault(await progress())
+      const reached = await progress()
+      const fault = versionFault(reached)
       if (fault !== undefined) throw new StoreUnavailableError(fault)
-      return { installed: expected, expected }
+      return { installed: reached.installed, expected }
     },
     sql: async () => script(remaining(await progress())),
     installationSql: () => script(remaining({ installed: 0, steps: 0 })),

@@ -21,6 +21,7 @@ const sharedTables = [
   'schedule',
   'step',
   'signal',
+  'output',
   'child',
   'saga',
   'action',

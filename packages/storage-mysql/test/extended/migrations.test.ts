@@ -49,7 +49,7 @@ await describeMysql('a migration', (server) => {
     const statements = storage.schema.installationSql().split(';\n')
     // The last of these creates a table, and is not recorded.
     await queryMysql(database.url, statements.slice(0, 6).join(';'))
-    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 1 })
+    expect(await storage.schema.version()).toEqual({ installed: 0, expected: 2 })
 
     await using shops = new AsyncDisposableStack()
     const all = [1, 2, 3].map(() => shops.use(mysqlShop({ connection: database.url })))
@@ -59,7 +59,7 @@ await describeMysql('a migration', (server) => {
     expect(await storage.schema.sql()).toBe('')
     // Every step can be repeated.
     await queryMysql(database.url, storage.schema.installationSql())
-    expect(await storage.schema.version()).toEqual({ installed: 1, expected: 1 })
+    expect(await storage.schema.version()).toEqual({ installed: 2, expected: 2 })
   })
 
   it('runs each step once if several instances migrate together', async () => {
@@ -109,11 +109,19 @@ await describeMysql('a migration', (server) => {
     await other.migrate()
   })
 
-  it('refuses a schema that is newer than the package', async () => {
+  it('accepts the version after that of the package, and refuses a later one', async () => {
     await using database = await server.createDatabase()
     await using newer = releaseWith(database.url, [first, second])
     await newer.migrate()
     await using older = releaseWith(database.url, [first])
-    await expect(older.migrate()).rejects.toThrow('found version 2: update @litebus/storage-mysql')
+    expect(await older.migrate()).toEqual({ installed: 2, expected: 1 })
+    // Release 1.7 accepts only its own version, and takes this row for an unfinished migration.
+    expect(
+      await queryMysql(database.url, 'SELECT version FROM litebus_migration WHERE is_complete = 1'),
+    ).toEqual([{ version: 1 }])
+
+    await using newest = releaseWith(database.url, [first, second, second])
+    await newest.migrate()
+    await expect(older.migrate()).rejects.toThrow('found version 3: update @litebus/storage-mysql')
   })
 })
