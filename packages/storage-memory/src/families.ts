@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
+import { onCancelOf } from '@litebus/core/internal'
 import { isAbortedStep } from '@litebus/core/internal'
 import { changedRows } from './change-messages.ts'
 import { rewind, type FamilyParts } from './rewind.ts'
-import { cleansUp, isCancelledByOperator, isHeld, type Row } from './row.ts'
+import { isCancelledByOperator, isHeld, type Row } from './row.ts'
 import { unreceivedSignals } from './wake-ups.ts'
 
 const idOf = ({ message }: Row): string => message.id
@@ -63,7 +64,7 @@ function memberOf(row: Row, now: number): FamilyMember {
     movedTo: row.movedTo,
     isErased: row.bodyDigest === '',
     isWorkflow: row.workflow !== undefined,
-    cleansUp: cleansUp(row),
+    ...(row.place === 'queue' && row.workflow && { onCancel: onCancelOf(row) }),
     hasCancellation: row.workflow?.cancelledAt !== undefined,
     ...(unread.length > 0 && { unreadSignals: [...new Set(unread)].sort() }),
     ...(isHeld(row, now) && row.currentStep?.activity === 'running' && { runningStep: row.currentStep.name }),

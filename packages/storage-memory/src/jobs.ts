@@ -1,4 +1,5 @@
 import type { JobRecord, JobStore } from '@litebus/core/adapter'
+import { onCancelOf } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
 import type { StoreParts } from './memory-store.ts'
@@ -41,8 +42,7 @@ export function createMemoryJobs(
           failure: row.place === 'dead' ? row.failures.at(-1) : undefined,
           movedTo: row.movedTo,
           ...(row.wasRerun === true && { wasRerun: true }),
-          ...(row.place === 'queue' &&
-            row.workflow && { onCancel: row.workflow.terms.onCancel ?? 'unchosen' }),
+          ...(row.place === 'queue' && row.workflow && { onCancel: onCancelOf(row) }),
           ...(row.place === 'queue' && row.workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
           ...(row.isStopping === true && { isStopping: true }),
         }))
@@ -61,11 +61,11 @@ export function createMemoryJobs(
       if (row !== undefined) row.progress = progress
       return Promise.resolve()
     },
-    async cancel(id) {
+    async cancel(id, { isChosen = false } = {}) {
       if (!state.byId.has(id) && (await timers.cancel(id))) return true
       const row = state.byId.get(id)
       while (row?.completing !== undefined) await row.completing
-      if (row?.place !== 'queue') return false
+      if (row?.place !== 'queue' || (!isChosen && onCancelOf(row) === 'unchosen')) return false
       if (!storeCancellation(state, row, clock.now())) endAsCancelled(state, row, clock.now())
       signal.raise()
       return true

@@ -62,6 +62,7 @@ function changeSteps(
   const { steps = new Map<string, StepRecord>(), signals, workflow } = row
   cancelChildren(
     state,
+    row,
     removed.flatMap((name) => steps.get(name) ?? []),
     now,
   )

@@ -10,8 +10,9 @@ import {
   type SignalRecord,
   type StepRecord,
   type WorkflowRecord,
+  type WorkflowTerms,
 } from '@litebus/core/adapter'
-import { cancelledByOperator } from '@litebus/core/internal'
+import { cancelledByOperator, onCancelOf } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
 type RowLocation = 'queue' | 'dead' | 'done' | 'gone'
@@ -51,6 +52,8 @@ export interface Row {
   hasWriter?: boolean | undefined
   /** Present once a workflow has opened it, or has written one of its steps. */
   workflow?: Workflow | undefined
+  /** See `OpenedJob`. */
+  parentOnCancel?: WorkflowTerms['onCancel']
   /** Whether it has left the lane of its ordering key for good. */
   isKeyReleased?: boolean | undefined
   /** Whether the operator who has set it aside has chosen that its descendants do not clean up. */
@@ -111,8 +114,8 @@ export function stepsOf(row: Row | undefined): StepRecord[] {
 }
 
 /** Whether a cancellation is stored for a row, instead of ending it. */
-export function cleansUp({ place, workflow }: Row): boolean {
-  return place === 'queue' && workflow?.terms.onCancel === 'throw'
+export function cleansUp(row: Row): boolean {
+  return row.place === 'queue' && (onCancelOf(row) ?? 'stop') !== 'stop'
 }
 
 /** Priority of a row. */

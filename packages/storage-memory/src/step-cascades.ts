@@ -1,6 +1,6 @@
 /* What the fate of a message means for its steps and child jobs. */
 import type { StepRecord } from '@litebus/core/adapter'
-import { cancelledByOperator } from '@litebus/core/internal'
+import { cancelledByOperator, onCancelOfChildren } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { cleansUp, isCancelledByOperator, type Row } from './row.ts'
 import { succeed, wait } from './settle.ts'
@@ -10,11 +10,11 @@ export function cascadeEnd(state: AxisState, row: Row, now: number): void {
   if ((row.steps ?? row.signals ?? row.workflow) === undefined) return
   const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
-    cancelChildren(state, row.steps?.values(), now, { setAsideParent: byOperator ? row : undefined })
+    cancelChildren(state, row, row.steps?.values(), now, { byOperator })
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
-  const { steps, hasWriter, signals, workflow } = row
-  Object.assign(successor, { steps, hasWriter, signals, workflow })
+  const { steps, hasWriter, signals, workflow, parentOnCancel } = row
+  Object.assign(successor, { steps, hasWriter, signals, workflow, parentOnCancel })
   if (row.isKeyReleased === true) state.releaseKey(successor)
   if (workflow?.cancelledAt !== undefined) state.wake(successor, true)
   row.steps = undefined
@@ -22,7 +22,7 @@ export function cascadeEnd(state: AxisState, row: Row, now: number): void {
   row.workflow = undefined
 }
 
-/** Stores the cancellation of an unfinished job with `onCancel: 'throw'`. Returns false for any other row. */
+/** Stores the cancellation of an unfinished job that cleans up. Returns false for any other row. */
 export function storeCancellation(state: AxisState, row: Row, now: number): boolean {
   const { workflow, steps } = row
   if (workflow === undefined || !cleansUp(row)) return false
@@ -30,9 +30,10 @@ export function storeCancellation(state: AxisState, row: Row, now: number): bool
   workflow.cancelledAt = state.cancellationInstant(now)
   cancelChildren(
     state,
+    row,
     [...(steps?.values() ?? [])].filter(({ mustFinish }) => mustFinish !== true),
     now,
-    { waitingParent: row },
+    { waits: true },
   )
   state.wake(row, true)
   return true
@@ -56,7 +57,7 @@ export function resetSteps(state: AxisState, row: Row, now: number): void {
     return
   }
   const steps = [...(row.steps?.values() ?? [])]
-  cancelChildren(state, steps, now)
+  cancelChildren(state, row, steps, now)
   if (steps.some(({ children, endedAt }) => children && endedAt === undefined)) state.wake(row, true)
   row.hasWriter = undefined
   const position = (row.steps?.get('')?.position ?? 0) + 1
@@ -70,28 +71,29 @@ export function copyCorrections(state: AxisState, { steps, movedTo = '' }: Row):
 }
 
 interface Cancelling {
-  /** A parent that an operator has set aside. Its children are set aside too. */
-  readonly setAsideParent?: Row | undefined
-  /** A parent that waits for running attempts. Its children are left stopping. */
-  readonly waitingParent?: Row | undefined
+  /** Whether an operator has set the parent aside. Its children are set aside too. */
+  readonly byOperator?: boolean
+  /** Whether the parent waits for running attempts. Its children are left stopping. */
+  readonly waits?: boolean
 }
 
 /** Cancels the unfinished children of some steps. */
 export function cancelChildren(
   state: AxisState,
+  parent: Row,
   steps: Iterable<StepRecord> | undefined,
   now: number,
-  { setAsideParent, waitingParent }: Cancelling = {},
+  { byOperator = false, waits = false }: Cancelling = {},
 ): void {
-  const byOperator = setAsideParent !== undefined
-  const skipsCleanup = setAsideParent?.skipsCleanup === true
+  const skipsCleanup = byOperator && parent.skipsCleanup === true
   const ids = new Set([...(steps ?? [])].flatMap(({ children = [] }) => children))
   const rows: Row[] = []
   for (const id of ids) {
     const row = state.byId.get(id)
     if (row?.movedTo !== undefined) ids.add(row.movedTo)
-    if (row?.place === 'queue' && waitingParent !== undefined) {
-      row.parent = waitingParent
+    if (row?.place === 'queue') row.parentOnCancel = onCancelOfChildren(parent)
+    if (row?.place === 'queue' && waits) {
+      row.parent = parent
       if (!cleansUp(row) && (row.lease ?? row.steps) !== undefined) beginToStop(state, row, now)
     }
     if (row !== undefined && !skipsCleanup && (row.isStopping ?? storeCancellation(state, row, now))) continue
@@ -110,7 +112,7 @@ export function cancelChildren(
 function beginToStop(state: AxisState, row: Row, now: number): void {
   if (row.isStopping === true) return
   row.isStopping = true
-  cancelChildren(state, row.steps?.values(), now, { waitingParent: row })
+  cancelChildren(state, row, row.steps?.values(), now, { waits: true })
   if (row.lease !== undefined) return
   state.queueOf(row.message).due.remove([row])
   wait(state, row, now)

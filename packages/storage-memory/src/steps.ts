@@ -6,6 +6,7 @@ import {
   type StepRecord,
   type StepStore,
 } from '@litebus/core/adapter'
+import { isFinalStep } from '@litebus/core/internal'
 import { stepsOf } from './row.ts'
 import { fenced, fencedForSteps, wait } from './settle.ts'
 import { cancelChildren } from './step-cascades.ts'
@@ -19,7 +20,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
   const save = (lease: Lease, step: StepRecord, transaction?: OpenTransaction): SettleResult => {
     const row = fencedForSteps(state, lease)
     const former = row?.steps?.get(step.name)
-    if (row === undefined || former?.endedAt !== undefined) return 'leaseLost'
+    if (row === undefined || (former !== undefined && isFinalStep(former))) return 'leaseLost'
     const end = (isCommitted: boolean): void => {
       if (!isCommitted) return
       const isNew = former === undefined
@@ -29,7 +30,7 @@ export function createMemorySteps(parts: WorkflowParts): StepStore<MemoryTransac
       if (isNew) watchChildren(state, row, step.children ?? [])
       // The run may not have seen the cancellation yet.
       if (isNew && row.workflow?.cancelledAt !== undefined && step.mustFinish !== true)
-        cancelChildren(state, [step], clock.now(), { waitingParent: row })
+        cancelChildren(state, row, [step], clock.now(), { waits: true })
       if (step.endedAt !== undefined && row.currentStep?.name === step.name) row.currentStep = undefined
       row.hasWriter = step.writer !== undefined
       row.steps = (row.steps ?? new Map<string, StepRecord>()).set(step.name, step)

@@ -61,5 +61,5 @@ export function createMemoryLifetime({
 }
 
 function jobOf(row: Row): OpenedJob {
-  return openedJobOf(row.workflow, stepsOf(row))
+  return openedJobOf(row, stepsOf(row))
 }

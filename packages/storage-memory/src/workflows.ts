@@ -1,4 +1,5 @@
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
+import { onCancelOfChildren } from '@litebus/core/internal'
 import { tickMs, type AxisState } from './axis-state.ts'
 import { rowOfKey } from './jobs.ts'
 import type { StoreParts } from './memory-store.ts'
@@ -69,7 +70,7 @@ export function createMemoryWorkflows(parts: WorkflowParts): WorkflowStore<Memor
     cancelChildren: (id, step, { waits = false } = {}) =>
       withRow(id, (row) => {
         const chosen = [...(row.steps?.values() ?? [])].filter(({ name }) => name === (step ?? name))
-        cancelChildren(state, chosen, options.clock.now(), { waitingParent: waits ? row : undefined })
+        cancelChildren(state, row, chosen, options.clock.now(), { waits })
       }),
     keepFailures: (id, names) =>
       withRow(id, ({ steps }) => {
@@ -88,7 +89,7 @@ export function watchChildren(state: AxisState, parent: Row, children: readonly 
   const rows = children
     .flatMap((id) => state.byId.get(id) ?? [])
     .filter((row) => row.place === 'queue' || (parent.workflow !== undefined && isCancelledByOperator(row)))
-  for (const row of rows) row.parent = parent
+  for (const row of rows) Object.assign(row, { parent, parentOnCancel: onCancelOfChildren(parent) })
   return rows.length === children.length
 }
 

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { env, pid } from 'node:process'
 import { consoleLogger } from '@litebus/core'
 import { definedOptions, isolateLogger, type Finding, type ServiceInstance } from '@litebus/core/adapter'
+import { workflowTerms } from '@litebus/core/internal'
 import type { HostedPart } from '@litebus/host'
 import { valuesOf, type BusPlan } from '../plan/plan.ts'
 import type { Runtime } from '../runtime/runtime.ts'
@@ -38,7 +39,10 @@ export function describeInstance<TTransaction>(
     workflows: plan.groups.flatMap(({ name: group, handlers }) =>
       handlers
         .filter(({ acceptsSteps }) => acceptsSteps)
-        .map(({ contract, name = contract.name }) => ({ contract: contract.name, group, name })),
+        .map(({ contract, name = contract.name, handle }) => {
+          const { onCancel } = workflowTerms.get(handle) ?? {}
+          return { contract: contract.name, group, name, ...(onCancel && { onCancel }) }
+        }),
     ),
     leases: workers.flatMap(({ group, handles }) => handles.map((selector) => ({ ...selector, group }))),
     marksReplays: true,

@@ -5,7 +5,7 @@ import {
   type WorkflowFinding,
   type WorkflowReport,
 } from '@litebus/bus'
-import type { Command } from 'commander'
+import { Option, type Command } from 'commander'
 import { divertOutput } from '../divert-output.ts'
 import { withIdleBus } from '../load-bus.ts'
 import { json as toJson, plain, type Terminal } from '../terminal.ts'
@@ -23,10 +23,7 @@ export function addCheckWorkflowsCommand(
   program
     .command('check-workflows <module>')
     .description('check that the workflows of the bus that a module exports fit the jobs in flight')
-    .option(
-      '--strict',
-      'fail if a job is inconclusive, for example because its replay hangs or needs a write',
-    )
+    .addOption(new Option('--strict', 'the default').hideHelp())
     .option('--middleware', 'run the middleware of the bus around each replay')
     .action(async (module: string, flags: Pick<CheckWorkflowsOptions, 'strict' | 'middleware'>) => {
       const { json = false, ...others } = program.opts<{ readonly json?: boolean }>()
@@ -76,17 +73,9 @@ async function checkModule(
   }
 }
 
-function textOf(report: WorkflowReport): string {
-  const { hasPassed, jobs, conflicts, unchecked, inconclusive, uncheckedWorkflows, findings } = report
-  const summary = [
-    `Jobs: ${String(jobs)}, with conflicts: ${String(conflicts)}, unchecked: ${String(unchecked)}.`,
-    ...uncheckedWorkflows.map((name) => `No job of ${plain(name)} that has begun could be checked.`),
-  ]
-  if (inconclusive !== undefined)
-    summary.push(
-      `The check is inconclusive for ${String(inconclusive)} of the unchecked jobs, so they may have conflicts.${hasPassed ? ' With --strict, they fail the check.' : ''}`,
-    )
-  return [...findings.map(paragraphOf), summary.join('\n')].join('\n\n')
+function textOf({ jobs, conflicts, unchecked, findings }: WorkflowReport): string {
+  const summary = `Jobs: ${String(jobs)}, with conflicts: ${String(conflicts)}, unchecked: ${String(unchecked)}.`
+  return [...findings.map(paragraphOf), summary].join('\n\n')
 }
 
 function paragraphOf({

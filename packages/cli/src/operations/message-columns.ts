@@ -67,6 +67,7 @@ export function statusOf(item: ExplainedMessage): string {
 const holds: Readonly<Record<string, string>> = {
   revision: 'held for a later revision',
   changedWorkflow: 'held, since its workflow has changed',
+  unchosenWait: 'held until its workflow has onWait',
   newerVersion: 'held for a newer contract version',
   noSteps: 'held, since its handler has no steps',
   openSender: 'held by an open transaction',

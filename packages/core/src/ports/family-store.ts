@@ -1,3 +1,4 @@
+import type { JobRecord } from './job-store.ts'
 import type { Rerun } from './rerun-store.ts'
 import type { RepeatedStep, StepRecord } from './step-record.ts'
 import type { ActionNote, MessageChange } from './work-store.ts'
@@ -30,8 +31,8 @@ export interface FamilyMember {
   readonly isErased: boolean
   /** Whether it has the rules of a workflow. @defaultValue whether a workflow has written its last step */
   readonly isWorkflow?: boolean | undefined
-  /** Whether it is unfinished and has `onCancel: 'throw'`. @defaultValue false */
-  readonly cleansUp?: boolean | undefined
+  /** As in `JobRecord`. Unless it is absent or `stop`, a cancellation is stored for the workflow, and does not end the row. */
+  readonly onCancel?: JobRecord['onCancel']
   /** Whether a cancellation is stored that its function gets as `JOB_CANCELLED`, also after its end. @defaultValue false */
   readonly hasCancellation?: boolean | undefined
   /** The names of the signals that it has, and that no step has received. Only for an unfinished row. @defaultValue none */

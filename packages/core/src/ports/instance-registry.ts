@@ -1,6 +1,7 @@
 import type { ContractSelector } from './lease.ts'
 import type { GroupSubscription } from './service-store.ts'
 import type { ProcessorReport } from './processor-report.ts'
+import type { WorkflowTerms } from './workflow-lifetime.ts'
 
 /** A problem with an installation. */
 export interface Finding {
@@ -70,8 +71,13 @@ export interface ServiceInstance {
   readonly groups?: readonly string[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
-  /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. @defaultValue unknown */
-  readonly workflows?: readonly { readonly contract: string; readonly group: string; readonly name: string }[]
+  /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. `onCancel` is its option. @defaultValue unknown */
+  readonly workflows?: readonly {
+    readonly contract: string
+    readonly group: string
+    readonly name: string
+    readonly onCancel?: WorkflowTerms['onCancel']
+  }[]
   /** The contract versions that its workers lease, with their groups. @defaultValue none */
   readonly leases?: readonly (ContractSelector & { readonly group: string })[]
   /** The contract versions that its workers complete without handling. @defaultValue none */

@@ -21,7 +21,7 @@ export interface JobRecord {
   readonly movedTo?: string | undefined
   /** Whether it has succeeded, and `movedTo` is the copy of a rerun. */
   readonly wasRerun?: boolean | undefined
-  /** For an unfinished job that a workflow has begun: its recorded `onCancel`, or `unchosen`. */
+  /** For an unfinished job that a workflow has begun: its recorded `onCancel`, or else its parent's, or `unchosen`. */
   readonly onCancel?: 'throw' | 'stop' | 'unchosen' | undefined
   /** Whether it is unfinished, and its cancellation is stored. @defaultValue false */
   readonly isCleaningUp?: boolean | undefined
@@ -49,8 +49,11 @@ export interface JobStore {
   isKeyOfTenant(contractName: string, keys: readonly string[], transaction?: unknown): Promise<boolean>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
-  /** Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. See also `WorkflowLifetime`. */
-  cancel(id: string): Promise<boolean>
+  /**
+   * Ends a waiting or leased row, and lets its ordering key continue, or deletes a pending timer. Otherwise returns false. So it
+   * does for a job whose `onCancel` is `unchosen`, unless `isChosen` says that its next run will have one. See also `WorkflowLifetime`.
+   */
+  cancel(id: string, options?: { readonly isChosen?: boolean }): Promise<boolean>
   /**
    * Resolves once no failover can undo what the store shows now. The bus calls it before it answers `cancelled` for a job that
    * was cancelled already, since an earlier call may have made that change without reaching a synchronous standby.

@@ -9,7 +9,10 @@ import type { WorkflowStore } from './workflow-store.ts'
 export interface StepStore<TTransaction = unknown> {
   /** The steps of a row, by position. */
   read(id: string): Promise<readonly StepRecord[]>
-  /** Adds or replaces a step. The first write of a wait, and the end of a workflow's step, reset the attempts of the message. */
+  /**
+   * Adds or replaces a step. One that has ended is final, unless it has children and `hasFailures`. The first write of a wait, and the end
+   * of a workflow's step, reset the attempts of the message.
+   */
   save(lease: Lease, step: StepRecord, transaction?: TTransaction): Promise<SettleResult>
   /** Runs work and saves the step that it returns, in one transaction. That uses the connections of `group`. */
   saveInTransaction(

@@ -172,7 +172,7 @@ export type MessageChange = {
   readonly storedBy?: Date
   /** The descendants that end with each message. They are audited with it. */
   readonly descendants?: ReadonlyMap<string, readonly string[]>
-  /** Makes `cancel` set aside also the jobs and descendants with `onCancel: 'throw'`, instead of storing their cancellation. */
+  /** Makes `cancel` set aside also the jobs and descendants that would clean up, instead of storing their cancellation. */
   readonly skipsCleanup?: boolean | undefined
 } & (
   | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }

@@ -5,7 +5,7 @@ import type { StepRecord } from './step-record.ts'
 export interface WorkflowTerms {
   /** A job keeps the revision of the workflow that first opened it. */
   readonly revision?: number | undefined
-  /** With `throw`, a cancellation is stored, and the job runs again to clean up. Otherwise it ends the job at once. */
+  /** With `throw`, a cancellation is stored, and the job runs again to clean up. With `stop`, it ends the job at once. */
   readonly onCancel?: 'throw' | 'stop' | undefined
   /** What the job does if its function has changed. */
   readonly onChange?: 'wait' | 'warn' | undefined
@@ -49,6 +49,12 @@ export interface OpenedJob {
   readonly revision: number
   /** When its cancellation was stored, by the store's clock, in milliseconds since the epoch. */
   readonly cancelledAt?: number | undefined
+  /** The `onCancel` that applies to its parent, and so to a job without one of its own. */
+  readonly parentOnCancel?: WorkflowTerms['onCancel']
+  /** Whether it has given up its ordering key. @defaultValue false */
+  readonly isKeyReleased?: boolean | undefined
+  /** Whether it has stored progress. @defaultValue false */
+  readonly hasProgress?: boolean | undefined
   /** Whether an operator has corrected it, or has rerun it from a step. Its function may then take another path. */
   readonly isRepaired: boolean
   /** What `saveRepairedPath` has stored. */
@@ -60,10 +66,10 @@ export interface OpenedJob {
 /**
  * The rules and the cancellation of a workflow's job. They follow the job as its steps do. A rerun removes the cancellation.
  *
- * A job with `onCancel: 'throw'` is not ended by `JobStore.cancel`, by its parent or, by default, by an operator. That transaction
+ * A job that a workflow has begun _cleans up_ unless its `onCancel`, or else its parent's, is `stop`. It is not ended by `JobStore.cancel`, by its parent or, by default, by an operator. That transaction
  * stores the time of its first cancellation, makes it due, and cancels the children of its steps without `mustFinish`.
  *
- * That, and `cancelChildren` with `waits`, does not end a child that has a lease or unfinished children. Without `onCancel: 'throw'`,
+ * That, and `cancelChildren` with `waits`, does not end a child that has a lease or unfinished children. Unless it cleans up,
  * such a child is stopping. Its own children are cancelled in the same way. It keeps its lease and can succeed, but can neither be opened
  * nor save a step. It is never leased again, and ends as cancelled once it has neither a lease nor an unfinished child, also in place of a
  * dead letter. Of the cancellations of its ancestors, only one with `skipsCleanup` ends it sooner.

@@ -9,7 +9,9 @@ import {
   type RerunTerms,
   type SagaJob,
   type WorkflowRecord,
+  type WorkflowTerms,
 } from '@litebus/core/adapter'
+import { onCancelOf } from '@litebus/core/internal'
 import { Line, State } from '../schema/tables.ts'
 import {
   dateOf,
@@ -40,6 +42,8 @@ interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   workflow?: WorkflowRecord | undefined
   /** The `seq` of the job that its end wakes. */
   parent?: number | undefined
+  /** See `OpenedJob`. */
+  parentOnCancel?: WorkflowTerms['onCancel']
   /** See `WorkflowLifetime`. */
   isStopping?: boolean | undefined
   /** Whether it has left the lane of its ordering key for good. */
@@ -228,7 +232,7 @@ export function isCancelledByOperator(row: QueueRow): boolean {
 
 /** Whether the cancellation of a row is stored for its workflow, instead of ending the row. */
 export function cleansUp(row: QueueRow): boolean {
-  return isQueued(row) && row.job.workflow?.terms.onCancel === 'throw'
+  return isQueued(row) && (onCancelOf(row.job) ?? 'stop') !== 'stop'
 }
 
 export function seqOf({ sequence }: Lease): number {

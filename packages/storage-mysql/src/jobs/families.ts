@@ -6,6 +6,7 @@ import {
   wakeDelayMs,
   type StepRecord,
 } from '@litebus/core/adapter'
+import { onCancelOfChildren } from '@litebus/core/internal'
 import {
   cleansUp,
   endingIn,
@@ -61,7 +62,7 @@ export async function afterStep(unit: Unit, row: QueueRow, step: SavedStep): Pro
   if (isNew) await watchChildren(unit, row, step.children ?? [])
   // The run may not have seen the cancellation yet.
   if (isNew && job.workflow?.cancelledAt !== undefined && step.mustFinish !== true)
-    await cancelChildren(unit, [step], row)
+    await cancelChildren(unit, row, [step], { waits: true })
 }
 
 /** See `WorkflowStore.watchChildren`. */
@@ -69,7 +70,8 @@ export async function watchChildren(unit: Unit, parent: QueueRow, ids: readonly 
   const rows = (await unit.lockIds(ids)).filter(
     (row) => isQueued(row) || (parent.job.workflow !== undefined && isCancelledByOperator(row)),
   )
-  for (const row of rows) row.job.parent = parent.seq
+  for (const { job } of rows)
+    Object.assign(job, { parent: parent.seq, parentOnCancel: onCancelOfChildren(parent.job) })
   return rows.length === ids.length
 }
 
@@ -90,26 +92,28 @@ export function setAside(unit: Unit, row: QueueRow, skipsCleanup: boolean): void
 /** Sets aside the unfinished children of a row that an operator has set aside. */
 export async function setChildrenAside(unit: Unit, parent: QueueRow): Promise<void> {
   const { skipsCleanup = false } = parent
-  for await (const row of childrenOf(unit, await stepsOf(unit, parent))) {
+  for await (const row of childrenOf(unit, parent, await stepsOf(unit, parent))) {
     if (!isQueued(row)) continue
     if (skipsCleanup || !(row.job.isStopping === true || (await storeCancellation(unit, row))))
       setAside(unit, row, skipsCleanup)
   }
 }
 
-/** Locks the children of some steps, and the rows that have replaced them. */
+/** Locks the children of some steps, and the rows that have replaced them. The unfinished ones get the parent's `onCancel`. */
 async function* childrenOf(
   unit: Unit,
+  parent: QueueRow,
   steps: readonly Pick<StepRecord, 'children'>[],
 ): AsyncGenerator<QueueRow> {
   for (let ids = steps.flatMap(({ children = [] }) => children); ids.length > 0;) {
     const rows = await unit.lockIds(ids)
     ids = rows.flatMap((row) => endingIn(row).movedTo ?? [])
+    for (const { job } of rows.filter(isQueued)) job.parentOnCancel = onCancelOfChildren(parent.job)
     yield* rows
   }
 }
 
-/** Stores the cancellation of an unfinished job with `onCancel: 'throw'`. Returns false for any other row. */
+/** Stores the cancellation of an unfinished job that cleans up. Returns false for any other row. */
 export async function storeCancellation(unit: Unit, row: QueueRow): Promise<boolean> {
   const { workflow } = row.job
   if (workflow === undefined || !cleansUp(row)) return false
@@ -118,29 +122,30 @@ export async function storeCancellation(unit: Unit, row: QueueRow): Promise<bool
   const steps = await stepsOf(unit, row)
   await cancelChildren(
     unit,
-    steps.filter(({ mustFinish }) => mustFinish !== true),
     row,
+    steps.filter(({ mustFinish }) => mustFinish !== true),
+    { waits: true },
   )
   unit.note(row.seq, { isForced: true })
   return true
 }
 
-/** Cancels the unfinished children of some steps. For a `waiting` parent, a child that runs or has steps is left stopping. */
+/** Cancels the unfinished children of some steps. If the parent `waits`, a child that runs or has steps is left stopping. */
 export async function cancelChildren(
   unit: Unit,
+  parent: QueueRow,
   steps: readonly Pick<StepRecord, 'children'>[],
-  waiting?: QueueRow,
+  { waits = false }: { readonly waits?: boolean } = {},
 ): Promise<void> {
-  for await (const row of childrenOf(unit, steps)) {
+  for await (const row of childrenOf(unit, parent, steps)) {
     if (isCancelledByOperator(row)) endAsCancelled(unit, row)
     if (!isQueued(row)) continue
-    if (waiting !== undefined) row.job.parent = waiting.seq
+    if (waits) row.job.parent = parent.seq
     if (row.job.isStopping === true || (await storeCancellation(unit, row))) continue
-    if (waiting === undefined || (row.state !== State.leased && row.job.hasSteps !== true))
-      endAsCancelled(unit, row)
+    if (!waits || (row.state !== State.leased && row.job.hasSteps !== true)) endAsCancelled(unit, row)
     else {
       row.job.isStopping = true
-      await cancelChildren(unit, await stepsOf(unit, row), row)
+      await cancelChildren(unit, row, await stepsOf(unit, row), { waits })
       if (row.state !== State.leased) unit.lineUp(row)
     }
   }

@@ -31,7 +31,7 @@ export const inboxRules: Rules = {
       job.saga = undefined
     }
     if (row.isPurged === true || isCancelled) {
-      if (job.hasSteps === true) await cancelChildren(unit, await stepsOf(unit, row))
+      if (job.hasSteps === true) await cancelChildren(unit, row, await stepsOf(unit, row))
     } else if (isDeadLetter(row)) {
       if (job.hasSteps === true && isCancelledByOperator(row)) await setChildrenAside(unit, row)
       await announceFailure(unit, row)
@@ -99,8 +99,16 @@ export const inboxRules: Rules = {
 async function passOn(unit: Unit, row: QueueRow, movedTo: string): Promise<void> {
   const [successor] = await unit.lockIds([movedTo])
   if (successor === undefined || successor.job.hasSteps === true) return
-  const { hasSteps, hasWriter, workflow, saga, isKeyReleased } = row.job
-  Object.assign(successor.job, { hasSteps, hasWriter, workflow, saga, isKeyReleased, home: homeOf(row) })
+  const { hasSteps, hasWriter, workflow, parentOnCancel, saga, isKeyReleased } = row.job
+  Object.assign(successor.job, {
+    hasSteps,
+    hasWriter,
+    workflow,
+    parentOnCancel,
+    saga,
+    isKeyReleased,
+    home: homeOf(row),
+  })
   row.job = { hasMoved: true, rerunTerms: row.job.rerunTerms }
   if (isKeyReleased === true) await unit.releaseKey(successor)
   if (workflow?.cancelledAt !== undefined && successor.state === State.waiting)

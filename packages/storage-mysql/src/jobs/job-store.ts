@@ -1,4 +1,5 @@
 import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { onCancelOf } from '@litebus/core/internal'
 import { awaitingReplica, awaitReplicaAlone } from '../database/await-replica.ts'
 import { keyNameOf, keyNamesOfAllTenants } from '../append/slots.ts'
 import { readerOf, type Context } from '../database/context.ts'
@@ -42,10 +43,11 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
     return ids.filter((id) => !known.has(id))
   }
   /** Returns undefined if the inbox has no such row. */
-  const cancelRow = (id: string): Promise<boolean | undefined> =>
+  const cancelRow = (id: string, isChosen: boolean): Promise<boolean | undefined> =>
     Unit.run(context, { doing: 'cancel a job' }, async (unit) => {
       const [row] = await unit.lockIds([id])
       if (row === undefined || !isQueued(row)) return row && false
+      if (!isChosen && onCancelOf(row.job) === 'unchosen') return false
       // For a workflow that is cleaning up already, the cancellation changes nothing.
       if (row.job.workflow?.cancelledAt !== undefined) awaitingReplica(t).forEach(unit.own.defer)
       if (!(await storeCancellation(unit, row))) endAsCancelled(unit, row)
@@ -82,9 +84,12 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
       })
     },
     awaitStandby: () => awaitReplicaAlone(context),
-    async cancel(id) {
+    async cancel(id, { isChosen = false } = {}) {
       await timers.absorbJoined(id)
-      return (await cancelRow(id)) ?? ((await timers.cancel(id)) || ((await cancelRow(id)) ?? false))
+      return (
+        (await cancelRow(id, isChosen)) ??
+        ((await timers.cancel(id)) || ((await cancelRow(id, isChosen)) ?? false))
+      )
     },
   }
 }
@@ -104,7 +109,7 @@ function recordOf(row: SeenRow): JobRecord {
     failure: stateName === 'parked' ? failuresOf(row).at(-1) : undefined,
     ...(result !== undefined && { resultVersion }),
     ...(wasRerun === true && { wasRerun }),
-    ...(workflow && { onCancel: workflow.terms.onCancel ?? 'unchosen' }),
+    ...(workflow && { onCancel: onCancelOf(job) }),
     ...(workflow?.cancelledAt !== undefined && { isCleaningUp: true }),
     ...(isStopping === true && { isStopping }),
   }

@@ -3,6 +3,7 @@
  * application leaves a note instead, which the next lease call applies, or at the latest the settlement of the row.
  */
 import type { Lease, SettleResult, StepRecord, StepStore } from '@litebus/core/adapter'
+import { isFinalStep } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { isHeldBy, seqOf, type QueueRow } from '../database/queue-row.ts'
 import { Unit } from '../database/unit.ts'
@@ -10,7 +11,7 @@ import { markTransaction } from '../lease/abandoned.ts'
 import { State } from '../schema/tables.ts'
 import { assertFits } from '../append/write-batch.ts'
 import { binary, jsonLiteral, literal, nameOf, randomKey } from '../sql/literals.ts'
-import type { Run } from '../sql/rows.ts'
+import { parsed, type Run } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { emptyUpdate } from '../transaction/writable.ts'
 import { afterStep, type SavedStep } from './families.ts'
@@ -26,7 +27,7 @@ export function createStepStore<TTransaction>(
   const { t } = context
   const read = readerOf(context, 'read the steps of a job')
 
-  /** Returns undefined if the step has already ended. */
+  /** Returns undefined if the step is final. */
   async function write(run: Run, row: QueueRow, step: StepRecord): Promise<SavedStep | undefined> {
     const [home, name, doc] = [binary(homeOf(row)), binary(nameOf(step.name)), jsonLiteral(step)]
     assertFits('a step', doc, (await context.ready()).packetBytes)
@@ -35,8 +36,8 @@ export function createStepStore<TTransaction>(
     const isNew =
       (await run(`INSERT IGNORE INTO ${t.step} VALUES (${home}, ${name}, ${ended}, ${doc})`)).affected === 1
     if (!isNew) {
-      const { rows } = await run(`SELECT 1 FROM ${t.step} WHERE ${isOwn} AND NOT ended LIMIT 1 FOR UPDATE`)
-      if (rows.length === 0) return undefined
+      const { rows } = await run(`SELECT doc FROM ${t.step} WHERE ${isOwn} LIMIT 1 FOR UPDATE`)
+      if (rows.every((former) => isFinalStep(parsed(former.doc) as StepRecord))) return undefined
       await run(`UPDATE ${t.step} SET ended = ${ended}, doc = ${doc} WHERE ${isOwn}`)
     }
     return { ...step, value: undefined, isNew } as SavedStep

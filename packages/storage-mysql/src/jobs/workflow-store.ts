@@ -77,7 +77,7 @@ export function createWorkflowStore<TTransaction>(
     cancelChildren: (id, step, { waits = false } = {}) =>
       withRow('cancel child jobs', id, async (unit, row) => {
         const chosen = (await stepsOf(unit, row)).filter(({ name }) => name === (step ?? name))
-        await cancelChildren(unit, chosen, waits ? row : undefined)
+        await cancelChildren(unit, row, chosen, { waits })
       }),
     keepFailures: (id, names) =>
       withRow('keep the failures of steps', id, async (unit, row) => {
@@ -114,7 +114,7 @@ function createLifetime(context: Context): WorkflowLifetime {
         if (row === undefined || row.job.isStopping === true) return 'leaseLost'
         const steps = await stepsOf(unit, row)
         if (opening !== undefined) row.job.workflow = withOpening(row.job.workflow, steps, opening)
-        return openedJobOf(row.job.workflow, steps)
+        return openedJobOf(row.job, steps)
       }),
     async peek(ids) {
       const rows = await readRows(read, t, ids)
@@ -129,7 +129,7 @@ function createLifetime(context: Context): WorkflowLifetime {
       }
       const stepsIn = (row: QueueRow): StepRecord[] =>
         row.job.hasMoved === true ? [] : (steps.get(homeOf(row)) ?? [])
-      return new Map(rows.map((row) => [row.id, openedJobOf(row.job.workflow, stepsIn(row))]))
+      return new Map(rows.map((row) => [row.id, openedJobOf(row.job, stepsIn(row))]))
     },
     readAccepted: async (id) => (await readRows(read, t, [id]))[0]?.job.workflow?.accepted,
     readCancellations: async (ids) =>

@@ -168,7 +168,7 @@ async function correct(unit: Unit, row: QueueRow, body: Uint8Array): Promise<voi
     })
   if (workflow !== undefined || context.axis !== 'inbox') return
   const steps = await stepsOf(unit, row)
-  await cancelChildren(unit, steps)
+  await cancelChildren(unit, row, steps)
   if (steps.some(({ children, endedAt }) => children && endedAt === undefined))
     unit.note(row.seq, { isForced: true })
   row.job.hasWriter = undefined

@@ -9,13 +9,13 @@ import {
   type Rewind,
   type StepRecord,
 } from '@litebus/core/adapter'
+import { onCancelOf } from '@litebus/core/internal'
 import { requeue } from '../admin/change-messages.ts'
 import { firstMessages, operatorsReader } from '../admin/seen-messages.ts'
 import { hasJson } from '../database/selection-sql.ts'
 import { lockCell, saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import {
-  cleansUp,
   endingIn,
   isCancelledByOperator,
   isDeadLetter,
@@ -111,7 +111,7 @@ async function readMembers(read: Read, t: Tables, ids: readonly string[]): Promi
         movedTo: endingIn(row).movedTo,
         isErased: integer(isErased) === 1,
         isWorkflow: job.workflow !== undefined,
-        cleansUp: cleansUp(row),
+        ...(isQueued(row) && row.job.workflow && { onCancel: onCancelOf(row.job) }),
         hasCancellation: job.workflow?.cancelledAt !== undefined,
         ...(unread.length > 0 && { unreadSignals: [...new Set(unread)].sort() }),
         ...(row.stateName === 'leased' &&
@@ -206,6 +206,7 @@ async function changeSteps(
   const steps = new Map((await stepsOf(unit, row)).map((step) => [step.name, step]))
   await cancelChildren(
     unit,
+    row,
     removed.flatMap((name) => steps.get(name) ?? []),
   )
   own.defer(

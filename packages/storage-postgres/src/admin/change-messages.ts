@@ -88,7 +88,7 @@ export async function cancelWithCleanup(
   if (names.axis === 'outbox') return []
   const found = await run(
     `with c as (${storeCancellations(names, '$1::bigint[]')})
-    select q.seq::text from ${names.queue} q where q.seq = any ($1::bigint[]) and ${cleansUp}`,
+    select q.seq::text from ${names.queue} q where q.seq = any ($1::bigint[]) and ${cleansUp(names)}`,
     [rows.map(([seq]) => seq)],
   )
   const seqs = new Set(found.flat())

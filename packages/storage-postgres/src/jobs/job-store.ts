@@ -7,6 +7,7 @@ import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../errors/translate-error.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import { rowByRow } from '../schema/current/function-parts.ts'
+import { onCancelOf } from '../schema/current/lifetime-parts.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import { selectByKey } from '../schema/current/wake-ups.ts'
 import type { AxisNames, Names } from '../sql/names.ts'
@@ -43,7 +44,7 @@ function readSql(axis: AxisNames, { timer, timerCall }: Names, ids: readonly str
     select m.id::text, m.contract_name, case when d.is_cancelled then 'cancelled' else ${stateOfMessage} end,
       q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text,
       coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text,
-      case when q.seq is not null and m.step_writer = 'workflow' then coalesce(q.lifetime ->> 'onCancel', 'unchosen') end,
+      case when q.seq is not null then ${onCancelOf(axis)} end,
       q.lifetime ->> 'cancelledAt', q.lifetime ->> 'isStopping'
     from ${axis.message} m ${join(axis.queue, 'q', 'attempts, lease_expires_at, progress, lifetime')} ${join(axis.dead, 'x', 'failures')}
       ${join(axis.done, 'd', 'is_cancelled, payload_deleted, result, result_version, moved_to, rerun_id')} where m.id = ${wanted}
@@ -131,7 +132,7 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         })
     },
     awaitStandby: () => awaitStandbyAlone(database),
-    async cancel(id) {
+    async cancel(id, { isChosen = false } = {}) {
       await ready()
       const ended = await database.contended({ doing: 'cancel a job', lock: id }, async (run) => {
         // The triggers that belong to the job end with it.
@@ -151,11 +152,14 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
         if (timers.length > 0) return timers
         const change = { axis: axis.axis, action: 'cancel', filter: { ids: [id] } } as const
         const { rows } = await lockChangedRows(run, axis, change, { limit: 1 })
+        const seqs = rows.map(([seq]) => seq)
+        const unchosen = `select null from ${axis.queue} q where q.seq = any ($1::bigint[]) and ${onCancelOf(axis)} = 'unchosen'`
+        if (!isChosen && (await run(unchosen, [seqs])).length > 0) return []
         if ((await cancelWithCleanup(run, axis, rows)).length > 0) return rows
         return run(
           `with q as (delete from ${axis.queue} where seq = any ($1::bigint[]) returning seq)
           insert into ${axis.done} (seq, ended_at, is_cancelled) select seq, clock_timestamp(), true from q returning null`,
-          [rows.map(([seq]) => seq)],
+          [seqs],
         )
       })
       wake()

@@ -6,7 +6,7 @@ import { textArray, type Row } from '../sql/statement.ts'
 import type { JobParts } from './job-store.ts'
 
 /** The first row of `open_job`. */
-interface JobHeader {
+interface JobHeader extends Pick<OpenedJob, 'parentOnCancel' | 'isKeyReleased' | 'hasProgress'> {
   readonly isWorkflow: boolean
   readonly revision?: number
   /** In microseconds. */
@@ -44,6 +44,9 @@ function jobOf([header, value]: Row, steps: readonly Row[]): OpenedJob {
     cancelledAt: job.cancelledAt && job.cancelledAt / 1000,
     isRepaired: job.isRepaired !== undefined || (job.isWorkflow && job.isRewound),
     ...(typeof job.isRepaired === 'object' && { repairedPath: job.isRepaired }),
+    ...(job.parentOnCancel !== undefined && { parentOnCancel: job.parentOnCancel }),
+    ...(job.isKeyReleased === true && { isKeyReleased: true }),
+    ...(job.hasProgress === true && { hasProgress: true }),
     accepted: job.version === null ? undefined : { version: job.version, value: String(value) },
   }
 }

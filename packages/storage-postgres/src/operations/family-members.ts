@@ -1,7 +1,7 @@
 import type { FamilyMember, StepOutline } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { isHeld, joinsOf } from '../admin/selection-sql.ts'
-import { cleansUp } from '../schema/current/lifetime-parts.ts'
+import { onCancelOf } from '../schema/current/lifetime-parts.ts'
 import { isListedStep, stepFields, stepValue } from '../schema/current/step-rows.ts'
 import { unreceivedSignals } from '../schema/current/wake-ups.ts'
 import { literal, type Names } from '../sql/names.ts'
@@ -18,7 +18,7 @@ export async function readMembers(run: Run, names: Names, ids: readonly string[]
     `select case when m.has_steps then m.id::text end, json_strip_nulls(json_build_object('id', m.id, 'sourceId', m.source_id,
       'contractName', m.contract_name, 'tenantId', nullif(m.tenant, ''), 'orderingKey', m.ordering_key, 'correlationId', m.correlation_id,
       'state', ${state}, 'movedTo', d.moved_to, 'isErased', (m.body_digest = '') is true,
-      'isWorkflow', (m.step_writer = 'workflow') is true, 'cleansUp', ${cleansUp},
+      'isWorkflow', (m.step_writer = 'workflow') is true, 'onCancel', ${onCancelOf(inbox)},
       'unreadSignals', case when q.seq is not null then (select array_agg(distinct g.signals[1]) ${unreceivedSignals(names, 'm.id')}) end,
       'runningStep', case when ${isHeld} and m.step_activity = 'running' then m.step_name end,
       'hasCancellation', (select s.lifetime -> 'cancelledAt' from ${step} s where s.id = m.id and s.name = '') is not null))::text

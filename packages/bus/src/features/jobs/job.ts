@@ -42,6 +42,8 @@ export interface Job<TResult> {
    * Cancels the job for good. If its handler is running, the handler's signal aborts, and its transaction
    * cannot commit. A workflow with `onCancel: 'throw'` first runs its cleanup: `cancelled` then only means
    * that the cancellation is stored, and `wait` tells how the job has ended.
+   *
+   * @throws InvalidOperationError if a workflow without `onCancel` has begun the job. Nothing is changed then.
    */
   cancel(): Promise<'cancelled' | 'alreadyEnded' | 'notFound'>
 }

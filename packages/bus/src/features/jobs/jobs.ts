@@ -4,8 +4,18 @@ import {
   type AnyMessageHandler,
   type MessageContract,
 } from '@litebus/core'
-import { isolateLogger, optionFaults, type JobRecord } from '@litebus/core/adapter'
-import { cipherOf, coalesce, isJob, isUnfinished, parseJobValue, readJobs } from '@litebus/core/internal'
+import { optionFaults, type JobRecord } from '@litebus/core/adapter'
+import {
+  cipherOf,
+  coalesce,
+  declaresOnCancel,
+  isJob,
+  isUnfinished,
+  onCancelRemedy,
+  parseJobValue,
+  readJobs,
+  workflowTerms,
+} from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { MessageBus } from '../../bus-types.ts'
 import type { BusPlan } from '../../plan/plan.ts'
@@ -61,14 +71,18 @@ export function createJobs<TTransaction>(
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)
   const keys = createJobKeys(jobs, subscriptions)
-  const skippedContracts = new Set<string>()
-  const warnOfSkippedCleanup = ({ id, contractName, onCancel }: JobRecord): void => {
-    if (onCancel !== 'unchosen' || skippedContracts.has(contractName)) return
-    skippedContracts.add(contractName)
-    isolateLogger(options.logger).warn(
-      "a cancellation has ended a workflow without running its function again, so its finally blocks do not run: set onCancel to 'throw' to let it clean up, or to 'stop' if it needs no cleanup. A job that is waiting gets a new option at its next run, as after litebus run-now --step with the name of its wait",
-      { contractName, messageId: id },
+  /** A job that has not run since its workflow got the option has no record of it yet. */
+  const requireOnCancel = async ({ contractName }: JobRecord): Promise<void> => {
+    const isOwn = plan.groups.some(({ handlers }) =>
+      handlers.some(
+        ({ contract, handle }) =>
+          contract.name === contractName && workflowTerms.get(handle)?.onCancel !== undefined,
+      ),
     )
+    if (!isOwn && !declaresOnCancel(await storage.given.operations.instances(), contractName))
+      throw new InvalidOperationError(
+        `expected onCancel on the workflow of ${contractName}, since its job has begun, found none; ${onCancelRemedy}. Nothing was changed`,
+      )
   }
   const run = runHandlers && coalesce(() => runHandlers().then(() => waiters.poll()))
 
@@ -93,7 +107,7 @@ export function createJobs<TTransaction>(
       const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
       return (await readJobs(store, [id])).get(id)
     }
-    /** The row can end or move between the read and the cancellation. */
+    /** The row can begin, end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
       if (record?.contractName !== contractName) return 'notFound'
@@ -103,10 +117,12 @@ export function createJobs<TTransaction>(
         await jobs.awaitStandby?.()
         return 'cancelled'
       }
-      if (!isUnfinished(record) || record.id === tried) return 'alreadyEnded'
-      if (!(await store.cancel(record.id))) return cancel(record.id)
-      warnOfSkippedCleanup(record)
-      return 'cancelled'
+      if (!isUnfinished(record)) return 'alreadyEnded'
+      const isUnchosen = record.onCancel === 'unchosen'
+      if (isUnchosen && record.isCleaningUp !== true) await requireOnCancel(record)
+      const attempt = `${record.id} ${String(record.onCancel)}`
+      if (attempt === tried) return 'alreadyEnded'
+      return (await store.cancel(record.id, { isChosen: isUnchosen })) ? 'cancelled' : cancel(attempt)
     }
     return {
       status: async () => (await statusOf(contract, await read(), cipher)) as JobStatus<TResult>,

@@ -62,7 +62,7 @@ export async function statusOf(
 export function withKeptJobs(store: JobRows, sagas: Pick<SagaStore, 'findKept'>): JobRows {
   return {
     setProgress: (lease, progress) => store.setProgress(lease, progress),
-    cancel: (id) => store.cancel(id),
+    cancel: (id, options) => store.cancel(id, options),
     async read(ids) {
       const records = await store.read(ids)
       const early = records.filter(({ movedTo, result }) => movedTo !== undefined && result !== undefined)
@@ -85,7 +85,7 @@ export function withTimerCopies(
 ): JobRows {
   return {
     setProgress: (lease, progress) => store.setProgress(lease, progress),
-    cancel: (id) => store.cancel(id),
+    cancel: (id, options) => store.cancel(id, options),
     async read(ids) {
       const records = await store.read(ids)
       if (records.length === ids.length) return records

@@ -39,6 +39,7 @@ export interface Hold {
   readonly kind?:
     | 'revision'
     | 'changedWorkflow'
+    | 'unchosenWait'
     | 'newerVersion'
     | 'noSteps'
     | 'openSender'

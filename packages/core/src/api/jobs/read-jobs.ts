@@ -75,4 +75,6 @@ export interface ChildEnds {
   readonly contract: string
   /** How each child has ended, in the order of the children. `null` stands for an unfinished child. */
   readonly ends: (ChildEnd | null)[]
+  /** Set once `run` has thrown because its child did not succeed. Release 1.7 returned such an outcome. */
+  isThrown?: true
 }

@@ -1,5 +1,7 @@
 /* The decisions about workflows that every store makes in the same way. */
 import { isAbortedStep } from '../../api/jobs/job-rules.ts'
+import type { ServiceInstance } from '../../ports/instance-registry.ts'
+import type { JobRecord } from '../../ports/job-store.ts'
 import type { StepRecord } from '../../ports/step-record.ts'
 import type {
   AcceptedPayload,
@@ -22,6 +24,12 @@ export interface WorkflowRecord {
   isRepaired?: boolean | RepairedPath | undefined
   /** Its payload as its schema has returned it. */
   accepted?: AcceptedPayload | undefined
+}
+
+/** What a store keeps of a job beside its steps. */
+interface JobFacts extends Pick<OpenedJob, 'parentOnCancel' | 'isKeyReleased'> {
+  readonly workflow?: WorkflowRecord | undefined
+  readonly progress?: string | undefined
 }
 
 /** What a waiting job can be woken by. */
@@ -50,7 +58,8 @@ export function withOpening<T extends WorkflowRecord>(
 }
 
 /** The result of `WorkflowLifetime.open`. */
-export function openedJobOf(record: WorkflowRecord | undefined, steps: readonly StepRecord[]): OpenedJob {
+export function openedJobOf(job: JobFacts, steps: readonly StepRecord[]): OpenedJob {
+  const { workflow: record, parentOnCancel, isKeyReleased, progress } = job
   const { terms, cancelledAt, isRepaired = false, accepted } = record ?? {}
   return {
     steps,
@@ -59,8 +68,38 @@ export function openedJobOf(record: WorkflowRecord | undefined, steps: readonly 
     cancelledAt,
     isRepaired: isRepaired !== false,
     ...(typeof isRepaired === 'object' && { repairedPath: isRepaired }),
+    ...(parentOnCancel !== undefined && { parentOnCancel }),
+    ...(isKeyReleased === true && { isKeyReleased }),
+    ...(progress !== undefined && { hasProgress: true }),
     accepted,
   }
+}
+
+/** The `onCancel` that applies to a job. Undefined unless a workflow has begun it. */
+export function onCancelOf({ workflow, parentOnCancel }: JobFacts): JobRecord['onCancel'] {
+  return workflow && (workflow.terms.onCancel ?? parentOnCancel ?? 'unchosen')
+}
+
+/** The `onCancel` that a job passes on to its children. */
+export function onCancelOfChildren(parent: JobFacts): WorkflowTerms['onCancel'] {
+  const choice = onCancelOf(parent)
+  return choice === 'unchosen' ? undefined : choice
+}
+
+/** Whether a running instance has a workflow with `onCancel` for a contract. A waiting job records that only at its next run. */
+export function declaresOnCancel(instances: readonly ServiceInstance[], contractName: string): boolean {
+  return instances.some(({ workflows = [] }) =>
+    workflows.some(({ contract, onCancel }) => contract === contractName && onCancel !== undefined),
+  )
+}
+
+/** The choice that a workflow needs before it can be cancelled. */
+export const onCancelRemedy =
+  "set onCancel: 'throw' to run its catch and finally blocks, with mustFinish: true on each step of the cleanup, or onCancel: 'stop' if it needs no cleanup"
+
+/** Whether a stored step can no longer be replaced. */
+export function isFinalStep({ kind, endedAt, hasFailures }: StepRecord): boolean {
+  return endedAt !== undefined && !(kind === 'children' && hasFailures === true)
 }
 
 /** Whether saving a step resets the attempts of its job. The first write of a wait does, and the end of a workflow's step. */

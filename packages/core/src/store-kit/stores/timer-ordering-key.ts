@@ -11,6 +11,11 @@ export function timerOrderingKey(contractName: string, key: string): string {
   return readable.length <= storeLimits.keyLength ? readable : `unique:${uuidV5(liteBusNamespace, readable)}`
 }
 
+/** Whether an ordering key comes from {@link timerOrderingKey}. */
+export function isTimerOrderingKey(orderingKey: string): boolean {
+  return orderingKey.startsWith('unique:')
+}
+
 /**
  * Precedes the `uniqueKey` of a send in the key of its timer, so that it replaces no other timer. A cancel of the bare key
  * also ends this one. Such timers have no order: each contract and priority gets its own share of a firing.

@@ -5,10 +5,12 @@ import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
 import {
   cleansUp,
   isStopping,
+  onCancelOf,
   restoreLifetime,
   skipsCleanupSetting,
   storeCancellations,
   withFlag,
+  withParentOnCancel,
 } from './lifetime-parts.ts'
 import { isAborted } from './step-rows.ts'
 
@@ -160,7 +162,7 @@ begin
     update ${step} s set ended_at = p_ended_at, due_at = p_due_at, position = p_position, has_failures = p_has_failures, value = p_value,
       writer = p_writer, attempts = p_attempts, failure_code = p_failure_code, signals = p_signals, received = p_received,
       attempt_log = p_attempt_log, must_finish = p_must_finish
-    where s.id = p_id and s.name = p_name and s.ended_at is null;
+    where s.id = p_id and s.name = p_name and (s.ended_at is null or s.kind = 'children' and s.has_failures);
     if not found then return 'lost'; end if;
   elsif p_children is not null then
     perform ${inbox.fn('watch_children')}(p_id, p_children);
@@ -186,7 +188,8 @@ end $litebus$`
  * The triggers of the cancelled rows continue with the grandchildren. `p_is_cleanup` spares the steps with `must_finish`. With `p_waits`,
  * a child that is running or may have children is left stopping.
  */
-function cancelChildrenFunction({ inbox, step }: Names): string {
+function cancelChildrenFunction(names: Names): string {
+  const { inbox, step } = names
   const { message, queue, done, dead } = inbox
   return `create or replace function ${inbox.fn('cancel_children')}(
   p_id uuid, p_by_operator boolean, p_step text default null, p_is_cleanup boolean default false, p_waits boolean default false
@@ -205,16 +208,18 @@ begin
     v_seqs := array(select m.seq from ${message} m where m.id = any (v_ids));
     perform from ${dead} x where x.seq = any (v_seqs) order by x.seq for update;
     perform from ${queue} q where q.seq = any (v_seqs) order by q.seq for update;
+    update ${queue} q set lifetime = ${withParentOnCancel(names, "coalesce(q.lifetime, '{}')", 'p_id')}
+    where q.seq = any (v_seqs) and ${onCancelOf(inbox)} is not null and q.lifetime -> 'onCancel' is null and not ${isStopping};
     v_ending := v_seqs;
     if (p_by_operator and current_setting(${skipsCleanupSetting}, true) = 'on') is not true then
       ${storeCancellations(inbox, 'v_seqs')};
       if p_waits then
         update ${queue} q set parent_id = p_id where q.seq = any (v_seqs) and q.parent_id is distinct from p_id;
         update ${queue} q set lifetime = ${withFlag('q', 'isStopping')}
-        where q.seq = any (v_seqs) and not ${cleansUp} and not ${isStopping}
+        where q.seq = any (v_seqs) and not ${cleansUp(inbox)} and not ${isStopping}
           and (q.lease_expires_at is not null or (select m.has_steps from ${message} m where m.seq = q.seq));
       end if;
-      v_ending := array(select q.seq from ${queue} q where q.seq = any (v_seqs) and not ${cleansUp} and not ${isStopping});
+      v_ending := array(select q.seq from ${queue} q where q.seq = any (v_seqs) and not ${cleansUp(inbox)} and not ${isStopping});
     end if;
     if p_by_operator then
       ${cancelAsOperator(inbox, 'v_ending')};

@@ -1,5 +1,5 @@
 /*
- * The `lifetime` of a workflow's job is a JSON object with its recorded options, `cancelledAt` in microseconds, and the flags
+ * The `lifetime` of a workflow's job is a JSON object with its recorded options, `parentOnCancel`, `cancelledAt` in microseconds, and the flags
  * `isKeyReleased`, `isRepaired` and `hasAborts`. It is on the queue row, which leases and cancellations lock anyway, and which no
  * sender of a signal holds. A trigger copies it to the job's own row in `inbox_step`, which has the empty name and outlasts the queue row.
  * Any child job can have the flag `isStopping`, which is not copied; see `stopping.ts`.
@@ -15,8 +15,28 @@ export const needsLifetime: string = `(q.lifetime ->> 'onCancel' = 'throw' or q.
           or ${isStopping} and q.lease_expires_at is null
           or coalesce(q.lifetime -> 'revision', q.lifetime -> 'cancelledAt', q.lifetime -> 'hasAborts') is not null) is true`
 
+/** The `onCancel` that a row with a `lifetime` has recorded, or has got from its parent. */
+function chosenOnCancel(row: string): string {
+  return `coalesce(${row}.lifetime ->> 'onCancel', ${row}.lifetime ->> 'parentOnCancel')`
+}
+
+/** The `onCancel` of `JobRecord` for a queue row `q`. */
+export function onCancelOf({ axis, message }: AxisNames): string {
+  return axis === 'outbox'
+    ? 'null::text'
+    : `(select coalesce(${chosenOnCancel('q')}, 'unchosen') from ${message} w where w.seq = q.seq and w.step_writer = 'workflow')`
+}
+
 /** True for a queue row `q` that a cancellation does not end. */
-export const cleansUp = `(q.lifetime ->> 'onCancel' = 'throw') is true`
+export function cleansUp(axis: AxisNames): string {
+  return `(${onCancelOf(axis)} <> 'stop') is true`
+}
+
+/** The `lifetime` of a child with the `onCancel` of the job `parentId`. */
+export function withParentOnCancel({ step }: Names, lifetime: string, parentId: string): string {
+  return `(${lifetime} - 'parentOnCancel') || jsonb_strip_nulls(jsonb_build_object('parentOnCancel',
+        (select ${chosenOnCancel('p')} from ${step} p where p.id = ${parentId} and p.name = '')))`
+}
 
 /** The setting with which an operator's transaction also sets aside the descendants that would clean up. */
 export const skipsCleanupSetting = `'litebus.skips_cleanup'`
@@ -30,9 +50,9 @@ export function withFlag(
 }
 
 /** Stores the first cancellation of those locked rows that clean up. */
-export function storeCancellations({ queue }: AxisNames, seqs: string): string {
-  return `update ${queue} q set lifetime = q.lifetime || jsonb_build_object('cancelledAt', ${micros('clock_timestamp()')})
-      where q.seq = any (${seqs}) and ${cleansUp} and q.lifetime -> 'cancelledAt' is null`
+export function storeCancellations(axis: AxisNames, seqs: string): string {
+  return `update ${axis.queue} q set lifetime = coalesce(q.lifetime, '{}') || jsonb_build_object('cancelledAt', ${micros('clock_timestamp()')})
+      where q.seq = any (${seqs}) and ${cleansUp(axis)} and q.lifetime -> 'cancelledAt' is null`
 }
 
 /** Gives the queue row of a job, if it has one, the `lifetime` of its row in `inbox_step`. */

@@ -1,7 +1,7 @@
 /* The functions that record the `lifetime` of a job, which `lifetime-parts.ts` describes. */
 import type { Names } from '../../sql/names.ts'
 import { leasingSettings, onePlan, rowsOfLane } from './function-parts.ts'
-import { isStopping } from './lifetime-parts.ts'
+import { isStopping, withParentOnCancel } from './lifetime-parts.ts'
 import { wakeUp } from './line.ts'
 import { selectSteps } from './step-rows.ts'
 import { endStoppingFunction } from './stopping.ts'
@@ -33,7 +33,8 @@ declare
 begin
   -- The second round decides again under the lock, after a concurrent cancellation.
   for v_round in 1..2 loop
-    select coalesce(q.lifetime, '{}') as lifetime, m.has_steps, (m.step_writer = 'workflow') is true as is_workflow into v_job
+    select coalesce(q.lifetime, '{}') as lifetime, q.parent_id, q.progress is not null as has_progress, m.has_steps,
+      (m.step_writer = 'workflow') is true as is_workflow into v_job
     from ${queue} q, ${message} m where ${isLeased} and m.seq = p_seq;
     if not found then return query select 'lost', null; return; end if;
     v_lifetime := v_job.lifetime;
@@ -41,6 +42,9 @@ begin
       and coalesce((p_terms ->> 'revision')::bigint, 1) >= coalesce((v_lifetime ->> 'revision')::bigint, 1);
     if v_is_recorded then
       v_lifetime := (v_lifetime - '{onCancel,onChange,onWait}'::text[]) || (p_terms - 'revision');
+      if v_job.parent_id is not null then
+        v_lifetime := ${withParentOnCancel(names, 'v_lifetime', 'v_job.parent_id')};
+      end if;
       if p_terms -> 'revision' is not null and not v_job.is_workflow then
         perform from ${step} s where s.id = p_id and s.kind not in ('correction', 'signal');
         if not found then v_lifetime := v_lifetime || p_terms; end if;
@@ -71,7 +75,7 @@ begin
     on conflict (id, name) do update set value = excluded.value, value_version = excluded.value_version;
   end if;
   return query select (v_lifetime || jsonb_build_object('isWorkflow', v_job.is_workflow or v_is_recorded,
-    'isRewound', s.rewind is not null, 'version', s.value_version))::text, s.value
+    'hasProgress', v_job.has_progress, 'isRewound', s.rewind is not null, 'version', s.value_version))::text, s.value
   from (select) one left join ${step} s on s.id = p_id and s.name = '';
   return query ${selectSteps(names, 'p_id')};
 end $litebus$`

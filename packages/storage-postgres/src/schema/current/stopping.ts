@@ -1,5 +1,5 @@
 /*
- * A child without `onCancel: 'throw'` is stopping while its parent waits for the end of its attempt, or of its own children. It keeps
+ * A child that does not clean up is stopping while its parent waits for the end of its attempt, or of its own children. It keeps
  * its queue row, with the flag `isStopping` in `lifetime`. A trigger ends it, so that it also covers the statements of released packages.
  */
 import type { Names } from '../../sql/names.ts'

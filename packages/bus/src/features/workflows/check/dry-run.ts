@@ -86,8 +86,8 @@ export async function dryRun<TTransaction>(
       ...workflow,
       // Without stored steps, only the engine can object, for example to a lower revision.
       ...(!hasSteps && { handle: () => undefined }),
-      // Without `onCancel`, the engine does not poll for a new cancellation. It still applies a stored one.
-      terms: { ...workflow.terms, onCancel: undefined },
+      // With any other rule, the engine would end a cancelled job without replaying it.
+      terms: { ...workflow.terms, onCancel: 'throw' },
     })
   executionOf(context).runWorkflow = runDry
   // The end is recorded inside the middleware, which may replace a result or an error.

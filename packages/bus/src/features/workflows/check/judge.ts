@@ -24,6 +24,7 @@ import type { HandlerGroup } from '../../../plan/groups.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { hasExemptSteps } from '../log/expected-steps.ts'
 import { decryptSteps } from '../log/open-job.ts'
+import { keyRuleOf, unchosenWait } from '../signals/ordering-key.ts'
 import { dryRun, type DryRun } from './dry-run.ts'
 import {
   afterGuess,
@@ -97,7 +98,13 @@ export function createJudge<TTransaction>(
     const [formerName] = formerNames
     if (formerName !== undefined && !formerNames.includes(handler.name))
       return isRenamed(formerName, handler.name)
-    if (!workflowTerms.has(handler.handle)) return problems.wrapped
+    const terms = workflowTerms.get(handler.handle)
+    if (terms === undefined) return problems.wrapped
+    const awaitsSignal = job.steps.some(
+      ({ signals, endedAt }) => signals !== undefined && endedAt === undefined,
+    )
+    if (awaitsSignal && keyRuleOf(terms, message.orderingKey, job.isKeyReleased) === 'unchosen')
+      return waits(unchosenWait)
     const { middleware } = plan.options
     const run = await dryRun(
       plan,

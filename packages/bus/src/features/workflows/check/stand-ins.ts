@@ -43,7 +43,7 @@ export function snapshotOf<TTransaction>(job: OpenedJob): RunStore<TTransaction>
       lifetime: {
         open,
         saveRepairedPath: () => Promise.resolve('applied'),
-        readCancellations: refuse,
+        readCancellations: () => Promise.resolve(new Map()),
         endAsCancelled: refuse,
         releaseKey: refuse,
       },

@@ -2,7 +2,7 @@
 export interface CheckWorkflowsOptions {
   /** Called after each page of messages, with the number of jobs that the check has examined so far. */
   readonly onProgress?: ((jobs: number) => void) | undefined
-  /** Fails the check if a job is `inconclusive`, and ends each replay at its last stored step. @defaultValue false */
+  /** Ends each replay at its last stored step. @defaultValue false */
   readonly strict?: boolean | undefined
   /** Runs the `middleware` of the bus around each replay, for example to set a tenant. @defaultValue false */
   readonly middleware?: boolean | undefined
@@ -30,10 +30,7 @@ export interface WorkflowFinding {
 
 /** The result of {@link checkWorkflows}. */
 export interface WorkflowReport {
-  /**
-   * False if a job has a conflict or deviates after a made-up result of a write, or if `uncheckedWorkflows` has an entry.
-   * With `strict`, also false if a job is `inconclusive`.
-   */
+  /** False if a job has a conflict, or could not be checked. */
   readonly hasPassed: boolean
   /** The number of unfinished jobs, dead letters and pending timers of workflows. */
   readonly jobs: number
@@ -41,10 +38,6 @@ export interface WorkflowReport {
   readonly conflicts: number
   /** How many of them could not be checked. */
   readonly unchecked: number
-  /** How many jobs are unchecked because their function hangs, needs a write, is skipped by middleware, or passes another number of items to a `runAll`. Recurring timers that no longer fit count too. Absent if there are none. */
-  readonly inconclusive?: number
-  /** The contracts of the workflows that have begun jobs, none of which could be checked. A job that has a changed `runAll` counts as checked here. */
-  readonly uncheckedWorkflows: readonly string[]
   /** Conflicts come first, and then the findings with more jobs. A workflow has at most 21 findings of each severity. */
   readonly findings: readonly WorkflowFinding[]
 }

@@ -5,25 +5,13 @@ import type { Stall } from './dry-run.ts'
 import type { WorkflowFinding } from './types.ts'
 
 /** What is wrong with a job, or why it could not be checked. */
-export interface Problem extends Pick<WorkflowFinding, 'severity' | 'problem' | 'remedy'> {
-  /**
-   * When an unchecked job fails the check. By default, it does so only if no begun job of its workflow could be
-   * checked. `ifStrict` adds the option `strict` to that. With `onlyIfStrict`, the job counts as checked without that option.
-   * With `neverUnlessStrict`, it has no say in whether its workflow could be checked.
-   */
-  readonly fails?: 'always' | 'ifStrict' | 'onlyIfStrict' | 'neverUnlessStrict' | undefined
-}
+export type Problem = Pick<WorkflowFinding, 'severity' | 'problem' | 'remedy'>
 
 /** `fits` is for a job whose function has been run. Of a job that has `notBegun`, only the payload is checked. */
 export type Verdict = Problem | 'fits' | 'notBegun'
 
 const conflict = (problem: string, remedy: string): Problem => ({ severity: 'conflict', problem, remedy })
-const unchecked = (problem: string, remedy: string, fails?: Problem['fails']): Problem => ({
-  severity: 'unchecked',
-  problem,
-  remedy,
-  fails,
-})
+const unchecked = (problem: string, remedy: string): Problem => ({ severity: 'unchecked', problem, remedy })
 
 const guard = 'Raise revision, and keep the former path for jobs with an earlier context.revision.'
 const accept = 'Let the function and its schemas accept the stored shapes until these jobs have ended.'
@@ -32,7 +20,7 @@ const review = 'Compare their stored steps with the function by hand.'
 const placeOf = (after: string | undefined): string =>
   after === undefined ? 'at its start' : `after "${after}"`
 
-/** The function does not call a stored step. With `isHeld`, the job would wait because of `onChange: 'wait'`. */
+/** The function does not call a stored step. With `isHeld`, the job would wait. */
 export function omitsStep({ step, instead }: Change, isHeld: boolean): Problem {
   const stored = `They have stored "${step}"`
   if (isHeld)
@@ -53,7 +41,6 @@ export function hasOtherCount(step: string): Problem {
   return unchecked(
     `They have stored the children of "${step}", but the function now passes another number of items, so the outcomes may not match the items.`,
     `Read the items in a step. If the release has changed them: ${guard}`,
-    'onlyIfStrict',
   )
 }
 
@@ -62,7 +49,6 @@ export function afterGuess({ problem, remedy }: Problem): Problem {
   return unchecked(
     `${problem} This may be due to the result of a send, timer or signal outside a step, which the check has made up.`,
     `Move that call into a step. If the function ignores the result: ${remedy}`,
-    'always',
   )
 }
 
@@ -106,7 +92,6 @@ export function ofRecurringTimer(verdict: Verdict | undefined): Verdict | undefi
   return unchecked(
     `They are recurring timers, and their next messages would not fit this release. ${verdict.problem}`,
     'Schedule them again with scheduleRecurring when this release starts, or cancel them.',
-    'neverUnlessStrict',
   )
 }
 
@@ -156,17 +141,14 @@ export const problems: Readonly<
   hangs: unchecked(
     'The function has waited too long for something outside a step.',
     'Move that work into a step, or make it available to the check.',
-    'ifStrict',
   ),
   needsWrite: unchecked(
     'The function needs a write outside a step, such as bus.transaction or a cancellation, which the check does not make.',
     'Move that work into a step.',
-    'ifStrict',
   ),
   skipped: unchecked(
     'A middleware has ended their replay without calling the function.',
     'Make what the middleware needs available to the check, or check without middleware.',
-    'ifStrict',
   ),
   gone: unchecked('They were deleted or moved while they were being read.', 'Check again.'),
 }

@@ -1,11 +1,12 @@
 import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import type { ChildEnds } from '@litebus/core/internal'
-import { keepsWorkflowWaiting } from '@litebus/core/internal'
-import { isAborted, rejectionOf, type Call } from '../calls/call.ts'
+import { abortCodes, keepsWorkflowWaiting } from '@litebus/core/internal'
+import { isAborted, rejectionOf, type Call, type StepOutcome } from '../calls/call.ts'
 import { ChildBatch } from './child-batch.ts'
 import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
 import { formerChildren } from '../log/reruns.ts'
+import { unchosenCancellationCode } from '../run/cancellations.ts'
 import { invalidStep, RunEnd } from '../run/run-end.ts'
 import type { ChildrenCall, RunParts, StepRules } from '../run/run-parts.ts'
 import { causesOf } from '../definition/step-error.ts'
@@ -35,12 +36,70 @@ interface Parts<TTransaction> extends RunParts<TTransaction> {
   readonly call: Call
 }
 
-/** Sends the child jobs of a step, unless an earlier run has sent them, and waits until all have ended. */
+/** Implements `runAll`. */
 export async function runChildren<TTransaction>(
   parts: Parts<TTransaction>,
   step: NewStep,
   given: ChildrenCall,
-): Promise<{ readonly position: number; readonly value: ChildOutcome<unknown>[] }> {
+): Promise<StepOutcome<unknown>> {
+  const { record, outcomes } = await awaitChildren(parts, step, given, { throws: false })
+  return { position: record.position, value: outcomes }
+}
+
+/** Implements `run`, which throws unless its child has succeeded. */
+export async function runChild<TTransaction>(
+  parts: Parts<TTransaction>,
+  step: NewStep,
+  given: ChildrenCall,
+): Promise<StepOutcome<unknown>> {
+  const {
+    record,
+    family,
+    outcomes: [outcome],
+  } = await awaitChildren(parts, step, given, { throws: true })
+  const returned = { position: record.position, value: outcome }
+  if (outcome === undefined || outcome.state === 'succeeded') return returned
+  if (family.isThrown !== true) {
+    // Release 1.7 has stored this end, and returned the outcome. A job that has made a call since then has lost `hasFailures`,
+    // and keeps its path. For any other job, the throw is stored first, because its next call removes that flag too.
+    if (record.hasFailures !== true) return returned
+    if (!parts.rules.stopAt)
+      await parts.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
+  }
+  return parts.rules.failChild(record, errorFieldsOf(given.job.name, outcome))
+}
+
+/** The members of the `StepError` for a child that has not succeeded. */
+function errorFieldsOf(
+  job: string,
+  outcome: Exclude<ChildOutcome<unknown>, { state: 'succeeded' }>,
+): { readonly code: string; readonly name: string; readonly message: string; readonly childId: string } {
+  const fields = (code: string, end: string) => ({
+    name: 'ChildError',
+    code,
+    message: `the child job ${outcome.id} (${job}) ${end}`,
+    childId: outcome.id,
+  })
+  if (outcome.state === 'cancelled')
+    return fields('CHILD_CANCELLED', 'was cancelled, or has exceeded its timeoutMs')
+  if (outcome.state !== 'failed') return fields('CHILD_RESULT_MISSING', 'or its result has been deleted')
+  const { code, text = code } = outcome.failure
+  // The code of an abort would say that the parent's own call was aborted.
+  const isAbort = code === abortCodes.bySignal || code === abortCodes.byCancellation
+  return fields(isAbort ? 'CHILD_FAILED' : code, `has failed: ${text}`)
+}
+
+/** Sends the child jobs of a step, unless an earlier run has sent them, and waits until all have ended. */
+async function awaitChildren<TTransaction>(
+  parts: Parts<TTransaction>,
+  step: NewStep,
+  given: ChildrenCall,
+  { throws }: { readonly throws: boolean },
+): Promise<{
+  readonly record: StepRecord
+  readonly family: ChildEnds
+  readonly outcomes: ChildOutcome<unknown>[]
+}> {
   const { log, clock, rules, reach, call, checkCancellation } = parts
   const { job } = given
   const stored = log.find(step.name)
@@ -49,9 +108,7 @@ export async function runChildren<TTransaction>(
   const family = JSON.parse(String(record.value)) as ChildEnds
   const { contract, ends } = family
   if (contract !== job.name)
-    throw invalidStep(
-      `expected the job ${contract} in the step "${step.name}", as stored, found ${job.name}; give the step a new name`,
-    )
+    throw parts.holdRedefined(step.name, `the job ${contract}`, `the job ${job.name}`)
   if (rules.onOtherCount && Array.isArray(given.messages) && given.messages.length !== ids.length)
     rules.onOtherCount(step.name)
   if (rules.stopAt && record.endedAt === undefined) await rules.stopAt(call)
@@ -85,11 +142,12 @@ export async function runChildren<TTransaction>(
           await rejectionOf(call)
       }
       for (const [index, end] of ends.entries()) ends[index] = await withAccepted(job, end)
-      const value = JSON.stringify(family)
-      record = await log.save({ ...record, value, endedAt: clock.now(), hasFailures: !ends.every(hasResult) })
+      const hasFailures = !ends.every(hasResult)
+      if (throws && hasFailures) family.isThrown = true
+      record = await log.save({ ...record, value: JSON.stringify(family), endedAt: clock.now(), hasFailures })
     }
   }
-  return { position: record.position, value: await outcomesOf(parts, job, ids, ends) }
+  return { record, family, outcomes: await outcomesOf(parts, job, ids, ends) }
 }
 
 /**
@@ -189,7 +247,6 @@ async function awaitChange<TTransaction>(
     }
     parts.telemetry.timedOut(name)
   }
-  await warnOfSkippedCleanup(parts, name, unfinished)
   await parts.cancelChildren(name, { waits: isAborted(call) })
   return true
 }
@@ -232,24 +289,6 @@ async function mayHaveEnded<TTransaction>(
 }
 
 /**
- * Warns if the children are workflows that have not set `onCancel`. Cancelling such a child ends it without
- * running its `catch` and `finally` blocks. Only the first child is checked: children start in the order of the
- * list, so the first is the most likely to have started.
- */
-async function warnOfSkippedCleanup<TTransaction>(
-  { jobs, reach, warnOnce }: Parts<TTransaction>,
-  step: string,
-  children: readonly string[],
-): Promise<void> {
-  const [first] = (await reach(jobs.read(children.slice(0, 1)))).values()
-  if (first?.onCancel === 'unchosen')
-    warnOnce(
-      "a child workflow is cancelled without running its function again, so its catch and finally are skipped: set its option onCancel to 'throw' or 'stop'",
-      { step, child: first.contractName },
-    )
-}
-
-/**
  * Reads the children that have no result yet, and updates `ends`. Failed children are read again, since they
  * may have been redriven. Returns the ids of the unfinished children, and the time at which the latest child
  * ended.
@@ -283,7 +322,8 @@ async function readEnds<TTransaction>(
       else if (keepsWorkflowWaiting(record)) {
         ends[index] = null
         unfinished.push(record.id)
-      } else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
+      } else if (record.failure?.code === unchosenCancellationCode) ends[index] = { state: 'cancelled' }
+      else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
       else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         const [former, version] = [ends[index], record.resultVersion]

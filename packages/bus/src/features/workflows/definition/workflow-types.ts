@@ -15,7 +15,7 @@ export interface CallOptions {
    * - A step waits for its running attempt to end. If that attempt returns a value, the step returns the value
    *   instead of rejecting.
    * - `run` and `runAll` cancel their children, and wait for them to end. They reject only if every child has ended
-   *   as `cancelled`. Otherwise they return the outcomes of the children.
+   *   as `cancelled`. Otherwise the outcomes of the children count.
    *
    * @defaultValue none
    */
@@ -179,14 +179,14 @@ export interface WorkflowContext<TTransaction = unknown> extends Omit<
       NoQueryResult<NoInfer<T>>,
     options?: StepOptions,
   ) => Promise<StepValue<Exclude<T, RetryResult | RejectResult>>>
-  /** Sends a job of this service as a child, and returns its outcome when the child has ended. */
+  /** Sends a job of this service as a child, and waits for its end. Throws a `StepError` unless it has succeeded. */
   readonly run: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,
     message: NoInfer<TInput>,
     options?: WorkflowChildOptions<NoInfer<TInput>>,
-  ) => Promise<ChildOutcome<TResult>>
-  /** Like `run`, for up to 10 000 messages. The outcomes are in the order of the messages. */
+  ) => Promise<Extract<ChildOutcome<TResult>, { readonly state: 'succeeded' }>>
+  /** Like `run`, for up to 10 000 messages, but a failed child does not throw. The outcomes are in the order of the messages. */
   readonly runAll: <TInput, TResult>(
     name: string,
     job: JobContract<unknown, TResult, TInput, never>,

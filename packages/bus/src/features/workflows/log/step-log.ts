@@ -104,19 +104,13 @@ export class StepLog<TTransaction> {
 
   /**
    * Reserves a step name for one call of this run. Rejects the workflow's message if this run has already used the
-   * name, if an earlier run stored it for another kind of call (such as a sleep), or if the workflow would have too
-   * many steps.
+   * name, or if the workflow would have too many steps.
    */
-  claim(name: string, kind: StepRecord['kind']): void {
+  claim(name: string): void {
     if (this.#claimed.has(name))
       throw RunEnd.rejected(
         'STEP_REPEATED',
         `expected each step name once, found "${name}" again; in a loop, add the item or page to the name`,
-      )
-    const stored = this.#steps.get(name)?.kind ?? kind
-    if (stored !== kind)
-      throw invalidStep(
-        `expected "${name}" to be of the kind ${stored}, as stored, found ${kind}; give it a new name`,
       )
     if (!this.#sizes.has(name) && this.#sizes.size >= maxSteps)
       throw RunEnd.rejected(

@@ -1,10 +1,27 @@
 /*
- * Lets running workflows with `onCancel: 'throw'` notice that their job was cancelled. Any process can store
- * a cancellation, and doing so does not end the lease of such a job, so the job's run has to poll the store.
+ * Lets running workflows notice that their job was cancelled. Any process can store
+ * a cancellation, and doing so ends the job's lease only with `onCancel: 'stop'`. Any other run has to poll the store.
  */
 import type { Clock } from '@litebus/core'
-import type { Timer, WorkflowLifetime } from '@litebus/core/adapter'
-import { coalesce, inFreshContext } from '@litebus/core/internal'
+import type { OpenedJob, Timer, WorkflowLifetime, WorkflowTerms } from '@litebus/core/adapter'
+import { abortCodes, coalesce, inFreshContext, isAbortedStep } from '@litebus/core/internal'
+
+/**
+ * The code of the dead letter of a child that was cancelled although neither it nor its parent has `onCancel`. It must not go on,
+ * and only its author knows whether it needs a cleanup. A redrive cancels it as its workflow then says.
+ */
+export const unchosenCancellationCode = 'ON_CANCEL_MISSING'
+
+/** What a cancellation does to a job. A cleanup that has begun is finished, whatever a later release says. */
+export function cancellationRuleOf(
+  job: Pick<OpenedJob, 'steps' | 'parentOnCancel'>,
+  { onCancel }: WorkflowTerms,
+): WorkflowTerms['onCancel'] {
+  const isCleaningUp = job.steps.some(
+    (step) => isAbortedStep(step) && step.failureCode === abortCodes.byCancellation,
+  )
+  return isCleaningUp ? 'throw' : (onCancel ?? job.parentOnCancel)
+}
 
 /** How often the cancellations of running workflows are read. */
 const pollMs = 1000

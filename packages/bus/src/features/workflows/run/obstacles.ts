@@ -6,6 +6,7 @@ import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
 import { createLogThrottle, hasCondition, missingKeyOf, withWiring } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
+import { unchosenWait } from '../signals/ordering-key.ts'
 import type { Change } from './replay.ts'
 import { RunEnd } from './run-end.ts'
 import type { RunParts } from './run-parts.ts'
@@ -20,7 +21,14 @@ const maxLateMessages = 10_000
  */
 export interface Obstacles extends Pick<
   RunParts<unknown>,
-  'reach' | 'hasCondition' | 'needsVersion' | 'warn' | 'warnOnce' | 'warnOfLoss'
+  | 'reach'
+  | 'hasCondition'
+  | 'needsVersion'
+  | 'holdRedefined'
+  | 'holdUnchosenWait'
+  | 'warn'
+  | 'warnOnce'
+  | 'warnOfLoss'
 > {
   /**
    * Logs an error that is not the fault of the message, and returns a `RunEnd` that postpones the message.
@@ -79,6 +87,13 @@ export function createObstacles<TTransaction>({
       )
     }
     const untilDeployment = (reason: Hold): RunEnd => hold(deploymentDelayMs(createdAt, clock.now()), reason)
+    const holdChanged = (change: string): RunEnd =>
+      untilDeployment({
+        kind: 'changedWorkflow',
+        text: `Its workflow has changed: ${change}.`,
+        remedy:
+          'Deploy a function that keeps its former path for this context.revision, or roll the release back.',
+      })
     return {
       warn,
       warnOnce(text, fields) {
@@ -110,15 +125,15 @@ export function createObstacles<TTransaction>({
           remedy: 'Deploy the workflow with that revision.',
         }),
       holdChanged: ({ step, instead }) =>
-        untilDeployment({
-          kind: 'changedWorkflow',
-          text: `Its workflow has changed: it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}.`,
-          remedy:
-            'Deploy a function that keeps its former path for this context.revision, or roll the release back.',
-        }),
+        holdChanged(
+          `it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}`,
+        ),
+      holdRedefined: (step, stored, found) =>
+        holdChanged(`"${step}" is stored as ${stored}, but is now ${found}`),
+      holdUnchosenWait: () => untilDeployment(unchosenWait),
       warnOfChange({ step, instead }) {
         isolateLogger(logger).warn(
-          "a workflow has changed while this job was in flight, and goes on without calling a stored step, so an effect may repeat or come too late: raise revision and keep the former path for earlier jobs, and set onChange: 'wait' to hold such jobs",
+          "a workflow has changed while this job was in flight, and goes on without calling a stored step, so an effect may repeat or come too late: raise revision and keep the former path for earlier jobs, and remove onChange: 'warn' to hold such jobs",
           {
             contractName,
             messageId: id,

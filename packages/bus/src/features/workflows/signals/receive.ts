@@ -19,6 +19,9 @@ import type { Received, ReceiveOptions } from '../definition/workflow-types.ts'
  */
 const senderWaitMs = 1000
 
+/** The time that a reply gets if it may have been waiting behind the job until the timeout. */
+const blockedReplyMs = 60_000
+
 const shape: OptionShape<ReceiveOptions> = { ...callShape, timeoutMs: 'any?', last: 'boolean?' }
 
 /**
@@ -51,7 +54,7 @@ export function receiveMethod<TTransaction>(
   return (name, given, options) =>
     named(
       name,
-      'sleep',
+      'receive',
       async (step, call) => {
         const choices = choicesOf(name, given)
         const signals = choices.map(([, contract]) => contract.name)
@@ -70,7 +73,20 @@ export function receiveMethod<TTransaction>(
         const stored = parts.log.find(step.name)
         if (stored?.endedAt !== undefined)
           return { position: stored.position, value: await decode(parts, choices, stored.value) }
+        const mayWait = dueAt > step.startedAt
+        if (mayWait && stored === undefined && parts.keyRule === 'unchosen') throw parts.holdUnchosenWait()
         const wait = { ...step, signals, dueAt: step.dueAt ?? dueAt }
+        // The job has kept its key throughout this wait, as it does until its workflow has `onWait`. So the reply may be
+        // waiting behind it. The deadline is extended only once.
+        if (
+          parts.keyRule === 'releaseKey' &&
+          mayWait &&
+          stored?.dueAt === dueAt &&
+          dueAt <= parts.clock.now()
+        ) {
+          wait.dueAt = parts.clock.now() + blockedReplyMs
+          await parts.log.save(wait)
+        }
         if (taking !== undefined) await taking
         const signal = await awaitSignal(parts, wait, call, last)
         const outcome = await endWait(parts, choices, wait, signal)
@@ -167,6 +183,9 @@ async function awaitSignal<TTransaction>(
     await log.save(step)
   for (let { dueAt } = step; signal === undefined;) {
     const isDue = await waitFor({ dueAt, polls: true })
+    // Release 1.7 began such waits. A timeout would be wrong if the reply is waiting behind the job.
+    if (isDue && parts.keyRule === 'unchosen' && step.dueAt > step.startedAt && (await read()) === undefined)
+      throw parts.holdUnchosenWait()
     const isOver = isDue && !(await reach(holdsTimeout(id, step.dueAt))) && !(await awaitsSender())
     signal = await read()
     if (isOver && signal === undefined) return undefined
