@@ -205,6 +205,7 @@ it('a role that may only append gets the new functions for that, and none for le
   )
   expect(rows.map(({ proname }) => proname)).toEqual([
     'inbox_append_one',
+    'inbox_append_one_keyed',
     'inbox_check_server',
     'inbox_json_members',
     'outbox_json_members',

@@ -1,21 +1,17 @@
 import type { AxisNames } from '../../sql/names.ts'
 import { leasingSettings } from './function-parts.ts'
 import { groupOf } from './message-columns.ts'
-
-/** The indexed part of a contract name. A whole name and a lane could exceed the size of an index entry. */
-function contractPrefix(contract: string): string {
-  return `left(${contract}, 100)`
-}
+import { contractPrefix } from './queue-kinds.ts'
 
 /** The columns that a queue row copies from its message. */
 export const copiedColumns = 'group_name, tenant, line_tenant, contract, priority'
 
-/** The values of {@link copiedColumns}. Only the functions of version 3 read `contract`. */
+/** The values of {@link copiedColumns}. */
 export function copiedValues(prefix: string, lane: string, priority = `${prefix}priority`): string {
   return `${prefix}group_name,
       case when ${lane} is null then nullif(${prefix}tenant, '') end,
       case when ${lane} is not null then nullif(${prefix}tenant, '') end,
-      case when ${lane} is null then '' else ${contractPrefix(`${prefix}contract`)} end, coalesce(${priority}, 0)`
+      ${contractPrefix(`${prefix}contract`)}, coalesce(${priority}, 0)`
 }
 
 /** The start of the group's lanes, which end before this text followed by a colon; see `laneIdOf`. */

@@ -11,7 +11,7 @@ import { hasField, hasSagaKey } from './message-columns.ts'
 const settings = 'language plpgsql volatile set enable_seqscan = off'
 
 /** True for a queue row `q` and its message `m` that lacks its business key, and was due when `t` was stored or has been tried. */
-export const isUnkeyed: string = `not starts_with(q.contract, ${literal(sagaPrefix)}) and not ${hasSagaKey('m')}
+export const isUnkeyed: string = `(q.lane is null or not starts_with(q.contract, ${literal(sagaPrefix)})) and not ${hasSagaKey('m')}
       and (q.due_at is null or q.due_at <= t.created_at or q.attempts > 0 or q.was_released)`
 
 /** The `sagaInstance` of a message `m` as `jsonb`, or null. */
