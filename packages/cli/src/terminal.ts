@@ -62,7 +62,7 @@ export function table<Row>(
       .map((text, index) => {
         const width = widths[index] ?? 0
         const cell = numbers[index] === true ? text.padStart(width) : text.padEnd(width)
-        const isRed = isInteractive && columns[index]?.isAlarm === true && Number(text) > 0
+        const isRed = isInteractive && columns[index]?.isAlarm === true && /[1-9]/u.test(text)
         return isRed ? styleText('red', cell) : cell
       })
       .join('  ')

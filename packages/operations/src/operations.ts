@@ -148,7 +148,7 @@ async function countMessages(
   instances: readonly LiveInstance[],
 ): Promise<Pick<Overview, Axis>> {
   const countsOf = async (axis: Axis): Promise<StatusCounts> => {
-    const counts = await storage[axis].statusCounts()
+    const counts = await storage[axis].statusCounts({ mayEstimate: true })
     const keys = counts.keysBlocked === 0 ? [] : await store.blockedKeys(axis, { limit: 1000 })
     const passed = keys.filter(({ item }) => skipsDeadLetters(instances, item.blockedBy))
     return { ...counts, keysBlocked: Math.max(0, counts.keysBlocked - passed.length) }

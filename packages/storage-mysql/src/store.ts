@@ -1,5 +1,6 @@
 import { systemClock, type MessageStore } from '@litebus/core'
 import { gateSuspects, type Axis } from '@litebus/core/adapter'
+import { shareCounts } from '@litebus/core/internal'
 import { createChanges } from './admin/change-messages.ts'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
 import { createQueries } from './admin/query.ts'
@@ -40,6 +41,7 @@ export function createStore<TTransaction>(
     },
     { axis, gate: suspects, clock: systemClock },
   )
+  const chores = createChores(context)
   return {
     axis,
     leaseFeatures: { isWatched: true, offer: server.options.leaseOnWrite },
@@ -50,11 +52,12 @@ export function createStore<TTransaction>(
     ...settling,
     ...leaser,
     ...queries,
-    queueStatistics: (options) => queries.statusCounts(options),
+    queueStatistics: ({ includeBlocked = false } = {}) =>
+      shareCounts(chores, includeBlocked, () => queries.statusCounts({ includeBlocked, mayEstimate: true })),
     ...createChanges(context),
     ...createRetention(context),
     deadLetters: createDeadLetterReader(context),
-    chores: createChores(context),
+    chores,
     explainError,
     recordedBy: server.recordedBy,
     schemaInfo: () => schema.manager.version(),

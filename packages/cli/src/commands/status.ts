@@ -1,7 +1,8 @@
 import type { StatusCounts } from '@litebus/core'
 import type { SchemaInfo } from '@litebus/core/adapter'
 import { createOperations, type Overview } from '@litebus/operations'
-import { contractOfScope, describeReach } from '@litebus/core/internal'
+import { contractOfScope, describeCount, describeReach, exactlyCounted } from '@litebus/core/internal'
+import { countCell } from '../count-cell.ts'
 import { openDatabase } from '../storages.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Settings } from '../settings.ts'
@@ -34,10 +35,14 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
     [
       partitionColumn((row) => row),
       { title: '', value: ({ axis }) => axis },
-      { title: 'waiting', value: ({ awaiting }) => awaiting },
-      { title: 'running', value: ({ leased }) => leased },
-      { title: 'retrying', value: ({ retryScheduled }) => retryScheduled },
-      { title: 'dead letters', value: failedOf, isAlarm: true },
+      { title: 'waiting', value: (row) => countCell(row.awaiting, row) },
+      { title: 'running', value: (row) => countCell(row.leased, row) },
+      { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
+      {
+        title: 'dead letters',
+        value: (row) => countCell(failedOf(row), row.parked > exactlyCounted ? row : {}),
+        isAlarm: true,
+      },
       ...(withCancelled.length === 0
         ? []
         : [{ title: 'cancelled', value: ({ cancelled = 0 }: AxisStatus) => cancelled }]),
@@ -51,7 +56,9 @@ export async function status(settings: Settings, terminal: Terminal, json: boole
   )
   terminal.out(rows)
   if (retryingSteps !== undefined) {
-    terminal.out(`Waiting workflows that retry a step: ${String(retryingSteps)}`)
+    terminal.out(
+      `Waiting workflows that retry a step: ${describeCount(retryingSteps, totals.inbox.isEstimate)}`,
+    )
     terminal.err('Their errors: litebus messages --why step-retry')
   }
   for (const { group, at, actor, reason, publishing } of pauses) {

@@ -7,6 +7,7 @@ import {
   type ServiceOperations,
   type WorkCount,
 } from '@litebus/operations'
+import { countCell } from '../count-cell.ts'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'
 import { fullPage, printPage, timeOf, type Invocation } from './invocation.ts'
@@ -157,9 +158,9 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
       columns: [
         { title: 'group', value: ({ group }) => group },
         { title: 'instances', value: ({ instances }) => instances },
-        { title: 'waiting', value: ({ awaiting }) => awaiting },
-        { title: 'running', value: ({ leased }) => leased },
-        { title: 'retrying', value: ({ retryScheduled }) => retryScheduled },
+        { title: 'waiting', value: (row) => countCell(row.awaiting, row) },
+        { title: 'running', value: (row) => countCell(row.leased, row) },
+        { title: 'retrying', value: (row) => countCell(row.retryScheduled, row) },
         { title: 'oldest', value: ({ oldestAgeMs }) => (oldestAgeMs === 0 ? '-' : ageOf(oldestAgeMs)) },
         { title: 'per minute', value: ({ perMinute }) => Math.round(perMinute * 10) / 10 },
         ...limitColumns,
@@ -169,8 +170,10 @@ export async function groups(invocation: Invocation<SelectionOptions>): Promise<
         },
         {
           title: 'largest tenants',
-          value: ({ tenants }) =>
-            tenants.map(({ name, count }) => `${name || "''"} ${String(count)}`).join(', ') || '-',
+          value: (row) =>
+            row.tenants
+              .map(({ name, count }) => `${name || "''"} ${String(countCell(count, row))}`)
+              .join(', ') || '-',
         },
         { title: 'mean wait', value: ({ timing }) => (timing ? ageOf(timing.waitMs) : '') },
         {

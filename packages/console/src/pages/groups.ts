@@ -4,7 +4,7 @@ import { selectionUrl } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { badge, buttons, card, choices, detail, link, pager, table, urlOf } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { counted, formatCount, formatDuration, formatElapsed } from '../ui/format.ts'
+import { counted, formatCount, formatDuration, formatElapsed, formatEstimate } from '../ui/format.ts'
 import { refreshMs, slicePage, type View, type Visit } from '../visit.ts'
 import { limitFacts, limitLinks } from './limits.ts'
 import { groupState, pauseLink } from './workers.ts'
@@ -47,14 +47,16 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
       detail(link(urlOf('workers'), counted(one.instances, 'instance'))),
       one.waitsFor && badge('warning', `Waits for its ${one.waitsFor}`),
     ],
-    Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs }) => [
-      list({ group, state: 'awaiting' }, `${formatCount(awaiting)} waiting`),
-      leased > 0 && detail(list({ group, state: 'leased' }, `${formatCount(leased)} running`)),
+    Backlog: ({ group, awaiting, leased, retryScheduled, oldestAgeMs, isEstimate }) => [
+      list({ group, state: 'awaiting' }, `${formatEstimate(awaiting, isEstimate)} waiting`),
+      leased > 0 && detail(list({ group, state: 'leased' }, `${formatEstimate(leased, isEstimate)} running`)),
       retryScheduled > 0 &&
-        detail(list({ group, state: 'retryScheduled' }, `${formatCount(retryScheduled)} retrying`)),
+        detail(
+          list({ group, state: 'retryScheduled' }, `${formatEstimate(retryScheduled, isEstimate)} retrying`),
+        ),
       oldestAgeMs > 0 && detail(`oldest ${formatDuration(oldestAgeMs)}`),
     ],
-    'Largest tenants': ({ group, tenants }) =>
+    'Largest tenants': ({ group, tenants, isEstimate }) =>
       tenants.length === 0
         ? undefined
         : tenants.map(({ name, count }) =>
@@ -62,7 +64,7 @@ function groupTable(groups: readonly GroupOverview[], axis: 'inbox' | 'outbox', 
               list(
                 { group, tenant: name },
                 name ? tag('bdi', name) : tag('em', 'none'),
-                ` (${formatCount(count)})`,
+                ` (${formatEstimate(count, isEstimate)})`,
               ),
             ),
           ),

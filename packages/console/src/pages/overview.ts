@@ -1,3 +1,4 @@
+import { exactlyCounted } from '@litebus/core/internal'
 import type { ActivityPoint, MessageSelection, Overview, Stall } from '@litebus/operations'
 import { selectionUrl } from '../actions/selection.ts'
 import { activityCharts, chosenWindow, countCancelled, hasActivity } from '../ui/activity.ts'
@@ -14,7 +15,7 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { counted, formatDuration } from '../ui/format.ts'
+import { counted, formatDuration, formatEstimate } from '../ui/format.ts'
 import { problemBanner, problemsOf } from '../ui/problem-banner.ts'
 import { refreshMs, type View, type Visit } from '../visit.ts'
 import { pauseNotice } from './pause.ts'
@@ -87,8 +88,10 @@ function partitionCard({ partitions, unavailablePartitions = [] }: Overview): Co
     ...partitions,
     ...unavailablePartitions.map((name) => ({ name })),
   ]
-  const unfinished = (counts: Overview['inbox'] | undefined): number | undefined =>
-    counts && counts.awaiting + counts.leased + counts.retryScheduled
+  const unfinished = (counts: Overview['inbox'] | undefined): number | string | undefined => {
+    const sum = counts && counts.awaiting + counts.leased + counts.retryScheduled
+    return counts?.isEstimate ? formatEstimate(sum ?? 0, true) : sum
+  }
   const failed = ({ parked, cancelled = 0 }: Overview['inbox']): number => parked - cancelled
   return card(
     'Partitions',
@@ -132,23 +135,30 @@ export function storeCounts(axis: 'inbox' | 'outbox', overview: Overview, ofPeri
     parked,
     cancelled = 0,
     keysBlocked,
+    isEstimate,
   } = overview[axis]
   const listed = (label: string, value: number | string, state?: MessageSelection['state']): Content =>
     linkedStat(label, value, selectionUrl('messages', { axis, state }))
   return tag(
     'div.stats',
-    listed('Waiting', awaiting, 'awaiting'),
-    listed('Running', leased, 'leased'),
-    listed('Retrying', retryScheduled, 'retryScheduled'),
+    listed('Waiting', formatEstimate(awaiting, isEstimate), 'awaiting'),
+    listed('Running', formatEstimate(leased, isEstimate), 'leased'),
+    listed('Retrying', formatEstimate(retryScheduled, isEstimate), 'retryScheduled'),
     axis === 'inbox' &&
       overview.retryingSteps !== undefined &&
       linkedStat(
         'Retrying a step',
-        overview.retryingSteps,
+        formatEstimate(overview.retryingSteps, isEstimate),
         selectionUrl('messages', { axis, activity: 'retry' }),
       ),
     listed('Oldest due', oldestDueAgeMs === undefined ? '–' : formatDuration(oldestDueAgeMs)),
-    stat('Dead letters', parked - cancelled, urlOf('dead-letters')),
+    stat(
+      'Dead letters',
+      isEstimate && parked - cancelled > exactlyCounted
+        ? formatEstimate(parked - cancelled, true)
+        : parked - cancelled,
+      urlOf('dead-letters'),
+    ),
     ofPeriod ??
       (cancelled > 0 &&
         linkedStat('Cancelled', cancelled, urlOf('messages', { axis, state: 'parked', why: 'cancelled' }))),

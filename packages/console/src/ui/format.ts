@@ -1,3 +1,5 @@
+import { describeCount } from '@litebus/core/internal'
+
 /** A number with thousands separators. */
 export function formatCount(count: number): string {
   return count.toLocaleString('en-US')
@@ -39,4 +41,9 @@ export function formatTime(at: Date): string {
 /** The time of day in UTC. */
 export function formatTimeOfDay(at: Date): string {
   return at.toISOString().slice(11, 19)
+}
+
+/** Like {@link formatCount}, but says "about" for an estimate. */
+export function formatEstimate(count: number, isEstimate: boolean | undefined): string {
+  return describeCount(count, isEstimate, formatCount)
 }

@@ -90,6 +90,8 @@ export interface StatusCounts {
   readonly oldestDueAgeMs?: number
   /** Ordering keys with a dead letter; processors set to `skip` still process these keys. */
   readonly keysBlocked: number
+  /** Present if the backlog has more than 10 000 messages, and the store has estimated its counts and its age. */
+  readonly isEstimate?: true
 }
 
 /** What one retention run may delete. */

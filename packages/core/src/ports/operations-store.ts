@@ -92,6 +92,8 @@ export interface GroupBacklog {
   readonly due: number
   /** Whether a processor holds a lease in it, or is known to wait for its messages. */
   readonly hasProcessor: boolean
+  /** Present if the group has more than 10 000 messages, and `due` is an estimate. */
+  readonly isEstimate?: true
 }
 
 /** The queries of operators. Apart from `work`, they need read permission only, and load no payloads. */

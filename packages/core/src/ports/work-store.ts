@@ -131,6 +131,8 @@ export interface GroupLoad {
   readonly oldestAgeMs: number
   /** Its five largest tenants. */
   readonly tenants: readonly WorkCount[]
+  /** Present if the group has more than 10 000 messages, and its counts are estimates. */
+  readonly isEstimate?: true
 }
 
 /** What happened in one interval. */
@@ -277,7 +279,7 @@ export interface WorkStore {
     ids: readonly string[],
     maxBytes: number,
   ): Promise<readonly Pick<StoredMessage, 'id' | 'body'>[]>
-  /** The number of delayed messages whose current step waits for its next attempt. */
+  /** The number of delayed messages whose current step waits for its next attempt. It may be an estimate, as in `loads`. */
   countRetryingSteps(): Promise<number>
   /** Atomically stores and audits the signal of an operator. */
   signal(signal: NewSignal, note: ActionNote): Promise<SignalOutcome | 'full'>

@@ -35,7 +35,7 @@ export function added<T extends object>(
       const [one, other] = [Number(a[name] ?? 0), Number(b[name] ?? 0)]
       return [name, sums.includes(name) ? one + other : Math.max(one, other)] as const
     })
-  return { ...a, ...Object.fromEntries(members) }
+  return { ...a, ...Object.fromEntries(members), ...('isEstimate' in b && { isEstimate: true }) }
 }
 
 /** The counts of two stores. */

@@ -3,6 +3,7 @@
  * order of its primary key to avoid sorting a few rows, and its statistics of a queue are often stale.
  */
 import { defaultGroup, isUuid, type RowSelection } from '@litebus/core/adapter'
+import { exactlyCounted } from '@litebus/core/internal'
 import { Line, priorityLines } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
@@ -34,6 +35,13 @@ function isAllSucceeded({ states, ...others }: RowSelection): boolean {
   return states?.join() === 'succeeded' && Object.values<unknown>(others).every((one) => one === undefined)
 }
 
+function isKindOf(
+  groups: RowSelection['groups'],
+  contracts: RowSelection['contracts'],
+): (kind: Kind) => boolean {
+  return ({ group, contract }) => (groups?.includes(group) ?? true) && (contracts?.includes(contract) ?? true)
+}
+
 /** The paths of one store. They are meant for one scan, because they remember which kinds of messages exist. */
 export class Paths {
   readonly #t: Tables
@@ -54,7 +62,7 @@ export class Paths {
     const ofKeys = orderingKeys && this.named('ordering_key', orderingKeys)
     if (ofKeys !== undefined && (hasSuccesses || (await this.#hasShortHistory(ofKeys)))) return [ofKeys]
     const beforeDone = this.inLines(`line <= ${literal(Line.dead)}`)
-    if (!hasSuccesses) return [beforeDone]
+    if (!hasSuccesses) return (await this.#besideBacklog(selection, beforeDone)) ?? [beforeDone]
     if ((step ?? selection.failureCode) !== undefined) return [beforeDone]
     if (outcome === 'cancelled')
       return [beforeDone, ...(await this.ofKinds(({ isCancelled }) => isCancelled))]
@@ -64,9 +72,7 @@ export class Paths {
       return [await this.#endedSince(selection.handledFrom, selection.handledBefore)]
     if ((groups ?? contracts) === undefined)
       return (isAllSucceeded(selection) ? await this.#pastBacklog() : undefined) ?? [this.all()]
-    const wanted = await this.ofKinds(
-      ({ group, contract }) => (groups?.includes(group) ?? true) && (contracts?.includes(contract) ?? true),
-    )
+    const wanted = await this.ofKinds(isKindOf(groups, contracts))
     if (groups?.includes(defaultGroup) !== true) return wanted
     // A message without its payload can count as one of the default group; see `groupName`.
     return [
@@ -126,6 +132,25 @@ export class Paths {
       from: joined(this.#t, 'tenant'),
       where: `ready_line IS NULL AND grp = ${literal(group)} AND tenant = ${literal(tenant)} AND ready_place IS NULL`,
     }
+  }
+
+  /**
+   * Paths to the unfinished rows of a tenant, contract or group that pass the backlog of the others. Those of a tenant or
+   * contract also have its history, so they are taken only if the backlog is long.
+   */
+  async #besideBacklog(
+    { tenants, contracts, groups }: RowSelection,
+    beforeDone: Path,
+  ): Promise<readonly Path[] | undefined> {
+    if ((tenants ?? contracts ?? groups) === undefined) return undefined
+    const lines = Object.values(Line).filter((line) => line <= Line.dead)
+    const ofGroups =
+      groups && this.inLines(`${isAmong('line', lines, literal)} AND ${isAmong('grp', groups, literal)}`)
+    const excess = await this.#read(`SELECT 1 FROM ${this.#t.queue} FORCE INDEX (line)
+      WHERE ${(ofGroups ?? beforeDone).where} LIMIT 1 OFFSET ${literal(exactlyCounted)}`)
+    if (excess.length === 0) return ofGroups && [ofGroups]
+    if (tenants !== undefined) return this.ofTenants(tenants)
+    return this.ofKinds(isKindOf(groups, contracts))
   }
 
   /** All rows except the ready ones, which can be a long backlog. Undefined if that takes too many ranges. */

@@ -1,7 +1,6 @@
 /* Reads messages and counts them. */
 import type { MessageFilter, MessageRecord } from '@litebus/core'
 import {
-  cancelledByOperator,
   readMessageFilter,
   readMessageQuery,
   selectionOfFilter,
@@ -16,12 +15,13 @@ import { dateOf, integer, integerOrNull, text, type Row } from '../sql/rows.ts'
 import {
   conditionOf,
   hasJson,
-  isDead,
+  isSetAside,
   isWaitingWorkflow,
   joined,
   sourceOf,
   stateName,
 } from '../database/selection-sql.ts'
+import { weightedQueue, weightOf, wholeQueue } from './weighted-queue.ts'
 
 export type Queries = Pick<MessageAdministration, 'get' | 'query' | 'statusCounts'>
 
@@ -53,18 +53,19 @@ export function createQueries(context: Context): Queries {
         ...(rows.length > limit && { next: text(rows[limit - 1]?.seq) }),
       }
     },
-    async statusCounts({ includeBlocked = false } = {}) {
+    async statusCounts({ includeBlocked = false, mayEstimate = false } = {}) {
+      const readCounts = readerOf(context, `count the messages of the ${axis}`, maintenance)
+      const { from, estimated } = mayEstimate ? await weightedQueue(readCounts, t, Line.dead) : wholeQueue(t)
       const dueAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at)`
       const isBlocked = `EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.dead)})`
-      const held = `SELECT DISTINCT lane AS held FROM ${t.queue} FORCE INDEX (line) STRAIGHT_JOIN ${t.side} USING (seq)
+      const held = `SELECT DISTINCT lane AS held FROM ${from}
         WHERE line <= ${literal(Line.low)} AND place > ${now} AND lane IS NOT NULL AND ${hasJson('job', '"onWait":"holdKey"')} AND ${isWaitingWorkflow}`
       const isDue = `held IS NULL AND line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
-      const rows = await read(
-        `count the messages of the ${axis}`,
-        `SELECT ${stateName} AS named, COUNT(*) AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
+      const rows = await readCounts(
+        `SELECT ${stateName} AS named, ${weightOf()} AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
           COUNT(DISTINCT IF(state = ${literal(State.dead)}, lane, NULL)) AS blocked,
-          SUM(${isDead} AND failure_code = ${literal(cancelledByOperator.code)}) AS cancelled
-        FROM ${t.queue} q FORCE INDEX (line) LEFT JOIN ${t.side} s USING (seq) LEFT JOIN (${held}) h ON held = q.lane
+          ${weightOf(isSetAside)} AS cancelled
+        FROM ${from} LEFT JOIN (${held}) h ON held = q.lane
         WHERE line <= ${literal(Line.dead)} AND state <> ${literal(State.done)} GROUP BY named`,
       )
       const of = (state: MessageState): Row => rows.find(({ named }) => text(named) === state) ?? {}
@@ -78,6 +79,7 @@ export function createQueries(context: Context): Queries {
         keysBlocked: integer(of('parked').blocked),
         ...(cancelled > 0 && { cancelled }),
         ...(ages.length > 0 && { oldestDueAgeMs: Math.max(...ages) / 1000 }),
+        ...(estimated.size > 0 && { isEstimate: true }),
       }
     },
   }

@@ -1,5 +1,6 @@
 import { cancelledByOperator, type ActivityWindow, type Cohort } from '@litebus/core/adapter'
 import { operatorsReader } from '../admin/seen-messages.ts'
+import { weightedQueue, weightOf, wholeQueue } from '../admin/weighted-queue.ts'
 import { isCancelled, isDone } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { literal, micros } from '../sql/literals.ts'
@@ -29,11 +30,16 @@ export async function readActivity(
     if (excess.length > 0 && lengthMs > 1000) continue
     const intervalOf = (time: string): string =>
       `GREATEST(-1, FLOOR((${time} - ${start}) / ${literal(Math.max(1, micros(lengthMs / intervals)))}))`
-    const stored = await read(`SELECT COUNT(*) AS count, MIN(created_at) AS created, MAX(ended_at) AS ended,
-        ${isDone} AS is_done, ${isCancelled} AS is_cancelled
-      FROM ${queue} FORCE INDEX (line) STRAIGHT_JOIN ${message} USING (id)
-      WHERE ${hasEnded} OR ${isUnfinished} AND (attempts > 0 OR due_at <= ${end})
-      GROUP BY is_done, is_cancelled, ${intervalOf('created_at')}, ${intervalOf('ended_at')}`)
+    const cohortsOf = (from: string, condition: string) =>
+      read(`SELECT ${weightOf()} AS count, MIN(created_at) AS created, MAX(ended_at) AS ended,
+          ${isDone} AS is_done, ${isCancelled} AS is_cancelled
+        FROM ${from} STRAIGHT_JOIN ${message} USING (id) WHERE ${condition}
+        GROUP BY is_done, is_cancelled, ${intervalOf('created_at')}, ${intervalOf('ended_at')}`)
+    const { from } = await weightedQueue(read, context.t)
+    const stored = [
+      ...(await cohortsOf(wholeQueue(context.t).from, hasEnded)),
+      ...(await cohortsOf(from, `${isUnfinished} AND (attempts > 0 OR due_at <= ${end})`)),
+    ]
     const former = await read(`SELECT COUNT(*) AS count, MAX(at) AS created, MAX(at) AS ended FROM ${failure}
       WHERE at >= ${start} AND code <> ${literal(cancelledByOperator.code)} GROUP BY ${intervalOf('at')}`)
     const cohorts = [...stored, ...former].map((row): Cohort => ({

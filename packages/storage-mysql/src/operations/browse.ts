@@ -17,6 +17,7 @@ import {
   scanMessages,
   type Scan,
 } from '../admin/seen-messages.ts'
+import { firstRows, rangesOfLines, weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import {
   conditionOf,
   groupName,
@@ -31,7 +32,7 @@ import {
 import type { Context } from '../database/context.ts'
 import { isQueued, messageOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
-import { allOf, binary, bySize, isAmong, literal, now } from '../sql/literals.ts'
+import { allOf, binary, bySize, isAmong, literal, now, unionOf } from '../sql/literals.ts'
 import { integer, nameOrNull, text, type Row } from '../sql/rows.ts'
 import { sequencesAround } from './stored-between.ts'
 import { itemsOf, readFronts, readSetAsideChildren } from './work-items.ts'
@@ -58,6 +59,9 @@ export const isDue: string = `IF(state = ${literal(State.leased)}, COALESCE(rene
 const queuedTurns = isAmong('turn', [State.leased, State.waiting], literal)
 
 const stepName = `IF(${isDone}, NULL, CAST(JSON_UNQUOTE(JSON_EXTRACT(CONVERT(job USING utf8mb4), '$.current.name')) AS BINARY))`
+
+/** Rows that `front` examines in each line of each group. */
+const examined = 500
 
 /** A scan of payloads loads about this much at a time. */
 const scannedBytes = 8 * 1024 * 1024
@@ -100,10 +104,10 @@ export function createBrowsing(axes: Readonly<Record<Axis, Context>>): Browsing 
     count: (axis, filter, by) => count(axes[axis], filter, by),
     countBySteps: (filter) => count(inbox, filter, 'step'),
     async countRetryingSteps() {
-      const [row] = await operatorsReader(
-        inbox,
-      )(`SELECT COUNT(*) AS count FROM ${inbox.t.queue} FORCE INDEX (line)
-        STRAIGHT_JOIN ${inbox.t.side} USING (seq) WHERE ${isUnfinished} AND due_at > ${now} AND ${hasJson('job', '"activity":"retry"')}`)
+      const read = operatorsReader(inbox)
+      const { from } = await weightedQueue(read, inbox.t)
+      const [row] = await read(`SELECT ${weightOf()} AS count FROM ${from}
+        WHERE ${isUnfinished} AND due_at > ${now} AND ${hasJson('job', '"activity":"retry"')}`)
       return integer(row?.count)
     },
     loads: async (axis) => (await readLoads(axes[axis])).map(({ load }) => load),
@@ -171,17 +175,18 @@ export function largestFirst(counts: ReadonlyMap<string, number>): WorkCount[] {
 export async function readLoads(context: Context): Promise<{ load: GroupLoad; backlog: number }[]> {
   const { t } = context
   const read = operatorsReader(context)
+  const { from, estimated } = await weightedQueue(read, t)
   const isBacklog = `(attempts > 0 OR ${isDue})`
   const states = ['awaiting', 'leased', 'retryScheduled'].map(
-    (state) => `SUM(${stateName} = '${state}') AS ${state}`,
+    (state) => `${weightOf(`${stateName} = '${state}'`)} AS ${state}`,
   )
   const groups = await read(`SELECT loads.*, COALESCE(${now} - created_at, 0) AS age FROM (
-      SELECT grp, ${states.join()}, SUM(${isBacklog}) AS backlog, MIN(IF(${isBacklog}, seq, NULL)) AS oldest
-      FROM ${t.queue} FORCE INDEX (line) LEFT JOIN ${t.side} USING (seq) WHERE ${isUnfinished} GROUP BY grp) loads
+      SELECT grp, ${states.join()}, ${weightOf(isBacklog)} AS backlog, MIN(IF(${isBacklog}, seq, NULL)) AS oldest
+      FROM ${from} WHERE ${isUnfinished} GROUP BY grp) loads
     LEFT JOIN ${t.queue} q ON q.seq = oldest LEFT JOIN ${t.message} m ON m.id = q.id ORDER BY loads.grp`)
-  const largest = await read(`SELECT * FROM (SELECT grp, tenant, COUNT(*) AS count,
-        ROW_NUMBER() OVER (PARTITION BY grp ORDER BY COUNT(*) DESC, tenant) AS position
-      FROM ${t.queue} FORCE INDEX (line) WHERE ${isUnfinished} AND tenant <> '' GROUP BY grp, tenant) tenants
+  const largest = await read(`SELECT * FROM (SELECT grp, tenant, ${weightOf()} AS count,
+        ROW_NUMBER() OVER (PARTITION BY grp ORDER BY SUM(weight) DESC, tenant) AS position
+      FROM ${from} WHERE ${isUnfinished} AND tenant <> '' GROUP BY grp, tenant) tenants
     WHERE position <= 5 ORDER BY position`)
   const tenantsOf = Map.groupBy(largest, ({ grp }) => text(grp))
   return groups.map((row) => ({
@@ -196,6 +201,7 @@ export async function readLoads(context: Context): Promise<{ load: GroupLoad; ba
         name: text(tenant),
         count: integer(count),
       })),
+      ...(estimated.has(text(row.grp)) && { isEstimate: true }),
     },
   }))
 }
@@ -229,20 +235,24 @@ async function heldKeys(context: Context, { limit, after }: ListRange): ReturnTy
   }))
 }
 
+/** Examines the first rows of each line and group. */
 async function readFront(context: Context): Promise<(WorkItem & { count: number })[]> {
-  const { queue, side } = context.t
-  const waitsForChild = isAmong(
-    'seq',
-    [...(await readSetAsideChildren(context)).keys()].slice(0, 500),
-    literal,
+  const { t } = context
+  const { queue, side } = t
+  const read = operatorsReader(context)
+  const parents = [...(await readSetAsideChildren(context)).keys()].slice(0, examined)
+  const waitsForChild = isAmong('seq', parents, literal)
+  const fronts = (await rangesOfLines(read, t, Line.leased)).map(
+    ({ where }) => `SELECT seq FROM ${firstRows(t, `${where} AND NOT ${waitsForChild}`, examined)}`,
   )
+  const candidates = unionOf([`SELECT seq FROM ${queue} WHERE ${waitsForChild}`, ...fronts])
   const inLane = (condition: string): string =>
     `EXISTS (SELECT 1 FROM ${queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND ${condition})`
   const kind = `grp, contract, version, ${waitsForChild}, ${inLane(`o.turn = ${literal(State.dead)}`)}`
   // A row that is asleep has a predecessor.
-  const rows = await operatorsReader(context)(`SELECT seq, count FROM (
+  const rows = await read(`SELECT seq, count FROM (
       SELECT seq, COUNT(*) OVER kind AS count, ROW_NUMBER() OVER (kind ORDER BY ${readyAt}, seq) AS position
-      FROM ${queue} q FORCE INDEX (line) LEFT JOIN ${side} USING (seq)
+      FROM (${candidates}) c STRAIGHT_JOIN ${queue} q FORCE INDEX (PRIMARY) USING (seq) LEFT JOIN ${side} USING (seq)
       WHERE ${isUnfinished} AND line <> ${literal(Line.asleep)} AND (${isDue} OR ${waitsForChild})
         AND NOT ${inLane(`o.${queuedTurns} AND o.seq < q.seq`)}
       WINDOW kind AS (PARTITION BY ${kind})) kinds WHERE position = 1 ORDER BY seq LIMIT 1000`)

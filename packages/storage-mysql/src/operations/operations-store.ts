@@ -9,6 +9,7 @@ import {
 import { groupsOf } from '../admin/groups.ts'
 import { listRedrives } from '../admin/redrive-audit.ts'
 import { bareSummaryOf, operatorsReader, readMessages } from '../admin/seen-messages.ts'
+import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { stateName } from '../database/selection-sql.ts'
 import { awaitReplicaAlone } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'
@@ -52,13 +53,14 @@ export function createOperationsStore(installation: Installation): OperationsSto
     },
     blockedKeys: (axis, range) => blockedKeys(installation[axis], range),
     async backlogs(axis) {
-      const { queue, side } = installation[axis].t
-      const rows = await read(`SELECT grp, SUM(${isDue}) AS due, SUM(${stateName} = 'leased') AS leased
-        FROM ${queue} FORCE INDEX (line) LEFT JOIN ${side} USING (seq) WHERE ${isUnfinished} GROUP BY grp`)
+      const { from, estimated } = await weightedQueue(read, installation[axis].t)
+      const rows = await read(`SELECT grp, ${weightOf(isDue)} AS due, SUM(${stateName} = 'leased') AS leased
+        FROM ${from} WHERE ${isUnfinished} GROUP BY grp`)
       return rows.map(({ grp, due, leased }) => ({
         group: text(grp),
         due: integer(due),
         hasProcessor: integer(leased) > 0,
+        ...(estimated.has(text(grp)) && { isEstimate: true }),
       }))
     },
     async hasProcessor(axis, group) {

@@ -97,7 +97,7 @@ export async function* versionUses(
   const hasResult = `${hasJson('ending', '"result":"')} AND NOT ${hasJson('ending', '"result":""')}`
   const places = [
     ['unfinished', inbox, `line <= ${literal(Line.leased)}`],
-    ['deadLetters', inbox, `line <= ${literal(Line.dead)} AND ${isDead}`],
+    ['deadLetters', inbox, `line BETWEEN ${literal(Line.ended)} AND ${literal(Line.dead)} AND ${isDead}`],
     ['results', inbox, `line BETWEEN ${literal(Line.ended)} AND ${literal(Line.done)} AND ${isDone}`],
     ['outbox', outbox, `line <= ${literal(Line.done)} AND size > 0`],
   ] as const

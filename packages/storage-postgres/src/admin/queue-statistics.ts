@@ -1,16 +1,12 @@
 import type { StatusCounts } from '@litebus/core'
-import type { SharedChores } from '@litebus/core/adapter'
-import { cancelledByOperator } from '@litebus/core/internal'
+import type { CountOptions, SharedChores } from '@litebus/core/adapter'
+import { cancelledByOperator, exactlyCounted as exact, shareCounts } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
+import { withPlannerSettings } from '../database/planner-settings.ts'
 import { hasLane } from '../schema/current/function-parts.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import { isHeld } from './selection-sql.ts'
-
-/** How long all instances share the statistics that one of them computed. */
-const sharedMs = 10_000
-
-/** Rows that are counted one by one. */
-const exact = 10_000
+import { weightedQueue, weightOf } from './weighted-queue.ts'
 
 /** Read once for the statement, not for each row. */
 const now = '(select clock_timestamp())'
@@ -19,14 +15,12 @@ const now = '(select clock_timestamp())'
  * Counts for gauges, in bounded time however long the queue is. One instance computes them for all; undefined until
  * the first result is stored. Cancelled messages are left out.
  */
-export async function queueStatistics(
+export function queueStatistics(
   database: Database,
   axis: AxisNames,
   { chores, includeBlocked = false }: { readonly chores: SharedChores; readonly includeBlocked?: boolean },
 ): Promise<StatusCounts | undefined> {
-  // As a new holder, the instance that has counted gets the stored result too.
-  const claim = { name: `counts ${String(includeBlocked)}`, holder: crypto.randomUUID(), holdMs: sharedMs }
-  return (await chores.run(claim, () => count(database, axis, includeBlocked)))?.value
+  return shareCounts(chores, includeBlocked, () => count(database, axis, includeBlocked))
 }
 
 /**
@@ -133,28 +127,29 @@ function sampledFirst(queue: string, canRun: string): string {
 export async function statusCounts(
   database: Database,
   axis: AxisNames,
-  includeBlocked = false,
+  { includeBlocked = false, mayEstimate = false }: CountOptions = {},
 ): Promise<StatusCounts> {
-  const [row] = await database.read(
-    'count messages',
-    `with blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
+  const rows = mayEstimate
+    ? `materialized ${weightedQueue(axis)}`
+    : `not materialized (select q.*, 1 as weight, false as is_estimate from ${axis.queue} q)`
+  const [row] = await withPlannerSettings(database, 'count messages')(
+    `with queued as ${rows}, blocked as (select distinct x.lane from ${axis.dead} x where x.lane is not null and x.blocks),
     waiting as (select b.lane from blocked b where not $1::boolean
-      union (${heldLanes(axis, axis.queue)})),
-    counted as (select count(*) filter (where q.attempts = 0) as awaiting,
-        count(*) filter (where q.lease_expires_at is not null and ${isHeld}) as leased,
-        count(*) filter (where q.attempts > 0 and not ${isHeld}) as retried,
+      union (${heldLanes(axis, 'queued')})),
+    counted as (select ${weightOf('q.attempts = 0')} as awaiting, ${weightOf(isHeld)} as leased,
+        ${weightOf(`q.attempts > 0 and not ${isHeld}`)} as retried, bool_or(q.is_estimate) as is_estimate,
         min(coalesce(q.lease_expires_at, q.due_at)) filter (where b.lane is null) as due,
         min(q.seq) filter (where b.lane is null and q.due_at is null and q.lease_expires_at is null) as first
-      from ${axis.queue} q left join waiting b on b.lane = q.lane)
+      from queued q left join waiting b on b.lane = q.lane)
     select c.awaiting::text, c.leased::text, c.retried::text,
       (select count(*) from ${axis.dead})::text, (select count(*) from blocked)::text,
       (date_part('epoch', clock_timestamp() - least(case when c.due <= clock_timestamp() then c.due end,
         (select m.created_at from ${axis.message} m where m.seq = c.first))) * 1000)::text,
-      (select nullif(count(*), 0) from ${axis.dead} x where x.code = $2::text)::text
+      (select nullif(count(*), 0) from ${axis.dead} x where x.code = $2::text)::text, c.is_estimate::text
     from counted c`,
     [includeBlocked, cancelledByOperator.code],
   )
-  const [awaiting, leased, retryScheduled, parked, keysBlocked, age, cancelled] = row ?? []
+  const [awaiting, leased, retryScheduled, parked, keysBlocked, age, cancelled, isEstimate] = row ?? []
   return {
     awaiting: Number(awaiting ?? 0),
     leased: Number(leased ?? 0),
@@ -163,5 +158,6 @@ export async function statusCounts(
     ...(cancelled != null && { cancelled: Number(cancelled) }),
     keysBlocked: Number(keysBlocked ?? 0),
     ...(age == null ? undefined : { oldestDueAgeMs: Math.max(0, Number(age)) }),
+    ...(isEstimate === 'true' && { isEstimate: true }),
   }
 }

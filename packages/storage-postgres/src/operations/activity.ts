@@ -1,5 +1,6 @@
 import type { ActivityWindow, Cohort } from '@litebus/core/adapter'
 import { cancelledByOperator } from '@litebus/core/internal'
+import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { literal, type AxisNames } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
 import { milliseconds } from '../sql/time-sql.ts'
@@ -16,9 +17,10 @@ const mostSucceeded = 250_000
  */
 export async function readActivity(
   read: Run,
-  { message, queue, done, dead, failure }: AxisNames,
+  names: AxisNames,
   { windowMs, intervals }: { readonly windowMs: number; readonly intervals: number },
 ): Promise<ActivityWindow> {
+  const { message, done, dead, failure } = names
   const [times] = await read(
     `select ${milliseconds('now()')}, (select ${milliseconds('l.ended_at')} from (select d.ended_at from ${done} d
       where not d.payload_deleted and d.ended_at > now() - $1::float8 * interval '1 millisecond'
@@ -47,7 +49,7 @@ export async function readActivity(
       where s.low < s.high),
     bounds as materialized (select array_agg(s.low order by s.at) as seqs from search s where s.low = s.high),
     cohort (state, n, seq, ended_at, is_cancelled) as (
-      select null, count(*), min(q.seq), null::timestamptz, false from ${queue} q
+      select null, ${weightOf()}, min(q.seq), null::timestamptz, false from ${weightedQueue(names)} q
       where q.attempts > 0 or (q.due_at > now()) is not true group by width_bucket(q.seq, (select seqs from bounds))
       union all ${ended('succeeded', `${done} e where not e.payload_deleted`)}
       union all ${ended('succeeded', `${done} e where e.payload_deleted`)}

@@ -1,20 +1,32 @@
 import {
+  isStorableText,
   keyParked,
   type CurrentStep,
   type WorkCount,
+  type WorkFilter,
   type WorkItem,
   type WorkStore,
   type Timing,
 } from '@litebus/core/adapter'
 import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
-import { currentStepOf, isBacklog, isHeld, joinsOf, selectionSql, waitMsOf } from '../admin/selection-sql.ts'
+import {
+  currentStepOf,
+  isBacklog,
+  isHeld,
+  joinsOf,
+  selectionSql,
+  waitMsOf,
+  type SelectionSql,
+} from '../admin/selection-sql.ts'
+import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { blockingLetters, hasLane, rowsOfLane } from '../schema/current/function-parts.ts'
 import { needsLifetime } from '../schema/current/lifetime-parts.ts'
 import { groupsInLine, lineOrder, place, tenantOfRow } from '../schema/current/line.ts'
+import { contractPrefix, isOfKind, kindsInQueue, orderInKind } from '../schema/current/queue-kinds.ts'
 import { keyOfMessage, keyOfOutcome } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import type { Row, Run } from '../sql/statement.ts'
-import { eachPriority } from '../sql/stored-message.ts'
+import { eachPriority, storedGroup } from '../sql/stored-message.ts'
 import { listedOf, summaryColumns } from './messages.ts'
 import { readOutcomes } from './outcomes.ts'
 import { milliseconds } from '../sql/time-sql.ts'
@@ -63,8 +75,18 @@ export function createBrowsing(
     async browse(axis, filter, { limit, after }) {
       const { rows, seq, values, bind } = selectionSql(names[axis], selectionOfWork(filter))
       const [beyond, direction] = filter.state === 'succeeded' ? ['<', 'desc'] : ['>', 'asc']
-      const chosen = `select ${seq}, 1 as n ${rows} ${after === undefined ? '' : `and ${seq} ${beyond} ${bind(after[0], 'bigint')}`}
-        order by ${seq} ${direction} limit ${bind(limit, 'integer')}`
+      const most = bind(limit, 'integer')
+      const page = (order: string): string =>
+        `${after === undefined ? '' : `and ${order} ${beyond} ${bind(after[0], 'bigint')}`} order by ${order} ${direction} limit ${most}`
+      const kinds = seq === 'q.seq' ? wantedKinds(filter, bind) : undefined
+      // The selection is a subquery for each row, since the planner would start a join from the table of messages.
+      const chosen =
+        kinds === undefined
+          ? `select ${seq}, 1 as n ${rows} ${page(seq)}`
+          : `with recursive ${kindsInQueue(names[axis])} select r.seq, 1 as n from (select * from k where ${kinds} offset 0) k, lateral (
+              select q.seq from ${names[axis].queue} q, lateral (select q.seq offset 0) c
+              where ${isOfKind} and exists (select ${rows} and q.seq = c.seq offset 0) ${page(orderInKind)}) r
+            order by r.seq limit ${most}`
       const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
       const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
       const withOutcome = await readOutcomes(
@@ -85,34 +107,37 @@ export function createBrowsing(
     countBySteps: (filter) =>
       countBy(currentStepOf(names.inbox), selectionSql(names.inbox, selectionOfWork(filter))),
     async countRetryingSteps() {
-      const { queue, message } = names.inbox
-      const [[count] = []] = await aggregate(
-        `select count(*)::text from ${queue} q join ${message} m on m.seq = q.seq where q.due_at > now() and m.step_activity = 'retry'`,
+      const [[count] = []] = await read(
+        `select ${weightOf()}::text from ${weightedQueue(names.inbox)} q where case when q.due_at > now()
+          then (select m.step_activity = 'retry' from ${names.inbox.message} m where m.seq = q.seq) end`,
         [],
       )
       return Number(count)
     },
     async loads(axis) {
-      const { queue, message } = names[axis]
-      const rows = await aggregate(
+      const { message } = names[axis]
+      const rows = await read(
         `with t as materialized (
-          select q.group_name, ${tenantOfRow} as tenant, count(*) as n, count(*) filter (where q.attempts = 0) as awaiting,
-            count(*) filter (where ${isHeld}) as leased, min(q.seq) filter (where ${isBacklog}) as seq
-          from ${queue} q group by 1, 2),
+          select q.group_name, ${tenantOfRow} as tenant, ${weightOf()} as n, ${weightOf('q.attempts = 0')} as awaiting,
+            ${weightOf(isHeld)} as leased, ${weightOf(`q.attempts > 0 and not ${isHeld}`)} as retried,
+            min(q.seq) filter (where ${isBacklog}) as seq, bool_or(q.is_estimate) as is_estimate
+          from ${weightedQueue(names[axis])} q group by 1, 2),
         r as (select t.*, row_number() over (partition by t.group_name order by t.tenant is null, t.n desc, t.tenant) as rank from t)
-        select nullif(r.group_name, ''), sum(r.awaiting)::text, sum(r.leased)::text, sum(r.n - r.awaiting - r.leased)::text,
+        select nullif(r.group_name, ''), sum(r.awaiting)::text, sum(r.leased)::text, sum(r.retried)::text,
           (select ${milliseconds('now() - m.created_at')} from ${message} m where m.seq = min(r.seq)),
-          (json_agg(json_build_object('name', r.tenant, 'count', r.n) order by r.rank) filter (where r.rank <= 5 and r.tenant is not null))::text
+          (json_agg(json_build_object('name', r.tenant, 'count', r.n) order by r.rank) filter (where r.rank <= 5 and r.tenant is not null))::text,
+          bool_or(r.is_estimate)::text
         from r group by r.group_name order by r.group_name`,
         [],
       )
-      return rows.map(([group, awaiting, leased, retryScheduled, age, tenants]) => ({
+      return rows.map(([group, awaiting, leased, retryScheduled, age, tenants, isEstimate]) => ({
         group: group ?? defaultGroup,
         awaiting: Number(awaiting),
         leased: Number(leased),
         retryScheduled: Number(retryScheduled),
         oldestAgeMs: Math.max(0, Number(age ?? 0)),
         tenants: JSON.parse(tenants ?? '[]') as WorkCount[],
+        ...(isEstimate === 'true' && { isEstimate: true }),
       }))
     },
     async heldKeys(axis, { limit, after }) {
@@ -146,6 +171,19 @@ export function createBrowsing(
       return found.map(({ item, count }) => ({ ...item, count }))
     },
   }
+}
+
+/** The condition for the kinds `k` that can have the rows of a filter. Undefined if their index is not the best way to them. */
+function wantedKinds(
+  { group, contract, ids, orderingKey, tenant }: WorkFilter,
+  bind: SelectionSql['bind'],
+): string | undefined {
+  if ((group ?? contract) === undefined || (ids ?? orderingKey ?? tenant) !== undefined) return undefined
+  if (!isStorableText(`${group ?? ''}${contract ?? ''}`)) return 'false'
+  return [
+    ...(group === undefined ? [] : [`k.group_name = ${bind(storedGroup(group), 'text')}`]),
+    ...(contract === undefined ? [] : [`k.contract in ('', ${contractPrefix(bind(contract, 'text'))})`]),
+  ].join(' and ')
 }
 
 /** The oldest rows are examined besides the lines, because a row that has missed its wake-up is in no line. */

@@ -2,6 +2,7 @@ import type { WorkStore } from '@litebus/core/adapter'
 import { cancelledByOperator, defaultGroup, historyRetentionMs } from '@litebus/core/internal'
 import { failuresOf } from '../admin/query.ts'
 import { isBacklog, waitMsOf } from '../admin/selection-sql.ts'
+import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import { groupOf } from '../schema/current/message-columns.ts'
 import { literal, type AxisNames, type Names } from '../sql/names.ts'
@@ -135,7 +136,7 @@ export function createHistory(
 
 /** One instance does this in each minute. The mark stays 30 seconds behind, so that transactions can commit. */
 async function record(run: Run, { history, historyMark }: Names, names: AxisNames): Promise<boolean> {
-  const { axis, done, queue, message, failure } = names
+  const { axis, done, message, failure } = names
   const settled = "now() - interval '30 seconds'"
   await run(
     `insert into ${historyMark} (axis, counted_until) select $1::text, now() - interval '1 day'
@@ -170,9 +171,9 @@ async function record(run: Run, { history, historyMark }: Names, names: AxisName
     `with counts as (${expire(history, `axis = $1::text and ${olderThan('minute', '$2')}`)}),
       failures as (${expire(failure, olderThan('removed_at', '$2'))})
     insert into ${history} (axis, minute, group_name, backlog, oldest_age_ms)
-    select $1::text, ${thisMinute}, q.group_name, count(*),
+    select $1::text, ${thisMinute}, q.group_name, ${weightOf()},
       greatest(0, (select date_part('epoch', now() - m.created_at) * 1000 from ${message} m where m.seq = min(q.seq)))
-    from ${queue} q where ${isBacklog} group by q.group_name
+    from ${weightedQueue(names)} q where ${isBacklog} group by q.group_name
     on conflict (axis, minute, group_name) do update set backlog = excluded.backlog, oldest_age_ms = excluded.oldest_age_ms`,
     [axis, historyRetentionMs],
   )

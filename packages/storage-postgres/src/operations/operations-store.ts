@@ -9,6 +9,7 @@ import {
 import { defaultGroup } from '@litebus/core/internal'
 import { audit, createActionLists } from '../admin/action-log.ts'
 import { awaitStandbyAlone } from '../sql/await-standby.ts'
+import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { createErasure } from '../erasure/erasure.ts'
@@ -93,16 +94,17 @@ export function createOperationsStore(
     replays: createReplayStore(database, names, migrated, watch),
     async backlogs(axis) {
       const rows = await read(
-        `select nullif(q.group_name, ''), count(*) filter (where coalesce(q.lease_expires_at, q.due_at, now()) <= now())::text,
+        `select nullif(q.group_name, ''), ${weightOf('coalesce(q.lease_expires_at, q.due_at, now()) <= now()')}::text,
           (bool_or(q.lease_expires_at > now()) or exists (select from ${names.sleeper} s
-            where s.axis = $1::text and s.group_name = q.group_name and s.expires_at > now()))::text
-        from ${names[axis].queue} q group by q.group_name order by q.group_name`,
+            where s.axis = $1::text and s.group_name = q.group_name and s.expires_at > now()))::text, bool_or(q.is_estimate)::text
+        from ${weightedQueue(names[axis])} q group by q.group_name order by q.group_name`,
         [axis],
       )
-      return rows.map(([group, due, hasProcessor]) => ({
+      return rows.map(([group, due, hasProcessor, isEstimate]) => ({
         group: group ?? defaultGroup,
         due: Number(due),
         hasProcessor: hasProcessor === 'true',
+        ...(isEstimate === 'true' && { isEstimate: true }),
       }))
     },
     hasProcessor: (axis, group) => hasProcessor(byIndex, names, axis, group),

@@ -5,6 +5,7 @@ import type { LiveInstance } from '../../ports/operations-store.ts'
 import { isServedBy } from '../stalls/situation.ts'
 import { readRetention } from '../stores/administration-arguments.ts'
 import { pauseOf } from '../stores/control-log.ts'
+import { describeCount } from '../stores/estimates.ts'
 import { readRecordedRetention } from '../stores/retention-notes.ts'
 import type { ProblemSource } from './problem-source.ts'
 import { checkVersions } from './stored-versions.ts'
@@ -79,12 +80,16 @@ async function checkWorkers(
     const waiting = backlogs.filter(({ group, due }) => due > 0 && pauseOf(pauses, group) === undefined)
     const needed = [...subscriptions, ...waiting].map(({ group }) => group)
     for (const group of new Set(needed)) {
-      const { due = 0, hasProcessor = false } = backlogs.find((backlog) => backlog.group === group) ?? {}
+      const {
+        due = 0,
+        hasProcessor = false,
+        isEstimate,
+      } = backlogs.find((backlog) => backlog.group === group) ?? {}
       if (hasProcessor || instances.some((instance) => isServedBy(instance, axis, group))) continue
       findings.push({
         check: 'workers',
         severity: 'error',
-        problem: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}. Due in the ${axis}: ${String(due)}.`,
+        problem: `No running instance has ${axis === 'inbox' ? `the handler group ${group}` : 'a relay'}. Due in the ${axis}: ${describeCount(due, isEstimate)}.`,
         remedy:
           axis === 'inbox'
             ? 'Start the service. If the group no longer exists, set removed or storedAs in groups, and cancel or purge its messages.'
