@@ -31,6 +31,11 @@ const say = (line: string): void => {
 }
 await using resources = new AsyncDisposableStack()
 resources.use(await startKeeper())
+if (benchmark.isDurable === true && process.env.DATABASE_URL === undefined) {
+  const { startPostgresNode } = await import('@litebus/integration-tests/services')
+  const settings = { fsync: 'on', max_connections: '300' }
+  process.env.DATABASE_URL = resources.use(await startPostgresNode({ settings })).url
+}
 const server = await postgres()
 const createDatabase = async (): Promise<string> => resources.use(await server.createDatabase()).url
 const openSpace = {

@@ -1,10 +1,12 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { createBus } from '@litebus/bus'
 import { defineHandler, type AnyMessageHandler } from '@litebus/core'
 import { createInbox } from '@litebus/inbox'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import { createPostgresBackend, Queue, Worker } from 'bullmq'
 import { Logger, makeWorkerUtils, run, type Runner } from 'graphile-worker'
 import pg from 'pg'
-import { PgBoss, type Db, type Job } from 'pg-boss'
+import { PgBoss, type Db, type Job, type WorkOptions } from 'pg-boss'
 import type { BenchmarkContext, Side } from '../harness/benchmark.ts'
 import { measure, type Measured } from '../harness/measure.ts'
 import {
@@ -25,32 +27,46 @@ interface Round {
   readonly jobs: readonly { readonly n: number }[]
 }
 
-/** Runs the one-insert job without a broker. The plain handler and graphile-worker complete a job apart from its insert. */
+/** The default concurrency of a bus, which every tuned peer gets too. */
+const concurrency = 8
+
+/**
+ * Runs the one-insert job without a broker. Each backlog is large enough for a round of a second or more, so that the start
+ * of a worker is a small part of it.
+ */
 export async function compareOneInsertJobs(context: BenchmarkContext): Promise<Measured[]> {
   await using scope = new AsyncDisposableStack()
   const url = await context.createDatabase()
-  const jobs = Array.from({ length: Number(context.options['messages'] ?? 6000) }, (_, n) => ({ n }))
-  const round: Round = { scope, url, invoices: scope.use(await createInvoices(url)), jobs }
-  const tuned = { localConcurrency: 8, batchSize: 100, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 }
+  const invoices = scope.use(await createInvoices(url))
+  const backlog = (factor: number): Round => {
+    const length = Math.ceil(factor * Number(context.options['messages'] ?? 6000))
+    return { scope, url, invoices, jobs: Array.from({ length }, (_, n) => ({ n })) }
+  }
+  const [small, usual, large, batches] = [backlog(0.25), backlog(1), backlog(2), backlog(8)]
+  const boss = { localConcurrency: concurrency, pollingIntervalSeconds: 0.5, burstWhenBatchFull: true }
+  const localQueue = { localQueue: { size: 500 }, completeJobBatchDelay: 0, failJobBatchDelay: 0 }
   return await measure(
     [
-      scope.use(bareSide(url, round.invoices, jobs.length)),
-      busSide('LiteBus, defaults', round, invoiceHandler()),
-      busSide('LiteBus, shared commits', round, { ...invoiceHandler(), maxPerCommit: 20 }),
-      busSide('LiteBus, batch handler', round, invoiceBatchHandler()),
+      scope.use(bareSide(url, invoices, usual.jobs.length)),
+      busSide('LiteBus, defaults', usual, invoiceHandler()),
+      busSide('LiteBus, shared commits', large, { ...invoiceHandler(), maxPerCommit: 20 }),
+      busSide('LiteBus, batch handler', batches, invoiceBatchHandler()),
       // `bench:against` pairs the sides of two checkouts by position, so add new ones last.
-      busSide('LiteBus, plain handler', round, plainHandler(round)),
-      // With defaults it fetches one job every two seconds.
-      await bossSide('pg-boss, defaults', { ...round, jobs: jobs.slice(0, 3) }, {}),
-      await bossSide('pg-boss, batches of 100', round, tuned),
-      await graphileSide('graphile-worker, defaults', { ...round, jobs: jobs.slice(0, 1000) }, {}),
-      await graphileSide('graphile-worker, tuned', round, {
+      busSide('LiteBus, plain handler', large, plainHandler(large)),
+      await bossSide('pg-boss, single jobs', small, { ...boss, batchSize: 1, burstWhenReadyExceeds: 1 }),
+      await bossSide('pg-boss, batches of 100', batches, { ...boss, batchSize: 100 }),
+      await graphileSide('graphile-worker, defaults', small, {}),
+      await graphileSide('graphile-worker, 8 workers', large, {
+        ...localQueue,
+        concurrentJobs: concurrency,
+        maxPoolSize: 10,
+      }),
+      await graphileSide('graphile-worker, 24 workers', large, {
+        ...localQueue,
         concurrentJobs: 24,
         maxPoolSize: 25,
-        localQueue: { size: 500 },
-        completeJobBatchDelay: 0,
-        failJobBatchDelay: 0,
       }),
+      bullSide('BullMQ', small),
     ],
     context,
   )
@@ -79,9 +95,11 @@ function busSide(
       await invoices.clear()
       bus = open()
       await bus.storage.schema?.migrate()
-      await createInbox({ store: bus.storage.inbox, contracts: [invoiceDue] }).acceptBatch(
-        jobs.map((message) => ({ contract: invoiceDue, message })),
-      )
+      const inbox = createInbox({ store: bus.storage.inbox, contracts: [invoiceDue] })
+      for (let from = 0; from < jobs.length; from += 10_000)
+        await inbox.acceptBatch(
+          jobs.slice(from, from + 10_000).map((message) => ({ contract: invoiceDue, message })),
+        )
     },
     async run() {
       await bus?.start()
@@ -93,8 +111,13 @@ function busSide(
   }
 }
 
-async function bossSide(name: string, { scope, url, invoices, jobs }: Round, options: object): Promise<Side> {
-  const boss = scope.adopt(await new PgBoss(url).start(), (started) => started.stop())
+async function bossSide(
+  name: string,
+  { scope, url, invoices, jobs }: Round,
+  options: WorkOptions,
+): Promise<Side> {
+  const settings = { connectionString: url, monitorIntervalSeconds: 1, queueCacheIntervalSeconds: 1 }
+  const boss = scope.adopt(await new PgBoss(settings).start(), (started) => started.stop())
   await boss.createQueue(invoiceDue.name)
   return {
     name,
@@ -104,6 +127,11 @@ async function bossSide(name: string, { scope, url, invoices, jobs }: Round, opt
         invoiceDue.name,
         jobs.map((data) => ({ data })),
       )
+      if (options.batchSize !== 1) return
+      // It fetches single jobs without a pause only once its cached statistics, which are renewed each second, show the backlog.
+      await delay(1100)
+      await boss.supervise(invoiceDue.name)
+      await delay(1500)
     },
     async run() {
       await boss.work(
@@ -148,5 +176,28 @@ async function graphileSide(
       return invoices.untilCommitted(jobs.length)
     },
     end: async () => runner?.stop(),
+  }
+}
+
+function bullSide(name: string, { scope, url, invoices, jobs }: Round): Side {
+  const connection = { connectionString: url, migrate: true }
+  const pool = scope.adopt(new pg.Pool({ connectionString: url }), (open) => open.end())
+  let worker: { close(): Promise<void> } | undefined
+  return {
+    name,
+    async prepare() {
+      await invoices.clear()
+      const queue = new Queue('invoice', { connection }, createPostgresBackend)
+      await queue.addBulk(jobs.map((data) => ({ name: 'invoice', data })))
+      await queue.close()
+    },
+    run() {
+      const handle = async ({ data }: { readonly data: { readonly n: number } }): Promise<void> => {
+        await pool.query(insertOne, [data.n])
+      }
+      worker = new Worker('invoice', handle, { connection, concurrency }, createPostgresBackend)
+      return invoices.untilCommitted(jobs.length)
+    },
+    end: async () => worker?.close(),
   }
 }

@@ -21,7 +21,7 @@ const roundLimitMs = 300_000
 /** The table of the job, which also tells when a round is complete. */
 export interface Invoices extends AsyncDisposable {
   clear(): Promise<void>
-  /** Resolves with `count` when that many rows are committed. */
+  /** Resolves with `count` when that many rows are committed. Their numbers must not be negative. */
   untilCommitted(count: number): Promise<number>
 }
 
@@ -34,8 +34,12 @@ export async function createInvoices(databaseUrl: string): Promise<Invoices> {
     },
     async untilCommitted(count) {
       for (const end = performance.now() + roundLimitMs; performance.now() < end;) {
-        await delay(20)
-        const { rows } = await pool.query<{ n: number }>('select count(*)::int as n from invoices')
+        await delay(10)
+        // A count takes time from the contestant, so it waits for the last row.
+        const { rows } = await pool.query<{ n: number }>(
+          'select case when max(n) >= $1::int - 1 then (select count(*)::int from invoices) end as n from invoices',
+          [count],
+        )
         if (rows[0]?.n === count) return count
       }
       throw new Error(`expected ${String(count)} invoices within ${String(roundLimitMs)} ms`)

@@ -35,6 +35,8 @@ export interface Benchmark {
   readonly bar: number
   /** The broker that it needs. @defaultValue none */
   readonly broker?: 'rabbitmq' | 'kafka' | 'sqs'
+  /** Whether its own PostgreSQL server flushes each commit. @defaultValue false */
+  readonly isDurable?: boolean
   /** Rounds without `--rounds`. @defaultValue 5 */
   readonly rounds?: number
   run(context: BenchmarkContext): Promise<Omit<BenchmarkResult, 'name' | 'environment'>>

@@ -8,6 +8,7 @@ import { productSide } from './product-side.ts'
 export const peersBenchmark: Benchmark = {
   summary: 'engine + PostgreSQL / the faster of graphile-worker and pg-boss',
   bar: 2,
+  isDurable: true,
   async run(context) {
     const jobs = await (await import('../bus/job-sides.ts')).compareOneInsertJobs(context)
     context.say(jobTableOf(jobs))
