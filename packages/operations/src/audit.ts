@@ -1,9 +1,37 @@
 import type { Listed, ListRange, RedriveAudit, RedriveSummary } from '@litebus/core/adapter'
+import type { Approval, RedrivePlan } from '@litebus/redrive'
 import type { Context } from './options.ts'
 import type { List } from './pages.ts'
 import type { ReplayEntry } from './replay/types.ts'
 import { sendOf } from './sends/audit.ts'
 import type { AuditEntry } from './types.ts'
+import { subjectOf } from './subject.ts'
+
+/** The records of a redrive have no field for its filter, so that follows their reason. */
+const selectionMark = '\nSelection: '
+const longestSelection = 500
+
+/** Adds the filter of a plan to the reason of its approval. Ids are left out, since each record has its own. */
+export function withSelection<T extends { readonly approval: Approval }>(
+  options: T,
+  { request }: RedrivePlan,
+): T {
+  const { groups: causes, handlerGroups, contracts, tenants, orderingKeys, errors, from, before } = request
+  const subject = subjectOf({ causes, handlerGroups, contracts, tenants, orderingKeys, errors, from, before })
+  const { approval } = options
+  // The guard refuses a blank reason.
+  if (subject === '' || !approval.reason.trim()) return options
+  const reason = approval.reason + selectionMark + subject.slice(0, longestSelection).toWellFormed()
+  return { ...options, approval: { ...approval, reason } }
+}
+
+/** Separates the operator's reason of a redrive from its filter. */
+export function splitReason(stored: string): Pick<AuditEntry, 'reason' | 'subject'> {
+  const at = stored.lastIndexOf(selectionMark)
+  return at < 0
+    ? { reason: stored }
+    : { reason: stored.slice(0, at), subject: stored.slice(at + selectionMark.length) }
+}
 
 /** The lists of the audit, newest first: pauses and resumes, and redrives and purges. */
 export function auditLists({ store, control, audit }: Context): readonly List<AuditEntry>[] {
@@ -19,7 +47,10 @@ export function auditLists({ store, control, audit }: Context): readonly List<Au
           const { target, at, approver: actor, reason, redriveId } = first
           const sent = sendOf(first)
           const action = target === undefined ? 'purge' : 'redrive'
-          return { item: { action, at, actor, reason, redriveId, count: settled, ...sent }, position }
+          return {
+            item: { action, at, actor, ...splitReason(reason), redriveId, count: settled, ...sent },
+            position,
+          }
         },
       ),
   ]

@@ -6,6 +6,8 @@ import { withFamilies } from './families/redrive.ts'
 import type { Context } from './options.ts'
 import type { Operations } from './types.ts'
 import { instanceUsers } from './workers.ts'
+import { withSkips } from './skipped-letters.ts'
+import { withSelection } from './audit.ts'
 
 /** The users that the redrive guard compares. */
 interface Users {
@@ -18,7 +20,11 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
   const { storage, places, credentials, audit, logger, clock } = context
   const open = ({ principal, application }: Users): Redrive => {
     const stores = axes.map((axis) =>
-      storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
+      withSkips(
+        context,
+        axis,
+        storePlace({ store: storage[axis], ...(principal === undefined ? {} : { principal }) }),
+      ),
     )
     return createRedrive({
       places: [
@@ -50,8 +56,9 @@ export function createDeadLetters(context: Context): Pick<Operations, 'deadLette
         const plan = await reading.plan(request)
         return { ...plan, notes: [...plan.notes, ...(await pauseNotes(context, plan))] }
       },
-      execute: async (plan, options) => (await openToChange(plan)).execute(plan, options),
-      purge: async (plan, options) => (await openToChange(plan)).purge(plan, options),
+      execute: async (plan, options) =>
+        (await openToChange(plan)).execute(plan, withSelection(options, plan)),
+      purge: async (plan, options) => (await openToChange(plan)).purge(plan, withSelection(options, plan)),
     },
     redriveRefusal: async () => refusalOf(await readUsers(context)),
   }

@@ -1,9 +1,16 @@
 /* What `runNow` would start before its time. Its selection alone does not show that a job for next month is among the messages. */
-import type { MessageChange } from '@litebus/core/adapter'
+import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
 import { stepWaitOf } from '@litebus/core/internal'
 import { askFamilies, portionsOf, type Family } from './families/family.ts'
-import { isDenial } from './families/notes.ts'
+import { isDenial, noteOnOmitted } from './families/notes.ts'
 import type { ServiceContext } from './options.ts'
+import {
+  describeUnselected,
+  filtersOf,
+  select,
+  type ChangeFilters,
+  type Selector,
+} from './selection/select-messages.ts'
 
 /** The most jobs with steps that are examined in one store. */
 const maxJobs = 100_000
@@ -12,6 +19,53 @@ interface Jobs {
   readonly ids: readonly string[]
   /** Those with a step that waits for its next attempt. That step may run beside the current one, such as the sleep of a deadline. */
   readonly withBackoff: ReadonlySet<string>
+}
+
+const howToEndDelays = "To start them early, pass why: 'delayed' (--why delayed)"
+
+/** Whether its sender or handler has chosen the time for which a message waits, if it waits for a time at all. */
+function isBeforeItsTime(message: MessageSummary, now: number): boolean {
+  return message.state === 'awaiting' && Number(message.dueAt) > now && stepWaitOf(message) === undefined
+}
+
+/** Selects the messages of a `runNow`. A filter alone ends only backoffs. A delay ends by id, or with `why: 'delayed'`. */
+export async function selectEarlyStarts(
+  context: ServiceContext,
+  change: MessageChange,
+): Promise<ChangeFilters> {
+  const { why, ...criteria }: Selector = change.filter
+  const endsDelays = why === 'delayed'
+  if (!endsDelays && (criteria.ids !== undefined || (criteria.state ?? 'awaiting') !== 'awaiting'))
+    return filtersOf(context, change)
+  const { now } = await context.timers.state()
+  let delayed = 0
+  // A message has only its most urgent reason, so `why` would miss one that is delayed and also paused or without a worker.
+  const found = await select(
+    context,
+    { ...criteria, axis: change.axis, why: endsDelays ? undefined : why },
+    (message) => {
+      const isDelayed = isBeforeItsTime(message, now)
+      if (endsDelays) return isDelayed || stepWaitOf(message) !== undefined
+      delayed += Number(isDelayed)
+      return !isDelayed && (message.state === 'retryScheduled' || stepWaitOf(message) !== undefined)
+    },
+  )
+  const count = found.batches.flat().length
+  return {
+    filters: found.batches.map((ids) => ({ ids, state: criteria.state })),
+    count,
+    gaps: [
+      ...describeUnselected([found]),
+      ...noteOnOmitted(
+        count === 0 ? 0 : delayed,
+        `they are only delayed, and have not failed. ${howToEndDelays}`,
+      ),
+    ],
+    refusal:
+      count === 0 && delayed > 0
+        ? `expected messages in a backoff, found only ${String(delayed)} whose sender or handler has chosen a later time. ${howToEndDelays}`
+        : undefined,
+  }
 }
 
 /** Counts the delays and backoffs that the changes of a `runNow` would end. `count` is the number of their messages. */

@@ -1,4 +1,8 @@
-import type { ActionNote, Erasure, ErasureCounts } from '@litebus/core/adapter'
+import type { ActionNote, Erasure, ErasureCounts, ErasureSelection } from '@litebus/core/adapter'
+import type { Given } from './selection/criteria.ts'
+
+/** An erasure. A field of its selection that is `undefined` is refused. */
+export type ErasureRequest = Given<ErasureSelection> & Omit<Erasure, keyof ErasureSelection>
 
 /** The outcome of an erasure, or of its dry run. */
 export interface ErasureResult {
@@ -20,6 +24,8 @@ export interface ErasureResult {
    * examined clean up, and absent if none is unfinished.
    */
   readonly workflowsToCancel?: readonly string[]
+  /** In a dry run: why `erase` would refuse it. */
+  readonly refusal?: string
   /** Where content may remain without being counted, which steps nothing will undo, and what follows for parents and child jobs. */
   readonly warnings?: readonly string[]
 }
@@ -27,12 +33,13 @@ export interface ErasureResult {
 /** Removes personal data. */
 export interface ErasureOperations {
   /** The dry run of `erase`. It needs read permission only. */
-  previewErasure(erasure: Erasure): Promise<ErasureResult>
+  previewErasure(erasure: ErasureRequest): Promise<ErasureResult>
   /**
    * Removes the selected content from all tables, and keeps ids and idempotency keys. It commits in batches: after an
    * error, call it again. A user interface must require the permission `purge`.
    *
-   * @throws InvalidOperationError if the storage connects as the application's user.
+   * @throws InvalidOperationError if the storage connects as the application's user, or `cancelUnfinished` would end a workflow
+   * without its cleanup.
    */
-  erase(erasure: Erasure, approval: Pick<ActionNote, 'actor' | 'reason'>): Promise<ErasureResult>
+  erase(erasure: ErasureRequest, approval: Pick<ActionNote, 'actor' | 'reason'>): Promise<ErasureResult>
 }

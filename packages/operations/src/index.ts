@@ -27,7 +27,7 @@ export type {
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
-export type { ErasureOperations, ErasureResult } from './erasure-types.ts'
+export type { ErasureOperations, ErasureRequest, ErasureResult } from './erasure-types.ts'
 export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
@@ -40,6 +40,7 @@ export type {
   ReplayOperations,
   ReplayOptions,
   ReplayPlan,
+  ReplayReceivers,
   ReplayRequest,
 } from './replay/types.ts'
 export type {
@@ -60,11 +61,12 @@ export type {
   Workers,
 } from './types.ts'
 export { actionPermissions } from './actions.ts'
-export type { SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
+export type { SagaCriteria, SagaDetails, SagaOperations, SagaSelection, SagaSummary } from './sagas.ts'
 export { createServiceOperations } from './service-operations.ts'
 export type {
   Action,
   ActionApproval,
+  ActionPlan,
   ActionResult,
   ExplainedMessage,
   GroupOverview,

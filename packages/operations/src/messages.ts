@@ -21,6 +21,7 @@ import {
   streamTopic,
 } from '@litebus/core/internal'
 import { axes, readRequest } from './arguments.ts'
+import { splitReason } from './audit.ts'
 import type { Context } from './options.ts'
 import { readPage, type List } from './pages.ts'
 import { inEachStore } from './partitions/each-store.ts'
@@ -105,7 +106,8 @@ export async function explainMessage(
   if (message === undefined) return undefined
   const redrives: RedriveRecord[] = []
   for await (const record of context.audit.read({ place: axis, messageIds: [id] }))
-    if (redrives.push(record) > shown.limit) redrives.shift()
+    if (redrives.push({ ...record, reason: splitReason(record.reason).reason }) > shown.limit)
+      redrives.shift()
   const { work } = context.store
   const current = await itemOf(context, message)
   const [terms] = message.rerunId === undefined ? [] : await readRerunTerms(context, [id])

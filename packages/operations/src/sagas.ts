@@ -13,6 +13,7 @@ import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './arguments.ts'
 import type { Page, PageRequest } from './types.ts'
+import type { Given } from './selection/criteria.ts'
 
 const shown = 20
 
@@ -54,11 +55,14 @@ export interface SagaDetails extends SagaSummary {
   readonly awaits?: readonly MessageSummary[]
 }
 
+/** Selects saga instances. A field that is `undefined` is refused. */
+export type SagaCriteria = Given<SagaFilter>
+
 /** Reads the instances of sagas. */
 export interface SagaOperations {
   /** Lists instances, oldest first. Without `key`, `encryptionKey` or `status`, the running ones. `stuck` selects by `isStuck`. */
   sagas(
-    request?: SagaFilter & PageRequest & { readonly stuck?: boolean | undefined },
+    request?: SagaCriteria & PageRequest & { readonly stuck?: boolean | undefined },
   ): Promise<Page<SagaSummary>>
   /** Reads one instance. */
   saga(selection: SagaSelection): Promise<SagaDetails | undefined>

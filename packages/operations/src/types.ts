@@ -243,6 +243,8 @@ export interface AuditEntry {
   readonly group?: string
   /** Present for a job that an operator has sent. Its `action` is `redrive`, and `redriveId` is the id of the job. */
   readonly sentContract?: string
+  /** The filter of a redrive or purge, in words. */
+  readonly subject?: string
   /** Id of a redrive or purge. */
   readonly redriveId?: string
   /** Number of dead letters that a redrive or purge has removed from their place. */
@@ -252,9 +254,9 @@ export interface AuditEntry {
 /** A request to pause or resume handlers. */
 export interface PauseRequest {
   /** The handler group, or `default` for the handlers without one. @defaultValue the whole service */
-  readonly group?: string | undefined
+  readonly group?: string
   /** Instead of a group: a contract, in all groups. It is listed as the group `contract:NAME`. */
-  readonly contract?: string | undefined
+  readonly contract?: string
   /** For the pause of a contract: whether its messages still leave the outbox. @defaultValue 'pause', with a warning */
   readonly publishing?: 'continue' | 'pause' | undefined
   /** Who requests it, for the audit. */
@@ -283,9 +285,7 @@ export interface Operations {
   /** Lists the running buses and the handler groups. */
   workers(): Promise<Workers>
   /** Lists pending timers, earliest first, optionally those of one business key. */
-  timers(
-    request?: PageRequest & TimerCriteria & { readonly key?: string | undefined },
-  ): Promise<Page<PendingTimer>>
+  timers(request?: PageRequest & TimerCriteria): Promise<Page<PendingTimer>>
   /** Lists the schedules. */
   schedules(): Promise<readonly Schedule[]>
   /** Lists redrives, purges, pauses and resumes, newest first. */

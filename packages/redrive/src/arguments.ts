@@ -28,6 +28,11 @@ export interface RedriveRequest extends DeadLetterFilter {
   readonly maxRedrives?: number
   /** Takes no parents or child jobs along, and includes children whose failure a workflow has acted on. @defaultValue false */
   readonly alone?: boolean
+  /**
+   * Leaves out the messages that an operator has cancelled or skipped, even if their ids are given. Set it if a search has found those
+   * ids. @defaultValue false
+   */
+  readonly leaveSetAside?: boolean
 }
 
 /** Stages, rate and stop conditions of a redrive. */
@@ -87,6 +92,7 @@ const requestShape: OptionShape<RedriveRequest> = {
   maxCount: optional.integer(undefined, { min: 1, max: Number.MAX_SAFE_INTEGER }),
   forPurge: optional.kind('boolean?', false),
   alone: optional.kind('boolean?', false),
+  leaveSetAside: optional.kind('boolean?', false),
   maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
 }
 

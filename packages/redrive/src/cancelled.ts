@@ -8,9 +8,14 @@ export function isCancelled({ failure }: Pick<DeadLetter, 'failure'>): boolean {
   return failure.code === cancelledByOperator.code
 }
 
+/** A redrive repeats a skipped dead letter only if it selects by id. */
+export function leavesSkipped({ forPurge, messageIds, sourceIds, leaveSetAside }: RedriveRequest): boolean {
+  return forPurge !== true && (leaveSetAside === true || (messageIds ?? sourceIds) === undefined)
+}
+
 /** A redrive revives a cancelled message only if it selects by id or cause. */
-export function leavesCancelled({ forPurge, messageIds, sourceIds, groups }: RedriveRequest): boolean {
-  return forPurge !== true && (messageIds ?? sourceIds ?? groups) === undefined
+export function leavesCancelled(request: RedriveRequest): boolean {
+  return leavesSkipped(request) && request.groups === undefined
 }
 
 /** How a place is opened. */

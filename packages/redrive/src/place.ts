@@ -30,7 +30,12 @@ export interface Relatives {
   describe(
     letters: readonly DeadLetter[],
     request: RedriveRequest,
-  ): Promise<{ readonly count: number; readonly notes: readonly string[] }>
+  ): Promise<{
+    readonly count: number
+    /** How many of them are dead letters that are redriven. */
+    readonly revived?: number
+    readonly notes: readonly string[]
+  }>
   /** Calls `move` with these dead letters and those that return with them, in the order in which they have to move. */
   along(
     letters: readonly DeadLetter[],
@@ -86,6 +91,8 @@ export interface OpenPlace {
   lacksConsumer?(target: string): Promise<boolean>
   /** Those of the given letter ids that are known to have left the place. */
   removedOf?(letterIds: readonly string[]): Promise<readonly string[]>
+  /** The message ids of those that an operator has skipped. Present for inbox and outbox in `@litebus/operations`. */
+  skippedOf?(letters: readonly DeadLetter[]): Promise<ReadonlySet<string>>
   /** Present for the inbox in `@litebus/operations`. */
   readonly relatives?: Relatives
   /** Releases the held dead letters. */

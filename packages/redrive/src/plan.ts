@@ -1,5 +1,5 @@
 import { requestDefaults, type RedriveRequest } from './arguments.ts'
-import { isCancelled, leavesCancelled } from './cancelled.ts'
+import { isCancelled, leavesCancelled, leavesSkipped } from './cancelled.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { matchesFilter, splitByGroup, summarize, type DeadLetterGroup } from './groups.ts'
 import type { History } from './history.ts'
@@ -32,6 +32,8 @@ export interface RedrivePlan {
   readonly count: number
   /** Parents and child jobs that change with them; absent if there are none. */
   readonly relatives?: number
+  /** How many of the `relatives` are dead letters that move too, and that the audit counts; absent if there are none. */
+  readonly revivedRelatives?: number
   /** Dead letters that match the filter but would not move; at most the first 100. */
   readonly refused: readonly RefusedLetter[]
   /** Total number of refused dead letters. */
@@ -40,6 +42,10 @@ export interface RedrivePlan {
   readonly omittedCount?: number
   /** Messages that an operator has cancelled, and that stay since no id or cause selects them; absent if there are none. */
   readonly cancelledCount?: number
+  /** Dead letters that an operator has skipped, and that stay since no id selects them; absent if there are none. */
+  readonly skippedCount?: number
+  /** Those of the requested `messageIds` that select none of the dead letters which were read; absent if there are none. */
+  readonly unmatchedIds?: readonly string[]
   /** Names of places that have, or may have, more dead letters than were read. The unread ones stay, even if they match the filter. */
   readonly cutOff: readonly string[]
   /** The places in `cutOff` that only may have more, since they show one dead letter of each ordering key at a time; absent if there are none. */
@@ -56,6 +62,10 @@ export interface Selection {
   readonly refused: readonly RefusedLetter[]
   /** Number of matching messages that stay cancelled. */
   readonly cancelled: number
+  /** Number of matching dead letters that stay skipped. */
+  readonly skipped: number
+  /** All that match, whether they may move or not. */
+  readonly matching: readonly DeadLetter[]
 }
 
 /** The dead letters that are still in a place, in the order in which a redrive moves those of one key. */
@@ -71,7 +81,7 @@ export function presentLetters(
 
 /** Splits the matching dead letters of a place into chosen and refused ones. */
 export async function selectLetters(
-  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself' | 'relatives'>,
+  open: Pick<OpenPlace, 'letters' | 'targetOf' | 'isItself' | 'relatives' | 'skippedOf'>,
   history: History,
   { request, redriveId }: { readonly request: RedriveRequest; readonly redriveId: string },
 ): Promise<Selection> {
@@ -98,15 +108,17 @@ export async function selectLetters(
   }
   const chosen: DeadLetter[] = []
   const refused: RefusedLetter[] = []
-  let cancelled = 0
-  for (const letter of presentLetters(open, history)) {
-    if (!matchesFilter(letter, request)) continue
+  const matching = presentLetters(open, history).filter((letter) => matchesFilter(letter, request))
+  const skippedIds = leavesSkipped(request) ? await open.skippedOf?.(matching) : undefined
+  let [cancelled, skipped] = [0, 0]
+  for (const letter of matching) {
     const reason = reasonOf(letter)
     if (isCancelled(letter) && leavesCancelled(request)) cancelled += 1
+    else if (skippedIds?.has(letter.messageId) === true) skipped += 1
     else if (reason === undefined) chosen.push(letter)
     else refused.push({ letter, reason })
   }
-  return { chosen, refused, cancelled }
+  return { chosen, refused, cancelled, skipped, matching }
 }
 
 /** Groups what would move. */

@@ -178,7 +178,10 @@ export function createRedrive(options: RedriveOptions): Redrive {
     async plan(given = {}) {
       const request = readRequest(given, logger)
       const { redriveId = crypto.randomUUID(), target, maxCount = Infinity } = request
-      let [count, omittedCount, cancelledCount, relatives] = [0, 0, 0, 0]
+      let [count, omittedCount, cancelledCount, skippedCount, relatives, revivedRelatives] = [
+        0, 0, 0, 0, 0, 0,
+      ]
+      const unmatched = new Set(request.messageIds)
       const groups: RedrivePlan['groups'][number][] = []
       const refused: RefusedLetter[] = []
       const cutOff: string[] = []
@@ -197,10 +200,14 @@ export function createRedrive(options: RedriveOptions): Redrive {
           refused.push(...selection.refused)
           const family = await open.relatives?.describe(chosen, request)
           relatives += family?.count ?? 0
+          revivedRelatives += family?.revived ?? 0
           notes.push(...(family?.notes ?? []))
           const cancelled = passed + selection.cancelled
           cancelledCount += cancelled
           if (cancelled > 0) notes.push(`${place.name}: ${String(cancelled)} ${stayCancelled}`)
+          skippedCount += selection.skipped
+          if (selection.skipped > 0) notes.push(`${place.name}: ${String(selection.skipped)} ${staySkipped}`)
+          for (const { messageId } of selection.matching) unmatched.delete(messageId)
           const typed = chosen.filter(({ hasTypedHeaders }) => hasTypedHeaders === true).length
           if (typed > 0 && place.keepsHeaderTypes !== true && request.forPurge !== true)
             notes.push(`${place.name}: ${String(typed)} ${becomeText}`)
@@ -233,6 +240,9 @@ export function createRedrive(options: RedriveOptions): Redrive {
         ...(relatives === 0 ? {} : { relatives }),
         ...(omittedCount === 0 ? {} : { omittedCount }),
         ...(cancelledCount === 0 ? {} : { cancelledCount }),
+        ...(skippedCount === 0 ? {} : { skippedCount }),
+        ...(revivedRelatives === 0 ? {} : { revivedRelatives }),
+        ...(unmatched.size === 0 ? {} : { unmatchedIds: [...unmatched] }),
         refused: refused.slice(0, shownRefusals),
         refusedCount: refused.length,
         cutOff,
@@ -307,6 +317,8 @@ function inAll({ total }: OpenPlace): string {
 const mayHideOthers =
   'it may have others behind those that were read, since it shows one dead letter of each ordering key at a time'
 const stayCancelled = 'cancelled messages are left out: to revive them, select their ids or their cause'
+const staySkipped =
+  'dead letters that an operator has skipped are left out, since their work may have been done by hand: to redrive them, select their ids'
 
 const nearRetention =
   'letters are near the retention of their queue or topic and may be deleted first: redrive them now, or raise MessageRetentionPeriod (SQS) or retention.ms (Kafka)'

@@ -8,9 +8,10 @@ import {
 import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
+import { tellUnmatched } from '../unmatched-ids.ts'
 import { UsageError } from '../usage-error.ts'
 import { approve } from './approve.ts'
-import { resolveFilter } from './near-match.ts'
+import { resolveFilter, unmatchedIdsOf } from './near-match.ts'
 import type { ActOptions } from './options.ts'
 import { coversAll, isOnlyPlan, tellDatabase } from './plans.ts'
 import { addReport, inRounds, unhandledGroup, unknownOutcomes } from './rounds.ts'
@@ -34,7 +35,7 @@ export async function redrive(
   const { rate: ratePerSecond = paceDefaults.ratePerSecond, maxFailures = paceDefaults.maxFailures } = options
   const upTo = options.upTo === undefined ? undefined : options.upTo - movedBefore
   const plan = await tool.redrive.plan({
-    ...(await resolveFilter({ ...options, isRedrive: true }, tool, terminal)),
+    ...(await resolveFilter(options, tool, terminal)),
     ...(target === undefined ? {} : { target }),
     ...(options.alone === true && { alone: true }),
     ...(resume === undefined ? {} : { redriveId: resume }),
@@ -46,8 +47,10 @@ export async function redrive(
     await tool.redrive.execute(plan, { approval: noApproval })
   if (plan.count === 0) await tool.awaitStandby()
   if (!json) tellDatabase(tool, settings, terminal)
+  // A resumed redrive has moved some of its ids already.
+  const hasAllIds = resume !== undefined || tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would move.' }))
-    return options.dryRun === true || coversAll(plan, terminal)
+    return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'redrive', movedBefore })
   // Printed first, so that the operator has the id if the process is killed.
   terminal.err(`Redrive ${plan.redriveId}: if it ends early, ${howToRepeat} with --resume ${plan.redriveId}`)
@@ -86,7 +89,7 @@ export async function redrive(
   if (last === undefined) return false
   const report = { redriveId: plan.redriveId, groups: [...groups.values()] }
   terminal.out(json ? toJson(report) : reportTable(report.groups, terminal))
-  return tellResult(report, last, terminal, howToRepeat)
+  return tellResult(report, last, terminal, howToRepeat) && hasAllIds
 }
 
 /** Checks the id of `--resume`. Returns the redrive to continue, if any, and how many dead letters it has moved. */
@@ -159,8 +162,9 @@ export async function purge(
   const plan = await tool.redrive.plan({ ...(await resolveFilter(options, tool, terminal)), forPurge: true })
   if (plan.count === 0) await tool.awaitStandby()
   if (!json) tellDatabase(tool, settings, terminal)
+  const hasAllIds = tellUnmatched(await unmatchedIdsOf(plan, options, tool), terminal)
   if (isOnlyPlan(plan, terminal, { ...options, json, none: 'Nothing would be deleted.' }))
-    return options.dryRun === true || coversAll(plan, terminal)
+    return (options.dryRun === true || coversAll(plan, terminal)) && hasAllIds
   const approval = await approve(plan, terminal, { settings, options, tool, what: 'purge' })
   let [planned, purged] = [0, 0]
   const last = await inRounds(
@@ -180,5 +184,5 @@ export async function purge(
   })
   if (last === undefined) return false
   terminal.out(json ? toJson({ purged }) : `${String(purged)} dead letters deleted.`)
-  return coversAll(last, terminal) && purged === planned
+  return coversAll(last, terminal) && purged === planned && hasAllIds
 }

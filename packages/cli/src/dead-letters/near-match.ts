@@ -1,7 +1,7 @@
-import { maxLimit } from '@litebus/redrive'
+import { maxLimit, type RedrivePlan } from '@litebus/redrive'
 import { quoted } from '../command-line.ts'
 import type { Terminal } from '../terminal.ts'
-import { filterOf, type ActOptions } from './options.ts'
+import { filterOf, spellingsOf, type ActOptions } from './options.ts'
 import { narrowed } from './stored-criteria.ts'
 import { isStore, type OpenTool } from './tool.ts'
 
@@ -18,11 +18,30 @@ const textFields = Object.keys(flags) as (keyof typeof flags)[]
 
 /** The filter of a command. */
 export async function resolveFilter(
-  options: ActOptions & { readonly isRedrive?: boolean },
+  options: ActOptions,
   tool: OpenTool,
   terminal: Terminal,
 ): Promise<Filter> {
   return narrowed(await nearestFilter(options, tool, terminal), options, tool, terminal)
+}
+
+/** The ids of a command that select none of the dead letters of its plan, in any spelling, nor as those of senders. */
+export async function unmatchedIdsOf(
+  { request, unmatchedIds = [], cutOff }: RedrivePlan,
+  { message: given = [] }: ActOptions,
+  { redrive, places }: OpenTool,
+): Promise<string[]> {
+  // They may be among the dead letters that were not read.
+  if (cutOff.length > 0) return []
+  const matched = new Set(request.messageIds)
+  for (const id of unmatchedIds) matched.delete(id)
+  const unmatched = (): string[] =>
+    given.filter((id) => id.trim() !== '' && !spellingsOf(id).some((one) => matched.has(one)))
+  const sourceIds = unmatched().flatMap(spellingsOf)
+  if (sourceIds.length > 0 && places.every(({ name }) => isStore(name)))
+    for (const { messageId, sourceId = '' } of await redrive.list({ sourceIds, limit: maxLimit }))
+      if (matched.has(messageId)) matched.add(sourceId)
+  return unmatched()
 }
 
 /**

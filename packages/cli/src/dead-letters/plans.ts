@@ -47,7 +47,7 @@ export function isOnlyPlan(
   } else if (isAll) terminal.out(toJson(plan))
   tellErrors(plan.groups, terminal)
   tellRefused(plan, terminal)
-  const foundNothing = plan.count + plan.refusedCount + plan.cutOff.length === 0
+  const foundNothing = plan.count + plan.refusedCount + (plan.skippedCount ?? 0) + plan.cutOff.length === 0
   if (foundNothing && !json && plan.request.forPurge !== true && resume === undefined)
     terminal.err('A redrive moves only dead letters. To run succeeded messages again, use litebus rerun.')
   if (foundNothing && confirm > 0 && !dryRun && resume === undefined) {

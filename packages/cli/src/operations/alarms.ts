@@ -31,7 +31,7 @@ export function alarmCommands(
   const plan = (filter: Flags, sender: Flags): string =>
     commandLine('replay', undefined, { ...filter, 'dry-run': true, ...sender })
   return [
-    ...(replay === undefined ? [] : [plan(replay, scope)]),
+    ...(replay === undefined ? [] : [plan({ ...replay, all: !('to' in replay) }, scope)]),
     ...(receiver === undefined ? [] : senders.map((sender) => plan({ to: receiver }, sender))),
     commandLine('acknowledge', name, { reason: 'TEXT', ...scope }),
   ]

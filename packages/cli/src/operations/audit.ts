@@ -1,7 +1,8 @@
-import { isUuid } from '@litebus/core/adapter'
+import { definedOptions, isUuid } from '@litebus/core/adapter'
 import {
   describeLimits,
   type ActionRecord,
+  type AuditCriteria,
   type AuditEntry,
   type MessageDetails,
   type PageRequest,
@@ -29,11 +30,11 @@ export async function audit(
 ): Promise<void> {
   const { operations, options, terminal } = invocation
   const { ids = false, approver: actor } = options
-  const criteria = {
+  const criteria = definedOptions<AuditCriteria>({
     action: options.action?.replaceAll(/-(.)/gu, (_, letter: string) => letter.toUpperCase()),
     actor,
     ...periodOf(options, terminal),
-  }
+  })
   const page = await fullPage(options, (range) => operations.auditTrail({ ...criteria, ...range }))
   const items: Entry[] = []
   for (const entry of page.items) {
@@ -78,7 +79,9 @@ export async function audit(
   }
 }
 
-function subjectOf({ subject, messageIds = [], redriveId, group = 'all groups' }: Entry): string {
+function subjectOf({ subject, messageIds = [], redriveId, action, group = 'all groups' }: Entry): string {
+  if (redriveId !== undefined && action !== 'send')
+    return subject === undefined ? redriveId : `${redriveId}: ${subject}`
   if (subject === '') return `${messageIds[0] ?? ''}${messageIds.length > 1 ? ' and others' : ''}`
   return subject ?? redriveId ?? group
 }

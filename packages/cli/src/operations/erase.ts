@@ -1,5 +1,5 @@
 import { definedOptions } from '@litebus/core/adapter'
-import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
+import type { ErasureRequest as Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
 import { flagOf, sessionOf } from '../catalog.ts'
 import { planLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
@@ -9,6 +9,8 @@ import type { Invocation } from './invocation.ts'
 import { approvalOf, type ActionOptions } from './perform.ts'
 import { receiversOf } from './receivers.ts'
 import { criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'
+import { tellUnmatched } from '../unmatched-ids.ts'
+import { UsageError } from '../usage-error.ts'
 
 type Options = ActionOptions &
   SelectionOptions &
@@ -60,6 +62,13 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
     `Rows to erase, without remnants: ${String(count)}. They cannot be restored, redriven or replayed.`,
   )
   if (count === 0 && result.isComplete) await tellNoMatch(invocation, erasure)
+  const hasAllIds = tellUnmatched(await unknownIds(invocation, erasure), terminal)
+  if (result.refusal !== undefined && !dryRun) {
+    tellWarnings(invocation, result)
+    tellRest(invocation, erasure, result)
+    throw new UsageError(`${result.refusal}. Nothing was changed`)
+  }
+  if (result.refusal !== undefined) terminal.err(`It would be refused: ${result.refusal}.`)
   if (approval !== undefined) {
     if (confirm === undefined) terminal.err(tableOf(result, 'to erase'))
     if (confirm === undefined) tellWarnings(invocation, result)
@@ -70,7 +79,18 @@ export async function erase(invocation: Invocation<Options>): Promise<boolean> {
   tellWarnings(invocation, result)
   tellRest(invocation, erasure, result)
   await tellReceivers(invocation, erasure, result)
-  return dryRun || result.isComplete
+  return hasAllIds && (dryRun || result.isComplete)
+}
+
+/** With `followUps`, an id is the start of a trail, and can be that of a message in another service. */
+async function unknownIds(
+  { operations }: Invocation<Options>,
+  { ids = [], followUps = false }: Erasure,
+): Promise<string[]> {
+  const unknown: string[] = []
+  for (const id of followUps ? [] : ids)
+    if ((await operations.find(id, { by: ['id', 'sourceId'], limit: 1 })).items.length === 0) unknown.push(id)
+  return unknown
 }
 
 /** Only a plan is suggested, since a wider selection can have workflows whose warnings the operator has not seen. */

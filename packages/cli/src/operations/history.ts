@@ -19,7 +19,12 @@ export async function history(
   const windowMs = durationOf(last) ?? 0
   if (windowMs < 60_000 || windowMs > historyRetentionMs)
     throw new UsageError(`expected --last from 1m to 30d, such as 12h, found ${last}`)
-  const points = await operations.history({ axis: axisOf(options), windowMs, group: groupOf(options) })
+  const group = groupOf(options)
+  const points = await operations.history({
+    axis: axisOf(options),
+    windowMs,
+    ...(group !== undefined && { group }),
+  })
   const items = points.filter(
     ({ succeeded, deadLettered, cancelled = 0, backlog }) =>
       json || succeeded + deadLettered + cancelled + backlog > 0,

@@ -1,4 +1,5 @@
-import type { Page, PageRequest, ScheduleOverview } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/adapter'
+import type { TimerCriteria, Page, PageRequest, ScheduleOverview } from '@litebus/operations'
 import { commandLine, planLine } from '../command-line.ts'
 import { periodOf } from '../times.ts'
 import { partitionColumn } from '../partitions/column.ts'
@@ -13,7 +14,9 @@ export async function timers(invocation: Invocation<SelectionOptions & PageReque
   const { contract, tenant, encryptionKey } = options
   const criteria = { contract, tenant, encryptionKey, ...periodOf(options, terminal) }
   const key = keyOf(invocation.argument, options)
-  const page = await fullPage(options, (range) => operations.timers({ ...criteria, ...range, key }))
+  const page = await fullPage(options, (range) =>
+    operations.timers({ ...definedOptions<TimerCriteria>({ ...criteria, key }), ...range }),
+  )
   const [first] = page.items
   const flags = { contract: first?.contractName, tenant: first?.tenantId ?? '' }
   const cancel = planLine('cancel-timer', first?.key, flags, scope)

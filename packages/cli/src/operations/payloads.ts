@@ -95,9 +95,9 @@ export async function correct(invocation: Invocation<CorrectOptions>): Promise<b
     ...(await loadEncryption(settings)),
   })
   const ofStep = stepRequestOf(options)
-  if (ofStep === undefined && (options.send ?? options.asNew) !== undefined)
+  if (ofStep === undefined && (options.send ?? options.sendNothing ?? options.renew) !== undefined)
     throw new UsageError(
-      'expected --from-step with --send or --as-new, found none: name the first step to repeat',
+      'expected --from-step with --send, --send-nothing or --renew, found none: name the first step to repeat',
     )
   const rerun = ofStep && (await planAfterCorrection(invocation, id, ofStep))
   const redrives = options.redrive === true && state === 'parked' && rerun === undefined

@@ -1,4 +1,4 @@
-import type { Action, ActionApproval, ActionResult, Reruns } from '@litebus/operations'
+import type { Action, ActionApproval, ActionPlan, ActionResult } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
 import { confirmCount } from '../confirmation.ts'
@@ -8,6 +8,7 @@ import { json as toJson, plain } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import type { Invocation } from './invocation.ts'
 import { actorOf } from './workers.ts'
+import { tellUnmatched } from '../unmatched-ids.ts'
 
 /** The options of every action. */
 export interface ActionOptions {
@@ -53,7 +54,7 @@ const effects: Readonly<
   unsubscribe: ['message', 'set aside, and the subscription removed'],
 }
 
-/** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out. */
+/** Counts, confirms, performs and reports an action. `isComplete` is false if `--up-to` has left messages out, or an id has selected nothing. */
 export function perform(
   invocation: Invocation<ActionOptions>,
   action: Action,
@@ -68,9 +69,9 @@ export function perform(
 export async function performWith(
   invocation: Invocation<ActionOptions>,
   name: keyof typeof effects,
-  preview: ReturnType<Reruns['preview']>,
+  preview: Promise<ActionPlan>,
   act: (approval: ActionApproval) => Promise<ActionResult>,
-): Promise<{ readonly count: number; readonly isComplete: boolean }> {
+): Promise<{ readonly count: number; readonly isComplete: boolean; readonly hasAllIds: boolean }> {
   const { settings, terminal, json, options } = invocation
   const [noun, participle] = effects[name]
   const counted = (count: number): string => `${String(count)} ${noun}${count === 1 ? '' : 's'}`
@@ -86,13 +87,19 @@ export async function performWith(
   const intent = `${counted(count)} would be ${participle}.${also(plan)}`
   if (!json) tellDatabase({ address: (await sessionOf(settings))?.address }, settings, terminal)
   const isEmpty = count === 0 && name !== 'unsubscribe'
-  for (const note of plan.notes) terminal.err(plain(note))
+  // The error of a refused change repeats its refusal.
+  const isTold = (note: string): boolean =>
+    options.dryRun !== true && plan.refusal !== undefined && note.includes(plan.refusal)
+  for (const note of plan.notes) if (!isTold(note)) terminal.err(plain(note))
+  const hasAllIds = tellUnmatched(plan.unmatchedIds, terminal)
+  if (plan.refusal !== undefined && options.dryRun !== true)
+    throw new UsageError(`${plan.refusal}. Nothing was changed`)
   if (count < plan.count) terminal.err(`--up-to leaves out ${counted(plan.count - count)}`)
   if (options.dryRun === true || isEmpty) {
     // An earlier run of this command may have done the work, without reaching a synchronous standby.
     if (options.dryRun !== true) await invocation.storage.operations.awaitStandby?.()
     print({ ...plan, count }, intent)
-    return { count, isComplete: true }
+    return { count, isComplete: hasAllIds, hasAllIds }
   }
   terminal.err(intent)
   const { actor, reason } = approvalOf(invocation)
@@ -105,7 +112,7 @@ export async function performWith(
   print(result, `${counted(result.count)} ${participle}.${also(result)}`)
   if (result.count < count)
     terminal.err(`${counted(count - result.count)} no longer matched. ${adviceOnMissed(name, options)}`)
-  return { count: result.count, isComplete: count === plan.count }
+  return { count: result.count, isComplete: hasAllIds && count === plan.count, hasAllIds }
 }
 
 /** What to do about the selected messages that have moved on between the plan and the change. */

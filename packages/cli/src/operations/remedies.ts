@@ -53,7 +53,7 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
       // A resume has no plan. `doctor` says what it would start, and how to end each pause.
       return [command('doctor')]
     case 'noWorker':
-      return [command('workers'), plan('cancel', undefined, { group })]
+      return [command('workers'), plan('cancel', undefined, { group, all: true })]
     case 'noHandler':
       if (group === sqlRequests.group) return [plan('cancel', id)]
       if (reason.handlesOtherVersion === true) return [command('versions', contractName), plan('cancel', id)]
@@ -83,7 +83,7 @@ export async function commandsFor(service: Service, item: Subject): Promise<read
       return [
         command('encryption-keys'),
         command('messages', undefined, { outbox, ...key }),
-        plan('cancel', undefined, key),
+        plan('cancel', undefined, { ...key, all: true }),
         planLine('erase', undefined, { ...key, 'cancel-unfinished': true }, scope),
       ]
     }
@@ -129,7 +129,7 @@ function newSignalFor({ message: { id, failures, step }, steps = [] }: Subject, 
     failures.at(-1)?.code === 'PAYLOAD_INVALID' &&
     steps.some(({ name, kind, state }) => name === step?.name && kind === 'sleep' && state === 'finished')
   return hasUnfitSignal
-    ? [planLine('rerun', id, { 'from-step': step?.name, 'new-signals': true }, scope)]
+    ? [planLine('rerun', id, { 'from-step': step?.name, renew: step?.name, 'send-nothing': true }, scope)]
     : []
 }
 

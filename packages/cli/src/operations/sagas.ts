@@ -1,5 +1,12 @@
+import { definedOptions } from '@litebus/core/adapter'
 import { isUtf8 } from 'node:buffer'
-import type { MessageSummary, PageRequest, SagaFilter, SagaSelection, SagaSummary } from '@litebus/operations'
+import type {
+  MessageSummary,
+  PageRequest,
+  SagaCriteria,
+  SagaSelection,
+  SagaSummary,
+} from '@litebus/operations'
 import { commandLine } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { escaped, json as toJson, plain, table, type Column } from '../terminal.ts'
@@ -9,7 +16,7 @@ import { lastErrorOf, placeOf, stateOf } from './message-columns.ts'
 import { perform, type ActionOptions } from './perform.ts'
 import { keyOf } from './selection.ts'
 
-type OnInstance<Options = object> = Invocation<Options & Pick<SagaFilter, 'saga' | 'tenant'>>
+type OnInstance<Options = object> = Invocation<Options & Pick<SagaCriteria, 'saga' | 'tenant'>>
 
 const columns: readonly Column<SagaSummary>[] = [
   { title: 'saga', value: ({ saga }) => saga },
@@ -32,11 +39,11 @@ const messageColumns: readonly Column<MessageSummary>[] = [
 
 /** Prints instances. */
 export async function sagas(
-  invocation: Invocation<SagaFilter & PageRequest & { readonly stuck?: boolean }>,
+  invocation: Invocation<SagaCriteria & PageRequest & { readonly stuck?: boolean }>,
 ): Promise<void> {
   const { operations, options, argument, scope } = invocation
   const key = keyOf(argument, options)
-  const page = await operations.sagas({ ...options, key })
+  const page = await operations.sagas({ ...options, ...(key !== undefined && { key }) })
   const [first] = page.items
   printPage(invocation, page, {
     columns,
@@ -100,7 +107,9 @@ async function instanceOf({
   argument: key = '',
   options: { saga, tenant },
 }: OnInstance): Promise<SagaSelection> {
-  const [found, other] = (await operations.sagas({ key, saga, tenant, limit: 2 })).items
+  const [found, other] = (
+    await operations.sagas({ ...definedOptions<SagaCriteria>({ key, saga, tenant }), limit: 2 })
+  ).items
   if (found === undefined) throw notFound(key)
   if (other === undefined) return { saga: found.saga, key, tenant: found.tenant }
   throw new UsageError(

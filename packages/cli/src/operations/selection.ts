@@ -160,7 +160,9 @@ export function criteriaOf(
 }
 
 /** The options that make a selection, for a suggested command. */
-export function flagsOf(selection: MessageSelection): Flags {
+export function flagsOf(selection: {
+  readonly [Name in keyof MessageSelection]: MessageSelection[Name] | undefined
+}): Flags {
   const { axis, state, ids, orderingKey, tenant, contract, group, from, before, error, why, encryptionKey } =
     selection
   return {

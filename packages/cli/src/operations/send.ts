@@ -1,8 +1,7 @@
 import { isLiteBusError } from '@litebus/core'
-import { createSends, type SendRequest, type SendResult, type SendsOptions } from '@litebus/operations'
+import { createSends, type SendRequest, type SendsOptions } from '@litebus/operations'
 import type { Command } from 'commander'
 import { sessionOf } from '../catalog.ts'
-import { commandLine } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'
 import { tellDatabase } from '../dead-letters/plans.ts'
 import { atLeast, seconds } from '../option-parsers.ts'
@@ -88,30 +87,16 @@ async function perform(
   const result = await sends.act({ ...request, version: plan.version }, approval)
   for (const note of result.notes) if (!plan.notes.includes(note)) terminal.err(plain(note))
   terminal.err(result.count === 0 ? 'The job existed already, and keeps its payload.' : '1 job stored.')
-  if (result.count === 0) tellOfDifference(invocation, result)
-  const isStored = result.existing?.payload !== 'different'
   if (options.wait === undefined) {
     terminal.out(json ? toJson(result) : result.id)
-    return isStored
+    return true
   }
   // The id is printed first, since the wait may be interrupted.
   terminal[json ? 'err' : 'out'](result.id)
   const outcomes = await awaitJobs(ofOperations, result.ids, options.wait * 1000)
   if (json) terminal.out(toJson({ ...result, outcomes }))
   else printOutcomes(invocation, outcomes)
-  return isStored && outcomes.every(({ state }) => state === 'succeeded')
-}
-
-function tellOfDifference(
-  { terminal, options, scope }: Invocation<SendOptions>,
-  { existing }: SendResult,
-): void {
-  if (existing?.payload !== 'different') return
-  const outcome = options.wait === undefined ? '' : '; the outcome below is that of the earlier payload'
-  const correct = commandLine('correct', existing.id, { file: 'FILE', reason: 'TEXT', ...scope })
-  terminal.err(
-    `Your payload differs, and was NOT stored${outcome}. Use a new --idempotency-key${existing.isCorrectable === true ? `, or: ${correct}` : '.'}`,
-  )
+  return outcomes.every(({ state }) => state === 'succeeded')
 }
 
 async function readPayload(argument: string | undefined, file: string | undefined): Promise<Buffer | string> {

@@ -37,8 +37,8 @@ export async function sendSignal(invocation: Invocation<SignalOptions>): Promise
     ...{ signal, version, body, keepIfFailed },
   }
   const plan = await signals.preview(request)
-  const { count } = await performWith(invocation, 'signal', Promise.resolve(plan), (approval) =>
-    signals.act(isLoneId ? { ...request, step: plan.step || undefined } : request, approval),
+  const { count, hasAllIds } = await performWith(invocation, 'signal', Promise.resolve(plan), (approval) =>
+    signals.act(isLoneId && plan.step !== '' ? { ...request, step: plan.step } : request, approval),
   )
-  return options.dryRun === true || count >= plan.count
+  return hasAllIds && (options.dryRun === true || count >= plan.count)
 }

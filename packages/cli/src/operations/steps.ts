@@ -26,7 +26,10 @@ export function stepLines(
   if (steps === undefined) return []
   const details = [
     ...(assumesHandlerName ? [unknownHandlerName] : []),
-    ...steps.flatMap(({ name, error, children = [] }) => [
+    ...steps.flatMap(({ name, error, attempts = [], children = [] }) => [
+      ...attempts.flatMap(({ endedAt, failureCode }) =>
+        failureCode === undefined ? [] : `failed attempt of ${name}: ${failureCode} at ${timeOf(endedAt)}`,
+      ),
       ...(error ? [`error of ${name}: ${error}`] : []),
       ...children
         .filter(({ state }) => state === 'parked')

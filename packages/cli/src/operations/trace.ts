@@ -35,10 +35,16 @@ async function printTrail(
   const steps = await withReasons(trail.steps, services)
   if (json) terminal.out(toJson({ ...trail, steps }))
   else {
-    terminal.err(plain(`Searched ${[...services.keys()].join(', ')}`))
+    const unread = new Set(trail.unavailable.map(({ service }) => service))
+    const searched = [...services.keys()].filter((name) => !unread.has(name))
+    terminal.err(
+      plain(
+        `Searched ${searched.join(', ')}${unread.size === 0 ? '' : `. Could not read ${[...unread].join(', ')}`}`,
+      ),
+    )
     if (steps.length === 0)
       terminal.err(
-        "No message has this id, sender's id, ordering key, idempotency key or correlation id. For other databases, add --with-config FILE.",
+        `No message${unread.size === 0 ? '' : ' of the searched services'} has this id, sender's id, ordering key, idempotency key or correlation id. For other databases, add --with-config FILE.`,
       )
     else terminal.out(draw(steps).join('\n'))
     for (const [name, service] of services) {
@@ -133,5 +139,5 @@ async function replayAdvice(
       ? 'For other databases, add --with-config FILE. Start the subscriber, with movedFrom if the stream was misspelt'
       : `Start ${plain(receiver)}`
   return `\n${id}: No searched service has received it. ${check}; if it is still missing:
-  ${planLine('replay', undefined, { message: id }, scope)}`
+  ${planLine('replay', undefined, { message: id, to: receiver, all: receiver === undefined }, scope)}`
 }

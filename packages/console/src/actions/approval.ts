@@ -14,15 +14,16 @@ export function needsCount(name: Name, count: number): boolean {
   return count > 1 || (name !== 'signal' && permissionsFor(name).includes('purge'))
 }
 
-/** The URL to which the form of a preview posts. */
+/** The URL to which the form of a preview posts. `total` is the number to type, if child jobs change too. */
 export async function confirmationUrl(
   visit: Visit,
   query: URLSearchParams,
-  { count, countedAt }: { readonly count: number; readonly countedAt: Date },
+  { count, countedAt, total }: { readonly count: number; readonly countedAt: Date; readonly total?: number },
 ): Promise<string> {
   const audit = await visit.read(visit.operations.auditLog({ limit: 1 }))
   const target = new URLSearchParams(query)
   target.set('limit', String(count))
+  target.set('total', String(total ?? count))
   target.set('counted', String(countedAt.getTime()))
   target.set('audited', String(audit.items[0]?.at.getTime() ?? 0))
   return `?${target.toString()}`
@@ -33,12 +34,12 @@ export async function approvalOf(name: Name, visit: Visit, form: URLSearchParams
   const { query, access, read } = visit
   const { actor } = access
   const { operations } = visit
-  const { limit = '', audited = '', counted } = Object.fromEntries(query)
-  if (![limit, audited].every((text) => /^\d{1,15}$/u.test(text)))
+  const { limit = '', total = limit, audited = '', counted } = Object.fromEntries(query)
+  if (![limit, total, audited].every((text) => /^\d{1,15}$/u.test(text)))
     throw new HttpError(400, 'Preview the action first.')
   const reason = reasonOf(form)
-  if (needsCount(name, Number(limit)) && form.get('count')?.trim() !== limit)
-    throw new HttpError(400, `Type ${limit}, the count of the preview, to confirm. Nothing was changed.`)
+  if (needsCount(name, Number(total)) && form.get('count')?.trim() !== total)
+    throw new HttpError(400, `Type ${total}, the count of the preview, to confirm. Nothing was changed.`)
   // A repeated submit would go on to messages that the preview has not counted, or reach the same ones again.
   const isRepeatable = readSelection(query).ids === undefined || name === 'rerun' || name === 'signal'
   const { items } = isRepeatable ? await read(operations.auditLog({ limit: pageSize })) : { items: [] }

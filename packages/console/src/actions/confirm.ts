@@ -1,17 +1,29 @@
 import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
-import { actionForm, countField, detail, link, notice, reasonField, urlOf } from '../ui/components.ts'
+import {
+  actionForm,
+  buttons,
+  button,
+  countField,
+  currentUrl,
+  detail,
+  link,
+  notice,
+  reasonField,
+  urlOf,
+} from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
-import { counted, formatTime } from '../ui/format.ts'
+import { counted, formatCount, formatTime } from '../ui/format.ts'
 import { searchLink } from '../ui/messages.ts'
-import { planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
+import { choiceOnRequest, planCard, planLayout, selectionSummary, type PlanRows } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { approvalOf, confirmationUrl, needsCount } from './approval.ts'
 import { catalog, type ActionName } from './catalog.ts'
 import { rerunChoices, rerunOf } from './rerun.ts'
 import { readSelection, selectionUrl } from './selection.ts'
+import { selectedCard } from './selected-messages.ts'
 import { stepChoicePage, unchosenStep } from './step-choice.ts'
 import { plannedSteps, stepRerunOf, stepSubject } from './step-rerun.ts'
 
@@ -32,34 +44,43 @@ export async function previewPage(name: Name, visit: Visit): Promise<View> {
       : ofStep
         ? visit.stepReruns.preview(ofStep)
         : visit.reruns.preview(rerunOf(query))
-  const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = await read(preview)
+  const plan = await read(preview)
+  const { count, countedAt, notes, sent = [], steps = [], refusal, cleaningUp } = plan
+  const relatives = plan.relatives ?? 0
+  // The audit counts the child jobs too, so every page does.
+  const total = count + relatives
   const isEmpty = count === 0 && appliesTo !== undefined
-  const isRefused = (name === 'purge' ? await read(operations.redriveRefusal()) : refusal) !== undefined
+  const isRefused = refusal !== undefined
   return {
     heading: ofStep ? 'Rerun from a step' : label,
     content: planLayout(
       [
         planCard(
-          `${counted(count, noun)} would be ${effect}.`,
+          `${counted(total, noun)} would be ${effect}${relatives === 0 ? '' : `: ${formatCount(count)} selected, and ${counted(relatives, 'child job')}`}.`,
           {
             ...(ofStep ? await stepSubject(visit, ofStep) : subjectOf(request)),
-            ...(name === 'rerun' && rerunChoices(visit, sent)),
+            ...(name === 'rerun' && rerunChoices(visit, sent, notes)),
+            ...(name === 'runSchedule' && {
+              'If it has run before': choiceOnRequest(visit, 'again', notes, 'Leave it', 'Run'),
+            }),
+            ...(name === 'runNow' && { 'Delayed messages': delayChoice(visit, notes) }),
             ...(name === 'cancel' && { Cleanup: cleanupChoice(query, cleaningUp) }),
           },
           notes,
-          isEmpty && !ofStep && notice('info', `This action applies only to ${appliesTo}.`),
+          isEmpty && !ofStep && !isRefused && notice('info', `This action applies only to ${appliesTo}.`),
         ),
         ofStep && plannedSteps(visit, ofStep, steps),
+        await selectedCard(visit, readSelection(query), plan.unmatchedIds),
       ],
       !isEmpty &&
         !isRefused &&
         actionForm(
-          await confirmationUrl(visit, query, { count, countedAt }),
+          await confirmationUrl(visit, query, { count, countedAt, total }),
           // A bare "Cancel" would read as leaving the form.
-          { label: name === 'cancel' ? `${label} ${counted(count, noun)}` : label, isDestructive },
+          { label: name === 'cancel' ? `${label} ${counted(total, noun)}` : label, isDestructive },
           name === 'moveTimer' && timeField(now),
           reasonField(visit),
-          needsCount(name, count) && countField(count),
+          needsCount(name, total) && countField(total),
         ),
     ),
   }
@@ -73,7 +94,11 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
   const request = requestOf(name, query, () => timeOf(form))
   const { axis, ids } = readSelection(query)
   const ofStep = stepRerunOf(query)
-  const { count, cleaningUp } = await (request.action !== 'rerun'
+  const {
+    count,
+    cleaningUp,
+    relatives = 0,
+  } = await (request.action !== 'rerun'
     ? operations.act(request, approval)
     : ofStep
       ? visit.stepReruns.act(ofStep, approval)
@@ -83,13 +108,21 @@ export async function confirmAction(name: Name, visit: Visit, form: URLSearchPar
   const missed = (approval.limit ?? count) - count
   const result = {
     done: name,
-    changed: String(count),
+    changed: String(count + relatives),
+    relatives: relatives > 0 ? String(relatives) : undefined,
     'cleaning-up': cleaningUp?.toString(),
     missed: missed > 0 ? String(missed) : undefined,
   }
   return ids?.length === 1 && name !== 'purge'
     ? urlOf('message', { axis, id: ids[0], ...result })
     : urlOf('audit', result)
+}
+
+/** Offered if the plan has left out messages that have not failed. */
+function delayChoice(visit: Visit, notes: readonly string[]): Content {
+  return notes.some((note) => note.includes('(--why delayed)')) && !visit.query.get('why')
+    ? buttons(button(currentUrl(visit, { why: 'delayed' }), 'Start early'))
+    : undefined
 }
 
 /** Offered if the plan has a workflow that cleans up, or after the choice. */
@@ -108,7 +141,7 @@ function requestOf(action: Name, query: URLSearchParams, time: () => Date): Requ
   if (action === 'moveTimer') return { action, contract, key, tenant, to: time() }
   if (action === 'cancelTimer') return { action, contract, key, tenant }
   if (action === 'endSaga') return { action, saga, key, tenant }
-  if (action === 'runSchedule') return { action, name }
+  if (action === 'runSchedule') return { action, name, again: query.get('again') === 'on' || undefined }
   if (action === 'unsubscribe') return { action, contract, group }
   if (action === 'cancel' && query.has('no-cleanup'))
     return { action, ...readSelection(query), cleanup: false }

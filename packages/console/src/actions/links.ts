@@ -11,9 +11,6 @@ import { signalPermissions } from './signal.ts'
 import { unchosenStep } from './step-choice.ts'
 import { stepRerunUrl } from './step-rerun.ts'
 
-/** The plan of a rerun starts with all follow-ups withheld. */
-const sendNothing = { send: '' }
-
 function isOffered({ access }: Visit, name: ActionName): boolean {
   return permissionsFor(name).every((one) => access.permissions.includes(one))
 }
@@ -43,7 +40,7 @@ export function messageActions(
       message.bytes !== undefined &&
       message.rerunId === undefined &&
       message.outcome !== 'cancelled'
-      ? [offer(visit, 'rerun', { axis, id, ...sendNothing })]
+      ? [offer(visit, 'rerun', { axis, id })]
       : []
   const repair = repairOf(message, rerunFrom)
   const hasBoth = timedOutWait !== undefined
@@ -51,7 +48,7 @@ export function messageActions(
   if (state === 'parked')
     return [
       fromStep && button(fromStep, 'Rerun from a step…'),
-      (hasBoth || repair === 'redrive') && redriveLink(visit, message),
+      (hasBoth || repair === 'redrive') && redriveLink(visit, message, reason),
       orderingKey !== undefined && reason?.detail !== 'setAside' && on('skip'),
       on('correct'),
     ]
@@ -142,13 +139,12 @@ function listActions(
         page: 'rerun',
         label: 'Rerun from a step',
         labelForAll: 'Rerun all from a step',
-        query: { ...sendNothing, 'from-step': unchosenStep },
+        query: { 'from-step': unchosenStep },
       },
     ...names.map((page) => ({
       ...catalog[page],
       page,
       ...(page === 'runNow' && { labelForAll: 'Run all now' }),
-      ...(page === 'rerun' && { query: sendNothing }),
     })),
   ]
   return actions.filter((action) => action !== false)
@@ -212,10 +208,12 @@ export function resultNotice({ query }: Visit): Content {
   const { noun, effect } = name === 'signal' ? { noun: 'signal', effect: 'sent' } : catalog[name]
   const cleaningUp = Number(query.get('cleaning-up'))
   const more = cleaningUp > 0 ? ` Workflows among them that now clean up: ${String(cleaningUp)}.` : ''
+  const relatives = Number(query.get('relatives'))
   const missed = Number(query.get('missed'))
   return notice(
     missed > 0 ? 'warning' : 'good',
     tag('strong', `Done: ${counted(Number(query.get('changed')), noun)} ${effect}.${more}`),
+    relatives > 0 && tag('p', `That includes ${counted(relatives, 'child job')}.`),
     missed > 0 &&
       tag(
         'p',

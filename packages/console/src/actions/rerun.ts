@@ -1,31 +1,25 @@
 /* The choices of a rerun. They are in the URL, so that the plan and its confirmation always follow what is visible. */
 import type { RerunRequest, WorkCount } from '@litebus/operations'
-import { buttons, choices, detail } from '../ui/components.ts'
+import { buttons, currentUrl, detail } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
-import type { PlanRows } from '../ui/plan.ts'
+import { choiceOnRequest, onOrOff, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { readSelection } from './selection.ts'
 
 /** The request of a URL. An empty `send` chooses no contract. */
 export function rerunOf(query: URLSearchParams): RerunRequest {
-  const [asNew, again, skipOvertaken] = ['as-new', 'again', 'skip-overtaken'].map(
+  const [renew, again, overtaken] = ['renew', 'again', 'overtaken'].map(
     (name) => query.get(name) === 'on' || undefined,
   )
   const sends = query.has('send')
     ? [...new Set(query.getAll('send').map((name) => name.trim()))].filter(Boolean)
     : undefined
-  return { ...readSelection(query), asNew, again, skipOvertaken, sends }
+  return { ...readSelection(query), renew, again, overtaken, sends }
 }
 
-export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): PlanRows {
+export function rerunChoices(visit: Visit, sent: readonly WorkCount[], notes: readonly string[]): PlanRows {
   const { query } = visit
   const { sends } = rerunOf(query)
-  const choice = (name: string, off: string, on: string): Content =>
-    buttons(
-      choices(visit, name, query.get(name) === 'on' ? 'on' : 'off', ['off', 'on'], (one) =>
-        one === 'on' ? on : off,
-      ),
-    )
   const fateLink = (name: string, isSent: boolean): Content => {
     const target = new URLSearchParams(query)
     target.set('send', isSent ? name : '')
@@ -41,6 +35,13 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): PlanRows
   }
   const contracts = [...new Set([...sent.map(({ name }) => name), ...(sends ?? [])])]
   return {
+    'Follow-ups': buttons(
+      element(
+        'a.button',
+        { href: currentUrl(visit, { send: '' }), 'aria-current': sends?.length === 0 ? 'true' : undefined },
+        'Send nothing',
+      ),
+    ),
     ...Object.fromEntries(
       contracts.map((name) => [`Follow-up ${name}`, buttons(fateLink(name, false), fateLink(name, true))]),
     ),
@@ -56,12 +57,10 @@ export function rerunChoices(visit: Visit, sent: readonly WorkCount[]): PlanRows
       ),
       sends && detail('They are withheld, unless you add them.'),
     ],
-    [query.has('from-step') ? 'stepId of repeated steps' : 'Message id for the handler']: choice(
-      'as-new',
-      'The same',
-      'A new one',
-    ),
-    'If its key has a newer message': choice('skip-overtaken', 'Run', 'Leave out'),
-    'If it was rerun before': choice('again', 'Leave out', 'Run'),
+    'Message id for the handler': query.has('from-step')
+      ? undefined
+      : onOrOff(visit, 'renew', 'The same', 'A new one'),
+    'If its key has a newer message': choiceOnRequest(visit, 'overtaken', notes, 'Leave out', 'Run'),
+    'If it was rerun before': choiceOnRequest(visit, 'again', notes, 'Leave out', 'Run'),
   }
 }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
-import { uuidV7 } from '@litebus/core'
+import { isLiteBusError, uuidV7 } from '@litebus/core'
 import type { MessageSummary, SendableContract, Sends } from '@litebus/operations'
-import { HttpError } from '../http/errors.ts'
+import { HttpError, messageOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import {
   actionForm,
@@ -217,6 +217,11 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
     idempotencyKey: textOf('idempotency-key'),
     messageId,
   }
+  // An error never quotes a payload, but its author may see what the schema says.
+  const explain = async (error: unknown): Promise<never> => {
+    const issues = isLiteBusError(error, 'PAYLOAD_INVALID') ? await sends.issues(request).catch(() => []) : []
+    throw issues.length === 0 ? error : new HttpError(400, [messageOf(error), ...issues].join('\n'))
+  }
   const doubt = doubtOf(fields, [
     request.tenant === copied?.tenantId ? undefined : describePadding('tenant', request.tenant),
     request.orderingKey === copied?.orderingKey
@@ -226,10 +231,10 @@ export async function confirmSend(visit: Visit, fields: URLSearchParams): Promis
   ])
   if (doubt !== undefined) {
     // Nobody should be asked to insist on a job that is refused anyway.
-    await visit.read(sends.preview(request))
+    await visit.read(sends.preview(request)).catch(explain)
     throw doubt
   }
-  const { id, count, existing } = await sends.act(request, approval)
+  const { id, count, existing } = await sends.act(request, approval).catch(explain)
   const comparison = existing?.payload === 'same' ? undefined : existing?.payload
   return urlOf('message', { axis: 'inbox', id, existed: comparison ?? (count === 0 ? '' : undefined) })
 }
@@ -249,9 +254,7 @@ export function repeatNotice({ query }: Visit): Content {
     'warning',
     tag(
       'strong',
-      existed === 'different'
-        ? 'This job existed already, and its payload differs from yours. It keeps its payload, so yours was discarded.'
-        : 'This job existed already. Its payload is deleted or cannot be read, so it may differ from yours, which was discarded.',
+      'This job existed already. Its payload is deleted or cannot be read, so it may differ from yours, which was discarded.',
     ),
     tag(
       'p',

@@ -1,10 +1,10 @@
 /* With `from-step`, the page of a rerun applies to workflows in any state. */
 import type { MessageSummary, PlannedStep, StepRerunRequest } from '@litebus/operations'
-import { button, buttons, card, choices, facts, link, table, urlOf } from '../ui/components.ts'
-import { tag, type Content } from '../ui/elements.ts'
+import { button, buttons, card, link, table, urlOf } from '../ui/components.ts'
+import { element, tag, type Content } from '../ui/elements.ts'
 import { selectionFacts } from '../ui/filters.ts'
 import { counted, formatTime } from '../ui/format.ts'
-import { parameterForm, selectionSummary, type PlanRows } from '../ui/plan.ts'
+import { onOrOff, parameterForm, selectionSummary, type PlanRows } from '../ui/plan.ts'
 import type { Visit } from '../visit.ts'
 import { permissionsFor } from './catalog.ts'
 import { rerunOf } from './rerun.ts'
@@ -30,7 +30,7 @@ export function stepRerunOf(query: URLSearchParams): StepRerunRequest | undefine
     fromStep,
     keepSteps: query.getAll('keep-step'),
     alone: query.get('alone') === 'on' || undefined,
-    newSignals: query.get('new-signals') === 'on' || undefined,
+    renew: query.getAll('renew-step'),
   }
 }
 
@@ -45,24 +45,41 @@ export function stepRerunUrl(
   // A finished copy runs again through its original.
   return state === 'succeeded' && rerunId !== undefined
     ? undefined
-    : urlOf('rerun', { id, 'from-step': step, send: '', again: 'on' })
+    : urlOf('rerun', { id, 'from-step': step, again: 'on' })
 }
 
-/** The steps of a plan, each with the choice to keep it. */
+/** The steps of a plan, each with the choices to keep it and to renew it. */
 export function plannedSteps(
   visit: Visit,
-  { fromStep, keepSteps = [], alone, newSignals }: StepRerunRequest,
+  { fromStep, keepSteps = [], alone, renew = [] }: StepRerunRequest,
   steps: readonly PlannedStep[],
 ): Content {
   const { query } = visit
-  const keepLink = ({ name }: PlannedStep, isKept: boolean): Content => {
+  const urlWith = (list: string, name: string, isListed: boolean): string => {
     const target = new URLSearchParams(query)
-    target.delete('keep-step', name)
-    if (isKept) target.append('keep-step', name)
-    return button(`?${target.toString()}`, isKept ? 'Keep' : 'Repeat')
+    // A step is kept or renewed, but not both.
+    for (const other of ['keep-step', 'renew-step']) target.delete(other, name)
+    if (isListed) target.append(list, name)
+    return `?${target.toString()}`
   }
+  const keepLink = ({ name }: PlannedStep, isKept: boolean): Content =>
+    button(urlWith('keep-step', name, isKept), isKept ? 'Keep' : 'Repeat')
+  const renewal = ({ name, kind }: PlannedStep): Content =>
+    buttons(
+      [false, true].map((isNew) =>
+        element(
+          'a.button',
+          {
+            href: urlWith('renew-step', name, isNew),
+            'aria-current': renew.includes(name) === isNew ? 'true' : undefined,
+          },
+          `${isNew ? 'New' : 'Same'} ${kind === 'signal' ? 'signal' : 'stepId'}`,
+        ),
+      ),
+    )
   const shown = steps.filter(
-    ({ fate }, index) => index < shownSteps || fate !== 'repeats' || query.has('all-steps'),
+    ({ name, fate }, index) =>
+      index < shownSteps || fate !== 'repeats' || renew.includes(name) || query.has('all-steps'),
   )
   return card(
     'Steps',
@@ -71,6 +88,8 @@ export function plannedSteps(
       Workflows: ({ count }) => count,
       Effect: ({ kind, fate }) =>
         tag(fate === 'undecided' ? 'strong' : 'span', effects[fate === 'repeats' ? kind : fate]),
+      With: (step) =>
+        step.fate === 'repeats' && (step.kind === 'step' || step.kind === 'signal') && renewal(step),
       Instead: (step) =>
         step.name !== fromStep && alone !== true && keepLink(step, !keepSteps.includes(step.name)),
     }),
@@ -79,14 +98,6 @@ export function plannedSteps(
         `?${query.toString()}&all-steps=`,
         `Show ${counted(steps.length - shown.length, 'more step')} to repeat`,
       ),
-    steps.some(({ kind, fate }) => kind === 'signal' && fate === 'repeats') &&
-      facts({
-        Signals: buttons(
-          choices(visit, 'new-signals', newSignals === true ? 'on' : 'off', ['off', 'on'], (one) =>
-            one === 'on' ? 'Wait for new ones' : 'Use the same',
-          ),
-        ),
-      }),
   )
 }
 
@@ -95,7 +106,7 @@ export async function stepSubject(
   visit: Visit,
   { handledFrom, handledBefore, ...request }: StepRerunRequest,
 ): Promise<PlanRows> {
-  const { ids, alone } = request
+  const { ids } = request
   return {
     Selection: selectionSummary(
       {
@@ -108,11 +119,7 @@ export async function stepSubject(
       await widenLink(visit, ids),
     ),
     'From the step': parameterForm(visit, 'from-step', 'First step to repeat'),
-    'Later steps': buttons(
-      choices(visit, 'alone', alone === true ? 'on' : 'off', ['off', 'on'], (one) =>
-        one === 'on' ? 'Keep all' : 'Repeat them',
-      ),
-    ),
+    'Later steps': onOrOff(visit, 'alone', 'Repeat them', 'Keep all'),
     'Only if it ran from (UTC)':
       ids === undefined ? parameterForm(visit, 'handled-from', 'Step ran from', 'datetime-local') : undefined,
   }

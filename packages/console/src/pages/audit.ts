@@ -3,10 +3,12 @@ import {
   describeLimits,
   type ActionRecord,
   type AlarmEntry,
+  type AuditCriteria,
   type AuditEntry,
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/adapter'
 import { nameOfEntry } from '@litebus/core/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
@@ -53,7 +55,10 @@ export async function auditPage(visit: Visit): Promise<View> {
   const { from, before } = readSelection(visit.query)
   const [action, actor] = ['action', 'actor'].map((name) => visit.query.get(name) || undefined)
   const { items, next } = await visit.read(
-    visit.operations.auditTrail({ ...page, from, before, action, actor }),
+    visit.operations.auditTrail({
+      ...page,
+      ...definedOptions<AuditCriteria>({ from, before, action, actor }),
+    }),
   )
   return {
     heading: 'Audit',
@@ -103,7 +108,11 @@ function entryScope(entry: AuditEntry | ReplayEntry | LimitEntry | AlarmEntry, {
     ]
   const url = runs.get(redriveId)?.url
   const label = counted(count, action === 'replay' ? 'message' : 'dead letter')
-  return [url === undefined ? label : link(url, label), detail(tag('code', redriveId))]
+  return [
+    url === undefined ? label : link(url, label),
+    entry.subject && detail(entry.subject),
+    detail(tag('code', redriveId)),
+  ]
 }
 
 function actionScope({

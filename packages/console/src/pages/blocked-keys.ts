@@ -1,4 +1,5 @@
-import type { HeldKey, MessageSummary, Page } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/adapter'
+import type { Criteria, HeldKey, MessageSummary, Page } from '@litebus/operations'
 import { messageActions, readOutcomes } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'
 import { buttons, card, detail, link, pager, partOf, relativeTime, table } from '../ui/components.ts'
@@ -14,7 +15,7 @@ const heldCursor = 'held-after'
 export async function blockedKeysPage(visit: Visit): Promise<View> {
   const { operations, read } = visit
   const { orderingKey, group, contract, tenant, error, from, before } = readSelection(visit.query)
-  const criteria = { orderingKey, group, contract, tenant, error, from, before }
+  const criteria = definedOptions<Criteria>({ orderingKey, group, contract, tenant, error, from, before })
   const [{ items, next }, held] = await Promise.all([
     read(operations.blockedKeys({ ...criteria, ...requestedPage(visit) })),
     partOf(

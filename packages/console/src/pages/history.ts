@@ -1,3 +1,5 @@
+import { definedOptions } from '@litebus/core/adapter'
+import type { FailureCriteria } from '@litebus/operations'
 import { readSelection } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'
 import { activityCharts, chosenWindow } from '../ui/activity.ts'
@@ -18,8 +20,11 @@ export async function historyPage(visit: Visit): Promise<View> {
   const { windowMs, links } = chosenWindow(visit, [60, 360, 1440, 10_080, 43_200], 1440)
   const [points, failures] = await visit.read(
     Promise.all([
-      operations.history({ axis, group, windowMs }),
-      operations.pastFailures(axis, { ...requestedPage(visit), ids, group, contract, error, from, before }),
+      operations.history({ axis, windowMs, ...(group !== undefined && { group }) }),
+      operations.pastFailures(axis, {
+        ...requestedPage(visit),
+        ...definedOptions<FailureCriteria>({ ids, group, contract, error, from, before }),
+      }),
     ]),
   )
   const total = (field: 'succeeded' | 'deadLettered'): number =>

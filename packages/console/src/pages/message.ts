@@ -47,6 +47,8 @@ export async function messagePage(visit: Visit): Promise<View> {
     throw new HttpError(404, 'This message does not exist. It may have been purged, or deleted by retention.')
   const { message, reason, caused, job } = details
   const { axis, id, bytes, state } = message
+  const hasFailed = state === 'retryScheduled' || (state === 'parked' && message.outcome !== 'cancelled')
+  const failure = hasFailed ? message.failures.at(-1) : undefined
   return {
     heading: message.contractName,
     status: job?.isCancelled === true ? badge('info', 'Cancelled') : stateBadge(message, reason),
@@ -75,6 +77,7 @@ export async function messagePage(visit: Visit): Promise<View> {
         notice(
           reason.remedy !== undefined ? 'bad' : message.outcome === 'cancelled' ? 'info' : tones[reason.code],
           tag('strong', reworded(reason.text)),
+          failure && tag('p.error', tag('code', failure.code), ' ', failure.text),
           reason.remedy && tag('p', reason.remedy),
           reason.detail === 'noHandler' &&
             reason.handlesOtherVersion !== true &&

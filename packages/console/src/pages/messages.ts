@@ -2,7 +2,7 @@ import { describeGaps, findNearby, type MessageSelection, type WorkCount } from 
 import { isUuid } from '@litebus/core/adapter'
 import { contractScope, repairOf, sendersKeyOf } from '@litebus/core/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
-import { readSelection, selectionUrl } from '../actions/selection.ts'
+import { readSelection, selectionBy, selectionUrl, type Filters } from '../actions/selection.ts'
 import { redriveAllLink } from '../redrive/selection-of-list.ts'
 import { choices, detail, empty, link, linkedStat, notice, pager, partOf } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
@@ -68,7 +68,7 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
   const search = element('input', {
     type: 'search',
     name: 'find',
-    placeholder: 'Id, contract, key, tenant, step or error',
+    placeholder: 'Id, correlation id, contract, key, tenant or error',
     'aria-label': 'Search this list',
   })
   return {
@@ -122,8 +122,8 @@ export async function messagesPage(visit: Visit): Promise<View | Redirect> {
 }
 
 /**
- * Adds a text to a selection, as the first unused field in which a message has it. No field selects by idempotency key, so such a
- * key becomes the ids of its messages. Without a match, the text is an ordering key.
+ * Adds a text to a selection, as the first unused field in which a message has it. No field selects by idempotency key, correlation id
+ * or sender's id, so such a text becomes the ids of its messages. Without a match, the text is an ordering key.
  */
 async function narrowed(selection: MessageSelection, text: string, visit: Visit): Promise<MessageSelection> {
   if (text === '') return selection
@@ -132,12 +132,17 @@ async function narrowed(selection: MessageSelection, text: string, visit: Visit)
     ...searched.filter((field) => selection[field] === undefined).map((field) => ({ [field]: text })),
   ]
   for (const candidate of candidates) {
-    const { items } = await visit.read(visit.operations.messages({ ...selection, ...candidate, limit: 1 }))
+    const { items } = await visit.read(
+      visit.operations.messages({ ...selectionBy({ ...selection, ...candidate }), limit: 1 }),
+    )
     if (items.length > 0) return { ...selection, ...candidate }
   }
   const found = await visit.read(visit.operations.find(text, { allTenants: true }))
   const ids = found.items
-    .filter((one) => one.axis === selection.axis && sendersKeyOf(one) === text)
+    .filter(
+      (one) =>
+        one.axis === selection.axis && [sendersKeyOf(one), one.correlationId, one.sourceId].includes(text),
+    )
     .map(({ id }) => id)
   if (ids.length > 0) return { ...selection, ids }
   return { ...selection, ...(candidates[0]?.ids ? candidates[0] : { orderingKey: text }) }
@@ -166,7 +171,7 @@ function countLinks(
 
 /** The search for nearby matches gives up in a large store. */
 function otherStates(selection: MessageSelection): Content {
-  const among = (other: MessageSelection['state'], label: string): Content =>
+  const among = (other: Filters['state'], label: string): Content =>
     link(selectionUrl('messages', { ...selection, state: other }), label)
   return tag(
     'p',

@@ -109,8 +109,9 @@ export function pausePage(change: Change, visit: Visit): View {
 }
 
 export async function changePause(change: Change, visit: Visit, form: URLSearchParams): Promise<string> {
+  const group = permittedScope(visit)
   await visit.operations[change]({
-    group: permittedScope(visit),
+    ...(group !== undefined && { group }),
     publishing: publishingOf(change, visit),
     actor: visit.access.actor,
     reason: reasonOf(form),

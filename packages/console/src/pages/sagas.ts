@@ -1,5 +1,6 @@
+import { definedOptions } from '@litebus/core/adapter'
 import { sagaStatuses } from '@litebus/core/internal'
-import type { SagaSummary } from '@litebus/operations'
+import type { SagaCriteria, SagaSummary } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
 import { HttpError } from '../http/errors.ts'
@@ -47,10 +48,7 @@ export async function sagasPage(visit: Visit): Promise<View> {
   const page = await read(
     visit.operations.sagas({
       ...requestedPage(visit),
-      key,
-      tenant,
-      encryptionKey,
-      status,
+      ...definedOptions<SagaCriteria>({ key, tenant, encryptionKey, status }),
       stuck: show === 'stuck',
     }),
   )

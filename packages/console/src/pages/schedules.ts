@@ -1,4 +1,12 @@
-import type { Page, PendingTimer, Schedule, ScheduleOverview, ScheduleState } from '@litebus/operations'
+import { definedOptions } from '@litebus/core/adapter'
+import type {
+  TimerCriteria,
+  Page,
+  PendingTimer,
+  Schedule,
+  ScheduleOverview,
+  ScheduleState,
+} from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'
 import {
@@ -37,7 +45,10 @@ export async function schedulesPage(visit: Visit): Promise<View> {
   const [schedules, timers] = await read(
     Promise.all([
       readSchedules(visit),
-      operations.timers({ ...requestedPage(visit), key, contract, tenant, encryptionKey, from, before }),
+      operations.timers({
+        ...requestedPage(visit),
+        ...definedOptions<TimerCriteria>({ key, contract, tenant, encryptionKey, from, before }),
+      }),
     ]),
   )
   return {

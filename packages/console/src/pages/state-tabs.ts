@@ -1,6 +1,6 @@
 /* The tabs of the message list. Their counts come with a request of their own, so that the list does not wait for them. */
 import type { BoundedCount, MessageSelection } from '@litebus/operations'
-import { readSelection, selectionUrl } from '../actions/selection.ts'
+import { readSelection, selectionBy, selectionUrl, type Filters } from '../actions/selection.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { formatCount } from '../ui/format.ts'
 import { outcomeLabel, stateLabel, stateNames } from '../ui/messages.ts'
@@ -25,21 +25,33 @@ export function isOfUnfinished({
   outcome,
   handledFrom,
   handledBefore,
-}: MessageSelection): boolean {
+}: Filters): boolean {
   return (state ?? ids ?? why ?? activity ?? outcome ?? handledFrom ?? handledBefore) === undefined
 }
 
 function tabsOf(selection: MessageSelection): Tab[] {
   const stateless = { state: undefined, outcome: undefined, why: undefined, activity: undefined }
+  // A time of success selects succeeded messages, whatever the tab.
+  const timeless = { handledFrom: undefined, handledBefore: undefined }
   const tab = (label: string, isCurrent: boolean, filters: MessageSelection = {}): Tab => ({
     label,
     isCurrent,
-    selection: { ...selection, ...stateless, ...filters },
+    selection: selectionBy({
+      ...selection,
+      ...stateless,
+      ...(filters.state !== 'succeeded' && timeless),
+      ...filters,
+    }),
   })
   return [
     tab(selection.ids ? 'Any state' : 'Unfinished', isOfUnfinished({ ...selection, ids: undefined })),
     ...stateNames.flatMap((state) => [
-      tab(stateLabel(state), state === selection.state, { state }),
+      tab(
+        stateLabel(state),
+        state ===
+          (selection.state ?? ((selection.handledFrom ?? selection.handledBefore) ? 'succeeded' : undefined)),
+        { state },
+      ),
       ...(state === 'retryScheduled' && selection.axis === 'inbox'
         ? [tab('Retrying a step', selection.activity === 'retry', { activity: 'retry' })]
         : []),

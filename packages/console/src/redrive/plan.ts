@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { isUuid } from '@litebus/core/adapter'
 import { paceDefaults, type DeadLetterFilter, type RedrivePlan } from '@litebus/redrive'
+import { selectedCard } from '../actions/selected-messages.ts'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { causeTable } from '../pages/dead-letters.ts'
@@ -16,13 +17,13 @@ import {
   urlOf,
 } from '../ui/components.ts'
 import { tag, type Content } from '../ui/elements.ts'
-import { counted } from '../ui/format.ts'
+import { counted, formatCount } from '../ui/format.ts'
 import { messageLink } from '../ui/messages.ts'
 import { planCard, planLayout, selectionSummary } from '../ui/plan.ts'
 import { reworded } from '../ui/wording.ts'
 import type { View, Visit } from '../visit.ts'
 import { listSummary, readFilter } from './selection-of-list.ts'
-import { findAudited, readCauses, selectionOf } from './selection.ts'
+import { findAudited, readCauses, selectionOf, storeOf, totalOf } from './selection.ts'
 
 /** Shows what a redrive would do, with the form that approves it. */
 export async function planPage(visit: Visit): Promise<View> {
@@ -38,14 +39,14 @@ export async function planPage(visit: Visit): Promise<View> {
   const selection = selectionOf(visit)
   const filter = await readFilter(visit, selection)
   const plan = await read(operations.deadLetters.plan({ ...filter, alone: isAlone(visit) }))
-  const { key, message, tenant, list } = selection
+  const { place, key, message, tenant, list } = selection
   const { stages, ratePerSecond } = paceDefaults
   return {
     ...frame,
     content: planLayout(
       [
         planCard(
-          `${counted(plan.count, 'dead letter')} would be retried.`,
+          `${counted(totalOf(plan), 'dead letter')} would be retried${plan.revivedRelatives === undefined ? '' : `: ${formatCount(plan.count)} selected, and ${counted(plan.revivedRelatives, 'parent or child job')}`}.`,
           {
             Selection:
               list !== undefined
@@ -63,6 +64,9 @@ export async function planPage(visit: Visit): Promise<View> {
         ),
         (plan.count > 0 || plan.refusedCount === 0) &&
           card('Causes', causeTable(visit, plan.groups, { withActions: false })),
+        message !== undefined &&
+          place !== undefined &&
+          (await selectedCard(visit, { axis: storeOf(place), ids: message.split(' ') }, plan.unmatchedIds)),
         plan.refusedCount > 0 &&
           card(
             `${counted(plan.refusedCount, 'dead letter')} would stay`,
@@ -108,9 +112,9 @@ async function approvalForm(plan: RedrivePlan, visit: Visit): Promise<Content> {
       id: plan.redriveId,
       digest,
     }),
-    `Redrive ${counted(plan.count, 'dead letter')}`,
+    `Redrive ${counted(totalOf(plan), 'dead letter')}`,
     reasonField(visit),
-    countField(plan.count),
+    countField(totalOf(plan)),
   )
 }
 
@@ -144,10 +148,10 @@ export async function approveRedrive(visit: Visit, form: URLSearchParams): Promi
       'The dead letters have changed since this plan. Nothing was redriven; reload the page for a new plan.',
     )
   }
-  if (form.get('count')?.trim() !== String(plan.count)) {
+  if (form.get('count')?.trim() !== String(totalOf(plan))) {
     throw new HttpError(
       400,
-      `Type ${String(plan.count)}, the number of dead letters, to confirm. Nothing was changed.`,
+      `Type ${String(totalOf(plan))}, the number of dead letters, to confirm. Nothing was changed.`,
     )
   }
   runs.start({ plan, actor: access.actor, reason, url })

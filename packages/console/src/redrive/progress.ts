@@ -6,7 +6,7 @@ import { failureText, searchLink } from '../ui/messages.ts'
 import { pageSize, refreshMs, type View, type Visit } from '../visit.ts'
 import { problemsOf, type StartedRedrive } from './runs.ts'
 import { listSummary, readFilter } from './selection-of-list.ts'
-import { countLetters, findAudited, readCauses, selectionOf, withoutCancelled } from './selection.ts'
+import { countLetters, findAudited, readCauses, selectionOf, totalOf, withoutCancelled } from './selection.ts'
 
 const frame = { heading: 'Redrive', section: 'dead-letters' }
 
@@ -19,6 +19,10 @@ export async function progressPage(visit: Visit): Promise<View> {
 
 async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
   const { plan, reports, isRunning } = run
+  // The reports count only the selected dead letters.
+  const moved =
+    (plan.revivedRelatives === undefined ? undefined : (await findAudited(visit, plan.redriveId))?.count) ??
+    total(run, 'moved')
   const mayStop = isRunning && visit.access.permissions.includes('act')
   return {
     ...frame,
@@ -26,17 +30,17 @@ async function ownProgress(run: StartedRedrive, visit: Visit): Promise<View> {
     content: [
       isRunning
         ? notice('info', tag('strong', 'Running. You can leave this page.'))
-        : await outcome(run, visit),
+        : await outcome(run, moved, visit),
       card(
         'Progress',
         tag(
           'div.stats',
-          stat('Approved', plan.count),
-          stat('Requeued', total(run, 'moved')),
+          stat('Approved', totalOf(plan)),
+          stat('Requeued', moved),
           stat('Succeeded', total(run, 'completed')),
           stat('Failed again', total(run, 'failedAgain'), urlOf('dead-letters')),
         ),
-        element('progress', { value: total(run, 'moved'), max: plan.count, 'aria-label': 'Requeued' }),
+        element('progress', { value: moved, max: totalOf(plan), 'aria-label': 'Requeued' }),
         table(
           plan.groups.slice(0, pageSize).map((group) => ({ group, report: reports.get(group.groupId) })),
           '',
@@ -67,14 +71,18 @@ function total(
   return [...reports.values()].reduce((sum, report) => sum + (report[field] ?? 0), 0)
 }
 
-async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
+async function outcome(run: StartedRedrive, moved: number, visit: Visit): Promise<Content> {
   const succeeded = total(run, 'completed')
   const advanced = total(run, 'advanced')
   const pending = total(run, 'moved') - succeeded - advanced - total(run, 'failedAgain')
   const { count } = run.plan
   const further = advanced > 0 ? ` ${counted(advanced, 'job')} got further, and will continue.` : ''
-  const result = `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.${further}`
-  const problems = [...problemsOf(run), ...(await leftovers(visit))]
+  const relatives = moved - total(run, 'moved')
+  const result =
+    relatives > 0
+      ? `${counted(moved, 'dead letter')} were retried, including ${counted(relatives, 'parent or child job')}. Of the ${formatCount(count)} selected, ${formatCount(succeeded)} succeeded.${further}`
+      : `${formatCount(succeeded)} of ${counted(count, 'message')} succeeded.${further}`
+  const problems = [...problemsOf(run), ...(await leftovers(run, visit))]
   if (problems.length === 0 && succeeded + advanced === count)
     return notice('good', tag('strong', `Finished: ${result}`))
   return notice(
@@ -87,11 +95,12 @@ async function outcome(run: StartedRedrive, visit: Visit): Promise<Content> {
 }
 
 /** Reports what still matches the selection: a plan is limited in size, and leaves out later dead letters. */
-async function leftovers(visit: Visit): Promise<readonly string[]> {
+async function leftovers({ plan }: StartedRedrive, visit: Visit): Promise<readonly string[]> {
   try {
     const { groups, cutOff } = await readRemaining(visit)
-    const left = `${cutOff.length > 0 ? 'over ' : ''}${counted(countLetters(groups), 'dead letter')}`
-    return groups.length === 0 ? [] : [`This selection still has ${left}.`]
+    const count = countLetters(groups) - (plan.skippedCount ?? 0)
+    const left = `${cutOff.length > 0 ? 'over ' : ''}${counted(count, 'dead letter')}`
+    return count <= 0 ? [] : [`This selection still has ${left}.`]
   } catch (error) {
     return [`The remaining dead letters could not be counted: ${messageOf(error)}`]
   }
@@ -174,7 +183,7 @@ export async function stopRedrive({ runs, query, access }: Visit): Promise<strin
 async function readRemaining(visit: Visit): ReturnType<typeof readCauses> {
   const filter = await readFilter(visit, selectionOf(visit))
   const causes = await readCauses(visit, filter)
-  return (filter.messageIds ?? filter.groups)
+  return (filter.messageIds ?? filter.groups) && filter.leaveSetAside !== true
     ? causes
     : { ...causes, groups: withoutCancelled(causes.groups) }
 }

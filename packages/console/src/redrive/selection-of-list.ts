@@ -1,8 +1,9 @@
 /* "Redrive all" keeps the filters of its list in the parameter `list`, since some of their names mean other things to a redrive. */
 import { definedOptions } from '@litebus/core/adapter'
-import { whyOf, type MessageSelection } from '@litebus/operations'
-import type { DeadLetterFilter } from '@litebus/redrive'
-import { readSelection, selectionUrl } from '../actions/selection.ts'
+import { cancelledByOperator } from '@litebus/core/internal'
+import type { MessageSelection } from '@litebus/operations'
+import type { RedriveRequest } from '@litebus/redrive'
+import { readSelection, selectionBy, selectionUrl } from '../actions/selection.ts'
 import { HttpError } from '../http/errors.ts'
 import { actionLink, link, urlOf, type Query } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
@@ -25,7 +26,7 @@ export function redriveAllLink(visit: Visit, selection: MessageSelection): Conte
 }
 
 function readList(list: string): MessageSelection {
-  return { ...readSelection(new URLSearchParams(list)), state: 'parked' }
+  return selectionBy({ ...readSelection(new URLSearchParams(list)), state: 'parked' })
 }
 
 /** The filters of the list, for a plan or its progress. */
@@ -39,19 +40,22 @@ export function listSummary(list: string): Content {
 }
 
 /** The dead letters that the parameters of a redrive select. */
-export async function readFilter(visit: Visit, query: Query): Promise<DeadLetterFilter> {
+export async function readFilter(visit: Visit, query: Query): Promise<RedriveRequest> {
   const filter = filterOf(query)
   if (query['list'] === undefined) return filter
   const listed = readList(query['list'])
   const limits = [listed.before, filter.before].filter((time) => time !== undefined).map(Number)
-  const selection = { ...listed, before: limits.length === 0 ? undefined : new Date(Math.min(...limits)) }
+  const selection = { ...listed, ...(limits.length > 0 && { before: new Date(Math.min(...limits)) }) }
   const { axis = 'inbox', ids, group, contract, tenant, orderingKey, from, before, ...others } = selection
-  const needsIds = Object.values({ ...others, state: undefined }).some((value) => value !== undefined)
+  const needsIds = Object.values({ ...others, state: undefined, withoutCancelled: undefined }).some(
+    (value) => value !== undefined,
+  )
   const only = (value: string | undefined): string[] | undefined =>
     value === undefined ? undefined : [value]
-  return definedOptions<DeadLetterFilter>({
+  return definedOptions<RedriveRequest>({
     places: [axis],
     messageIds: needsIds ? await readIds(visit, selection) : ids,
+    leaveSetAside: !asksForSetAside(selection),
     handlerGroups: only(group),
     contracts: only(contract),
     tenants: only(tenant),
@@ -61,17 +65,18 @@ export async function readFilter(visit: Visit, query: Query): Promise<DeadLetter
   })
 }
 
-/** A redrive by id includes cancelled messages, so they are left out unless the filters ask for them. */
+/** Whether the filters of a list choose cancelled or skipped messages. */
+function asksForSetAside({ ids, why, outcome, error }: MessageSelection): boolean {
+  return (ids ?? why) !== undefined || outcome === 'cancelled' || error === cancelledByOperator.code
+}
+
 async function readIds(visit: Visit, selection: MessageSelection): Promise<string[]> {
-  const wantsCancelled =
-    selection.ids !== undefined || [selection.why, selection.outcome].includes('cancelled')
   const end = performance.now() + 30_000
   const ids: string[] = []
   let after: string | undefined
   do {
     const { items, next } = await visit.read(visit.operations.messages({ ...selection, limit: 1000, after }))
-    for (const { message } of items)
-      if (wantsCancelled || whyOf(message) !== 'cancelled') ids.push(message.id)
+    for (const { message } of items) ids.push(message.id)
     after = next
     if (ids.length > maxIds || (after !== undefined && performance.now() > end))
       throw new HttpError(

@@ -1,6 +1,6 @@
 /* A selection of dead letters is kept in the URL, so that any replica can plan, approve or follow its redrive. */
 import type { AuditEntry } from '@litebus/operations'
-import type { DeadLetterFilter, DeadLetterGroup, DeadLetterOverview } from '@litebus/redrive'
+import type { DeadLetterFilter, DeadLetterGroup, DeadLetterOverview, RedrivePlan } from '@litebus/redrive'
 import { cancelledByOperator } from '@litebus/core/internal'
 import { HttpError } from '../http/errors.ts'
 import type { Query } from '../ui/components.ts'
@@ -16,6 +16,7 @@ export function storeOf(name: string | null): 'inbox' | 'outbox' {
 export function selectionOf({ query }: Visit): Query {
   const { place, cause, key, group, tenant, list } = Object.fromEntries(query)
   const message = query.has('message') ? query.getAll('message').join(' ').trim() : undefined
+  if (message === '') throw new HttpError(400, 'Select at least one message.')
   return { place, cause, message, key, group, tenant, list }
 }
 
@@ -39,6 +40,11 @@ export async function readCauses(
   const causes = await read(operations.deadLetters.groups(filter))
   if (causes.unread.length > 0) throw new Error(causes.notes.join('; '))
   return causes
+}
+
+/** The dead letters that a plan moves, with their parents and child jobs. The audit counts the same. */
+export function totalOf({ count, revivedRelatives = 0 }: RedrivePlan): number {
+  return count + revivedRelatives
 }
 
 export function countLetters(groups: readonly DeadLetterGroup[]): number {

@@ -1,10 +1,20 @@
 import { definedOptions } from '@litebus/core/adapter'
-import type { ReplayFilter, ReplayPlan } from '@litebus/operations'
+import type { ReplayFilter, ReplayPlan, ReplayReceivers } from '@litebus/operations'
 import { reasonOf, timeOf } from '../http/form.ts'
-import { actionForm, card, empty, partOf, reasonField, table, urlOf } from '../ui/components.ts'
+import {
+  actionForm,
+  card,
+  countField,
+  currentUrl,
+  empty,
+  partOf,
+  reasonField,
+  table,
+  urlOf,
+} from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted, formatTime } from '../ui/format.ts'
-import { planCard, planLayout } from '../ui/plan.ts'
+import { choiceOnRequest, planCard, planLayout } from '../ui/plan.ts'
 import type { View, Visit } from '../visit.ts'
 import { HttpError } from '../http/errors.ts'
 import { rateField, rateOf } from './list.ts'
@@ -30,7 +40,7 @@ export async function replayPage(visit: Visit): Promise<View> {
   const { operations } = visit
   const planned = async (): Promise<ReplayPlan | undefined> => {
     const filter = filterOf(query)
-    return filter && read(operations.planReplay(filter))
+    return filter && read(operations.planReplay({ ...filter, ...receiversOf(visit) }))
   }
   const inputs = Object.entries(labels).map(([name, label]) => {
     const type = name === 'from' || name === 'before' ? 'datetime-local' : undefined
@@ -58,13 +68,19 @@ export async function replayPage(visit: Visit): Promise<View> {
   }
 }
 
-function planCards({ retained, omitted = [], warnings }: ReplayPlan, visit: Visit): Content {
+function planCards({ retained, omitted = [], warnings, refusal }: ReplayPlan, visit: Visit): Content {
+  const notes = refusal === undefined ? warnings : [`It would be refused: ${refusal}.`, ...warnings]
+  const count = retained?.count ?? 0
   return planLayout(
     [
       planCard(
-        `${counted(retained?.count ?? 0, 'message')} would be replayed.`,
-        { Stored: retained && `from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}` },
-        warnings,
+        `${counted(count, 'message')} would be replayed.`,
+        {
+          Stored: retained && `from ${formatTime(retained.firstAt)} to ${formatTime(retained.lastAt)}`,
+          Receivers: choiceOnRequest(visit, 'all', notes, 'Only a named one', 'Every subscriber'),
+          'Name of the service': choiceOnRequest(visit, 'as-typed', notes, 'Check it', 'Use it as typed'),
+        },
+        notes,
         retained === undefined && empty('No retained message matches.'),
       ),
       card(
@@ -78,7 +94,14 @@ function planCards({ retained, omitted = [], warnings }: ReplayPlan, visit: Visi
       ),
     ],
     retained &&
-      actionForm(urlOf('replay', Object.fromEntries(visit.query)), 'Replay', rateField(), reasonField(visit)),
+      refusal === undefined &&
+      actionForm(
+        currentUrl(visit, { total: String(count) }),
+        'Replay',
+        rateField(),
+        reasonField(visit),
+        countField(count),
+      ),
   )
 }
 
@@ -87,15 +110,24 @@ export async function startReplay(visit: Visit, form: URLSearchParams): Promise<
   const filter = filterOf(visit.query)
   if (filter === undefined) throw new HttpError(400, 'Select what to replay. Nothing was changed.')
   const rate = rateOf(form)
+  const reason = reasonOf(form)
+  if (form.get('count')?.trim() !== visit.query.get('total'))
+    throw new HttpError(400, 'Type the count of the plan to confirm. Nothing was changed.')
   // With an aborted signal, the call only records the replay.
   const { id } = await operations.replay({
     ...filter,
+    ...receiversOf(visit),
     actor: visit.access.actor,
-    reason: reasonOf(form),
+    reason,
     signal: AbortSignal.abort(),
   })
   visit.replays.start(operations, id, rate)
   return urlOf('replays')
+}
+
+function receiversOf({ query, services }: Visit): ReplayReceivers {
+  const [toAll, asTyped] = ['all', 'as-typed'].map((name) => query.get(name) === 'on')
+  return { toAll, asTyped, services: services.flatMap(({ name }) => name ?? []) }
 }
 
 /** Undefined if nothing is selected. */

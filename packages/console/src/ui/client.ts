@@ -26,7 +26,7 @@ export function client(): void {
         stale.textContent = ''
         const isInUse =
           main.querySelector(
-            'input:focus, select:focus, summary:focus, :active, button:disabled, details[open]',
+            'input:focus, select:focus, summary:focus, :active, button:disabled, details[open], tbody input:checked',
           ) !== null
         if (isInUse || getSelection()?.isCollapsed === false) return
         const focused = main.querySelector(':focus')
@@ -58,9 +58,16 @@ export function client(): void {
     all.indeterminate = !all.checked && rows.some((row) => row.checked)
   })
 
+  // A page that the browser has kept for Back still has what was typed before it was left.
+  addEventListener('pageshow', (event) => {
+    if (event.persisted) document.querySelector<HTMLFormElement>('form.filter-bar')?.reset()
+  })
+
   // Forms are sent as JSON, since Fastify refuses URL-encoded bodies by default.
   document.addEventListener('submit', (event) => {
     const form = event.target as HTMLFormElement
+    // Enter in a checkbox submits its form, even if no row is selected.
+    if (form.matches('.selectable:not(:has(tbody :checked))')) event.preventDefault()
     const button = form.querySelector('button')
     const alert = form.querySelector('[role=alert]')
     if (form.method !== 'post' || button === null || alert === null) return

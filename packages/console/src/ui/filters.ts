@@ -1,4 +1,5 @@
-import { messageOutcomes, waitReasons, type MessageSelection, type Why } from '@litebus/operations'
+import { messageOutcomes, waitReasons, type Why } from '@litebus/operations'
+import type { Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
 import { currentUrl } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
@@ -76,7 +77,8 @@ export function filterBar(
   const optionsOf = (name: Field): Choices | undefined => options[name] ?? choices[name]
   return element(
     'form.filter-bar',
-    { role: 'search' },
+    // After Back, a browser would restore filters that this page does not have.
+    { role: 'search', autocomplete: 'off' },
     [...query].map(
       ([name, value]) => !replaced.has(name) && element('input', { type: 'hidden', name, value }),
     ),
@@ -151,7 +153,7 @@ function fieldOf(query: URLSearchParams, name: Field, options: Choices | undefin
 }
 
 /** The fields of a selection by their labels, except its ids. */
-export function selectionFacts(selection: MessageSelection): Record<string, string | undefined> {
+export function selectionFacts(selection: Filters): Record<string, string | undefined> {
   const { axis, ids, state, group, contract, tenant, orderingKey, why, error, encryptionKey, from, before } =
     selection
   const { handledFrom, handledBefore, payload, activity, outcome } = selection

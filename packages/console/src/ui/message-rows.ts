@@ -1,5 +1,6 @@
 import { sendersKeyOf } from '@litebus/core/internal'
-import type { ExplainedMessage, MessageSelection, MessageSummary } from '@litebus/operations'
+import type { ExplainedMessage, MessageSummary } from '@litebus/operations'
+import type { Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
 import { link, relativeTime, table } from './components.ts'
 import { element, tag, tooltip, type Content } from './elements.ts'
@@ -8,7 +9,7 @@ import { reworded } from './wording.ts'
 
 interface RowOptions {
   /** The URL of the list with more filters. */
-  readonly narrow: (fields: MessageSelection) => string
+  readonly narrow: (fields: Filters) => string
   /** The controls that act on selected rows. Without them, no row can be selected. */
   readonly actions: Content
   /** The cell for the start of a payload, if the user may see it. */
@@ -54,7 +55,13 @@ export function messageRows(
     items.some(({ assumesHandlerName }) => assumesHandlerName) && unknownHandlerName(),
     actions === undefined
       ? rows
-      : tag('form.selectable', rows, tag('div.selected', tag('strong', 'selected'), actions)),
+      : // After Back, a browser would restore the ticks by position, which other messages may have by then.
+        element(
+          'form.selectable',
+          { autocomplete: 'off' },
+          rows,
+          tag('div.selected', tag('strong', 'selected'), actions),
+        ),
   ]
 }
 

@@ -116,13 +116,16 @@ export function lastFailure({ failures }: Pick<MessageSummary, 'failures'>): Con
   return last && failureText(last.code, last.text)
 }
 
-/** Plans the redrive of a dead letter. All dead letters of its ordering key are included, to keep their order. */
+/** Plans the redrive of a dead letter. All dead letters of its ordering key are included, to keep their order. One that is set aside has left that order. */
 export function redriveLink(
   visit: Visit,
   { axis, id, orderingKey, group, tenantId = '' }: MessageSummary,
+  reason?: WaitReason,
 ): Content {
   const selection =
-    orderingKey === undefined ? { message: id } : { key: orderingKey, group, tenant: tenantId }
+    orderingKey === undefined || reason?.detail === 'setAside'
+      ? { message: id }
+      : { key: orderingKey, group, tenant: tenantId }
   return actionLink(visit, urlOf('redrive', { place: axis, ...selection }), 'Redrive…')
 }
 

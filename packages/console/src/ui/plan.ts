@@ -1,6 +1,6 @@
 /* A plan is one sentence and a table, beside the form that confirms it. */
 import type { Visit } from '../visit.ts'
-import { card, urlOf, link } from './components.ts'
+import { buttons, card, choices, urlOf, link } from './components.ts'
 import { element, tag, type Content } from './elements.ts'
 import { counted } from './format.ts'
 import { reworded } from './wording.ts'
@@ -56,6 +56,24 @@ export function planCard(
     ),
     more,
   )
+}
+
+/** The two values of a switch of the plan. */
+export function onOrOff(visit: Visit, name: string, off: string, on: string): Content {
+  const chosen = visit.query.get(name) === 'on' ? 'on' : 'off'
+  return buttons(choices(visit, name, chosen, ['off', 'on'], (one) => (one === 'on' ? on : off)))
+}
+
+/** A switch that is offered only if a note of the plan names its option, or if it is on. */
+export function choiceOnRequest(
+  visit: Visit,
+  name: string,
+  notes: readonly string[],
+  off: string,
+  on: string,
+): Content {
+  const matters = visit.query.get(name) === 'on' || notes.some((note) => note.includes(`(--${name})`))
+  return matters ? onOrOff(visit, name, off, on) : undefined
 }
 
 /** A field that changes one parameter of the plan. */

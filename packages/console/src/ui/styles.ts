@@ -61,6 +61,7 @@ input { accent-color: var(--info) }
 .heading, .tools { display: flex; flex-wrap: wrap; align-items: center; gap: 6px 12px }
 .tools { gap: 6px; margin-left: auto }
 .heading > .badge { font-size: 13px }
+.notice .error { max-height: 240px; overflow: auto; white-space: pre-wrap }
 .tools:empty, .notice:empty { display: none }
 
 .button, button, select, textarea, input:not([type=checkbox]) {
@@ -165,7 +166,7 @@ td .buttons { gap: 4px 6px }
 
 .list { gap: 10px; padding-block: 12px }
 .id { color: var(--muted); white-space: nowrap }
-.rows { overflow-x: auto; font-size: 13px }
+.rows { container-type: inline-size; overflow-x: auto; font-size: 13px }
 .rows th, .rows td { min-width: 0; max-width: none; height: 28px; padding: 0 7px; vertical-align: middle }
 .rows td > div { max-width: 190px; margin: -3px; padding: 3px }
 .rows td > div:has(.id) { max-width: 250px }
@@ -174,6 +175,18 @@ td .buttons { gap: 4px 6px }
 .rows .wide > div, .rows td > div:has(.button) { max-width: none }
 .rows td[data-label=Payload] { width: 40%; min-width: 180px; max-width: 0 }
 .rows td[data-label=Payload] > div { max-width: none }
+@media (min-width: 861px) {
+  body:has(#show-payloads:checked) .rows:has([data-label=Payload]) {
+    --share: 12cqi;
+    &:has(th:nth-child(8)) { --share: 10cqi }
+    &:has(th:nth-child(9)) { --share: 7.5cqi }
+    &:has(th:nth-child(11)) { --share: 5cqi }
+    td:is([data-label=Step], [data-label=Group], [data-label=Tenant], [data-label=Partition], [data-label$=ey]) > div { max-width: var(--share) }
+    td > div:has(.id) { max-width: calc(var(--share) + 11cqi) }
+    td[data-label=Payload] { min-width: 14cqi }
+    td.wide { min-width: 9cqi }
+  }
+}
 .rows [data-label=Payload] code, .rows .wide code { color: var(--text) }
 .rows small { display: inline; margin-left: 6px }
 .rows .button { padding: 1px 6px; font-size: 12px }
@@ -263,6 +276,7 @@ svg.track rect { fill: var(--tone); opacity: 1; rx: 2px }
   .steps li, .plan-page { grid-template-columns: minmax(0, 1fr) }
   small.value { display: none }
   .plan-page > .card, .plan-page > .card:has(textarea) { position: static; width: auto }
+  nav a { padding-block: 12px }
   .heading .tools { margin-left: 0 }
   .filter-bar > input[type=search] { flex: 1 1 140px }
   .tabs { flex-wrap: nowrap; overflow-x: auto; white-space: nowrap }

@@ -25,9 +25,9 @@ export interface ReplayFilter {
   /** Only these contracts, which may also be commands. @defaultValue all events, and no other messages */
   readonly contracts?: readonly string[]
   /** Only messages stored at or after this time. @defaultValue no limit */
-  readonly from?: Date | undefined
+  readonly from?: Date
   /** Only messages stored before this time. @defaultValue no limit */
-  readonly before?: Date | undefined
+  readonly before?: Date
 }
 
 /** Some messages of the outbox. */

@@ -77,15 +77,11 @@ export function warnOfOpenWork(members: readonly FamilyMember[], cancelsUnfinish
   const [unfinished, dead] = [members.filter(isQueued), members.filter(isDead)]
   return [
     ...(cancelsUnfinished
-      ? noteOn(
-          'Unfinished workflows that end without their cleanup',
-          unfinished,
-          'No catch or finally runs. To let them clean up, cancel them first, and erase when they have ended.',
-        )
+      ? noteOn('Unfinished workflows that end without their cleanup', unfinished, 'No catch or finally runs.')
       : noteOn(
           'Unfinished workflows that are not erased',
           unfinished,
-          'Cancel them first, and erase again after their cleanup. With cancelUnfinished (--cancel-unfinished), they would end without it.',
+          'Cancel them first, and erase again after their cleanup.',
         )),
     ...noteOn(
       'Workflows that are dead letters, and cannot be repaired after their erasure',

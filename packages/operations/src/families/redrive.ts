@@ -57,6 +57,7 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
       )
       return {
         count: relatives.length + found.flatMap(({ links }) => reopenedParents(links)).length,
+        revived: relatives.length,
         notes: [...notes, ...denial, ...(await overtakenCopyNotes(context, letters))],
       }
     },

@@ -42,12 +42,12 @@ export function noteOnRepeatedWrites(repeated: readonly StepOutline[]): string[]
 }
 
 /** The warning of a rerun that repeats other finished steps. The store does not record what a step has done, so each is named. */
-export function warnOfRepeatedEffects(repeated: readonly StepOutline[], asNew: boolean): string[] {
+export function warnOfRepeatedEffects(repeated: readonly StepOutline[], isRenewed: boolean): string[] {
   return noteOnSteps(
-    `Warning: finished steps that can repeat an effect, with ${asNew ? 'a new' : 'the same'} stepId`,
+    `Warning: finished steps that can repeat an effect, with ${isRenewed ? 'a new' : 'the same'} stepId`,
     repeated.filter((step) => hasFinishedWork(step) && !hasCommitted(step)),
     `${
-      asNew
+      isRenewed
         ? 'If such a step calls a provider, that sees a new request, and acts a second time: a customer is charged again, unless you refund the first charge.'
         : 'If such a step calls a provider that remembers this id, it corrects nothing: the provider returns its first answer, or refuses changed data, which fails the step and starts any cleanup. A provider that has forgotten or ignores the id acts a second time. So does the provider of a step that a release has renamed since, because that step gets a new id.'
     } Try one workflow first, as in "Correct a wrong amount" of the manual.`,

@@ -1,7 +1,7 @@
 import { types } from 'node:util'
 import { isUuid, optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
 import { isStorable, textRule } from '../arguments.ts'
-import type { ReplayOptions, ReplayRequest } from './types.ts'
+import type { ReplayOptions, ReplayReceivers, ReplayRequest } from './types.ts'
 
 function isListOf(isItem: (item: unknown) => boolean): (list: unknown) => boolean {
   return (list) => Array.isArray(list) && list.length > 0 && list.length <= 1000 && list.every(isItem)
@@ -16,7 +16,7 @@ const time = optional.where(
 )
 
 /** The rules of a filter. */
-export const filterShape: OptionShape<ReplayFilter> = {
+const filterShape: OptionShape<ReplayFilter> = {
   to: optional.that(
     optional.kind('text?', undefined),
     (name: string) => /^[a-z][a-z\d-]{0,39}$/u.test(name),
@@ -53,6 +53,21 @@ export const filterShape: OptionShape<ReplayFilter> = {
   ),
 }
 
+/** The names of its fields. */
+export const filterNames: readonly string[] = Object.keys(filterShape)
+
+/** The rules of a plan. */
+export const planShape: OptionShape<ReplayFilter & ReplayReceivers> = {
+  ...filterShape,
+  toAll: optional.where(
+    optional.kind('boolean?', undefined),
+    (toAll: boolean, { to, group }: ReplayFilter) => !toAll || (to ?? group) === undefined,
+    'to come without a receiving service or group',
+  ),
+  services: 'list?',
+  asTyped: 'boolean?',
+}
+
 /** The rules of the options of a run. */
 export const optionsShape: OptionShape<ReplayOptions> = {
   ratePerSecond: optional.integer(undefined, { min: 1 }),
@@ -63,7 +78,7 @@ export const optionsShape: OptionShape<ReplayOptions> = {
 
 /** The rules of a request. */
 export const requestShape: OptionShape<ReplayRequest> = {
-  ...filterShape,
+  ...planShape,
   ...optionsShape,
   actor: textRule(required.kind('text')),
   reason: textRule(required.kind('text')),

@@ -6,6 +6,18 @@ import type { AuditEntry, Page, PageRequest } from '../types.ts'
 export interface ReplayPlan extends ReplaySurvey {
   /** Who may get duplicates, and what cannot be replayed. */
   readonly warnings: readonly string[]
+  /** Why `replay` would refuse it. */
+  readonly refusal?: string
+}
+
+/** Confirms who gets a replay. */
+export interface ReplayReceivers {
+  /** Required without `to` and `group`: every subscriber gets the events, also in its newer handlers and sagas. @defaultValue false */
+  readonly toAll?: boolean | undefined
+  /** The names of services that exist. A `to` that only resembles one of these, or the receiver of a command, is refused. @defaultValue none */
+  readonly services?: readonly string[] | undefined
+  /** Accepts such a `to`. @defaultValue false */
+  readonly asTyped?: boolean | undefined
 }
 
 /** How a replay runs. */
@@ -21,7 +33,7 @@ export interface ReplayOptions {
 }
 
 /** A request to publish messages again. */
-export interface ReplayRequest extends ReplayFilter, ReplayOptions {
+export interface ReplayRequest extends ReplayFilter, ReplayReceivers, ReplayOptions {
   /** Who requests it, for the audit. */
   readonly actor: string
   /** Why, for the audit. */
@@ -31,10 +43,12 @@ export interface ReplayRequest extends ReplayFilter, ReplayOptions {
 /** Publishes retained messages of the outbox again. */
 export interface ReplayOperations {
   /** A dry run: counts what a replay would publish and what retention has deleted, and changes nothing. */
-  planReplay(filter: ReplayFilter): Promise<ReplayPlan>
+  planReplay(filter: ReplayFilter & ReplayReceivers): Promise<ReplayPlan>
   /**
    * Has the running instances publish messages again, under their ids and in key order, and waits for them. Check
    * `isFinished` of the result.
+   *
+   * @throws InvalidOperationError if its plan has a `refusal`.
    */
   replay(request: ReplayRequest): Promise<Replay>
   /** Continues a replay where it has stopped. The audit lists the ids. */

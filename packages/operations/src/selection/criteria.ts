@@ -31,16 +31,25 @@ export const messageOutcomes: readonly MessageOutcome[] = Object.freeze(
   Object.keys(statesOfOutcomes) as MessageOutcome[],
 )
 
-/** What lists and actions select by. All given fields must match. */
-export interface Criteria extends WorkFilter {
+/** Filters as callers pass them: each has a value, or is left out. */
+export type Given<T> = { [Name in keyof T]: Exclude<T[Name], undefined> }
+
+/** Filters within this package, after their validation. One that is `undefined` restricts nothing. */
+export type Loose<T> = { [Name in keyof T]: T[Name] | undefined }
+
+/** What lists and actions select by. All given fields must match, and one that is `undefined` is refused. */
+export interface Criteria extends Given<WorkFilter> {
   /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `activity: 'retry'`. */
-  readonly error?: string | undefined
+  readonly error?: string
   /** Why they wait, as {@link whyOf} names it. The reasons of dead letters imply that state. */
-  readonly why?: Why | undefined
+  readonly why?: Why
 }
 
 /** The criteria that apply to timers. Their time is when they are due. */
-export type TimerCriteria = Pick<Criteria, 'contract' | 'tenant' | 'from' | 'before' | 'encryptionKey'>
+export type TimerCriteria = Pick<Criteria, 'contract' | 'tenant' | 'from' | 'before' | 'encryptionKey'> & {
+  /** Their business key. */
+  readonly key?: string
+}
 
 /** The criteria that apply to former dead letters. */
 export type FailureCriteria = Pick<Criteria, 'ids' | 'group' | 'contract' | 'from' | 'before' | 'error'>
@@ -48,9 +57,9 @@ export type FailureCriteria = Pick<Criteria, 'ids' | 'group' | 'contract' | 'fro
 /** Selects entries of the audit. */
 export interface AuditCriteria extends Pick<Criteria, 'from' | 'before'> {
   /** What was done, such as `runNow` or `rerun`. */
-  readonly action?: string | undefined
+  readonly action?: string
   /** Who did it. */
-  readonly actor?: string | undefined
+  readonly actor?: string
 }
 
 /** The most specific reason of a message. Without `reason`, it is known only for a cancelled one. */
@@ -89,7 +98,7 @@ export function factsOf(message: MessageSummary, reason?: WaitReason): Facts {
 }
 
 /** Whether an item meets all criteria. */
-export function matches(criteria: Criteria, facts: Facts): boolean {
+export function matches(criteria: Loose<Criteria>, facts: Facts): boolean {
   const { ids, from, before, handledFrom, handledBefore, error, encryptionKey } = criteria
   const handledAt = facts.state === 'succeeded' ? Number(facts.endedAt) : NaN
   const { id = '', at, keyIds = [], failures = [] } = facts

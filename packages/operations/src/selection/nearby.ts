@@ -1,4 +1,6 @@
+import { definedOptions } from '@litebus/core/adapter'
 import type { MessageSelection, ServiceOperations } from '../service-types.ts'
+import type { Selector } from './select-messages.ts'
 
 const textFields = ['orderingKey', 'tenant', 'contract', 'group'] as const
 const mostFound = 3
@@ -15,7 +17,8 @@ export async function findNearby(
 ): Promise<readonly MessageSelection[]> {
   const found: MessageSelection[] = []
   const end = performance.now() + budgetMs
-  for (const other of variantsOf(selection)) {
+  for (const variant of variantsOf(selection)) {
+    const other = definedOptions<MessageSelection>(variant)
     if (found.length === mostFound || performance.now() > end) break
     // A hint must not fail its list.
     const page = await operations.messages({ ...other, limit: 1 }).catch(() => undefined)
@@ -24,7 +27,7 @@ export async function findNearby(
   return found
 }
 
-function* variantsOf(selection: MessageSelection): Iterable<MessageSelection> {
+function* variantsOf(selection: MessageSelection): Iterable<Selector> {
   const { axis, ids, orderingKey } = selection
   // Succeeded messages are too many to search without an index. A payload search has its own time limit.
   const states =

@@ -28,8 +28,11 @@ import type { ExplainedMessage, MessageSelection } from '../service-types.ts'
 import { stepFailureOf } from '../steps.ts'
 import type { Page, PageRequest } from '../types.ts'
 import { currentStepIdOf } from '../workflows/step-ids.ts'
-import { factsOf, hasError, isRetryingStep, matches } from './criteria.ts'
+import { factsOf, hasError, isRetryingStep, matches, whyOf, type Loose } from './criteria.ts'
 import { describeGaps, searchPayloads } from './search-payloads.ts'
+
+/** A validated selection. */
+export type Selector = Loose<MessageSelection>
 
 /** The ids of an action are held in memory. */
 const maxIds = 500_000
@@ -48,8 +51,10 @@ function needsScan({
   step,
   outcome,
   payload,
-}: MessageSelection): boolean {
+  withoutCancelled,
+}: Selector): boolean {
   return (
+    withoutCancelled === true ||
     (from ??
       before ??
       handledFrom ??
@@ -64,7 +69,7 @@ function needsScan({
   )
 }
 
-function withState(criteria: MessageSelection): MessageSelection {
+function withState(criteria: Selector): Selector {
   const { state, outcome, why = '', handledFrom, handledBefore } = criteria
   const [only, other] = outcome === undefined ? [] : statesOfOutcomes[outcome]
   if (state === undefined && only !== undefined && other === undefined) return { ...criteria, state: only }
@@ -76,7 +81,7 @@ function withState(criteria: MessageSelection): MessageSelection {
 }
 
 /** Whether a selection can have only waiting and running messages. */
-export function listsOnlyQueued(criteria: MessageSelection): boolean {
+export function listsOnlyQueued(criteria: Selector): boolean {
   const { state } = withState(criteria)
   return state === undefined
     ? (criteria.ids ?? criteria.outcome) === undefined
@@ -87,7 +92,7 @@ export function listsOnlyQueued(criteria: MessageSelection): boolean {
 export async function listMessages(
   context: ServiceContext,
   axis: Axis,
-  criteria: MessageSelection,
+  criteria: Selector,
   request: PageRequest & { readonly limit: number },
 ): Promise<Page<ExplainedMessage>> {
   const situation = await readSituation(context)
@@ -126,13 +131,14 @@ function withoutQueueScan(context: Context, situation: Situation): Situation {
 async function listItems(
   context: ServiceContext,
   axis: Axis,
-  criteria: MessageSelection,
+  criteria: Selector,
   request: PageRequest & { readonly limit: number },
   situation: Situation,
 ): Promise<Page<WorkItem>> {
   const accepts = async (item: WorkItem): Promise<boolean> =>
     !needsScan(criteria) ||
     ((criteria.activity === undefined || isRetryingStep(item.message)) &&
+      (criteria.withoutCancelled !== true || whyOf(item.message) !== 'cancelled') &&
       matches(criteria, {
         ...factsOf(item.message, await reasonOf(item, situation)),
         keyIds: [item.keyId, item.outcomeKeyId, item.selectedKeyId],
@@ -150,7 +156,7 @@ async function listItems(
 async function* scan(
   context: ServiceContext,
   axis: Axis,
-  criteria: MessageSelection,
+  criteria: Selector,
 ): AsyncIterable<Page<MessageSummary>> {
   let after: string | undefined
   const end = (await context.timers.state()).now + 1
@@ -168,13 +174,32 @@ async function* scan(
   } while (after !== undefined)
 }
 
+/** A store cannot count dead letters without the cancelled ones, but it can count both of these selections, whose difference they are. */
+function withAndOnlyCancelled({
+  withoutCancelled,
+  ...all
+}: Selector): Record<'all' | 'cancelled', Selector> | undefined {
+  return withoutCancelled === true && all.state === 'parked' && all.outcome === undefined
+    ? { all, cancelled: { ...all, outcome: 'cancelled' } }
+    : undefined
+}
+
 /** The 100 largest counts of the selected messages. */
 export async function countMessages(
   context: ServiceContext,
   axis: Axis,
-  criteria: MessageSelection,
+  criteria: Selector,
   by: Parameters<WorkStore['count']>[2] | 'step',
 ): Promise<readonly WorkCount[]> {
+  const parts = withAndOnlyCancelled(criteria)
+  if (parts !== undefined) {
+    const [all, cancelled] = [
+      await countMessages(context, axis, parts.all, by),
+      await countMessages(context, axis, parts.cancelled, by),
+    ]
+    const negated = cancelled.map(({ name, count }) => ({ name, count: -count }))
+    return largestCounts([all, negated]).filter(({ count }) => count > 0)
+  }
   if (!needsScan(criteria)) {
     if (by !== 'step') return context.work.count(axis, criteria, by)
     const counts =
@@ -199,11 +224,23 @@ export async function countMessages(
 export async function countSome(
   context: ServiceContext,
   axis: Axis,
-  criteria: MessageSelection,
+  criteria: Selector,
   maxRows: number,
 ): Promise<BoundedCount> {
-  const { error, why, payload, encryptionKey, ...filter } = withState(criteria)
-  if (context.work.countAmong !== undefined && (error ?? why ?? payload ?? encryptionKey) === undefined)
+  const parts = withAndOnlyCancelled(criteria)
+  if (parts !== undefined) {
+    const [all, cancelled] = [
+      await countSome(context, axis, parts.all, maxRows),
+      await countSome(context, axis, parts.cancelled, maxRows),
+    ]
+    return { count: Math.max(0, all.count - cancelled.count), isExact: all.isExact && cancelled.isExact }
+  }
+  const { error, why, payload, encryptionKey, withoutCancelled, ...filter } = withState(criteria)
+  if (
+    context.work.countAmong !== undefined &&
+    withoutCancelled !== true &&
+    (error ?? why ?? payload ?? encryptionKey) === undefined
+  )
     return context.work.countAmong(axis, filter, maxRows)
   const rows = await context.work.browse(axis, { ...filter, encryptionKey }, { limit: maxExamined + 1 })
   const ids = rows.slice(0, maxExamined).map(({ item }) => item.message.id)
@@ -220,17 +257,20 @@ export async function countSome(
   return { count: items.length, isExact: isExact && next === undefined }
 }
 
-/** Filters that any store can apply, and that together select the messages of a change. `count` is the number of those messages. */
-export async function filtersOf(
-  context: ServiceContext,
-  change: MessageChange,
-): Promise<{
+/** Filters that any store can apply, and that together select the messages of a change. */
+export interface ChangeFilters {
   readonly filters: readonly WorkFilter[]
+  /** The number of those messages. */
   readonly count: number
+  /** Names what they leave out. */
   readonly gaps: readonly string[]
-}> {
+  readonly refusal?: string | undefined
+}
+
+/** Translates the selection of a change. */
+export async function filtersOf(context: ServiceContext, change: MessageChange): Promise<ChangeFilters> {
   const { action, axis } = change
-  const criteria: MessageSelection = filterOfChange(change)
+  const criteria: Selector = filterOfChange(change)
   if (!needsScan(criteria)) {
     const counts = await context.work.count(axis, criteria, 'state')
     return { filters: [criteria], count: counts.reduce((sum, { count }) => sum + count, 0), gaps: [] }
@@ -267,7 +307,7 @@ export interface Selected {
 /** Selects the messages of an action: those that `listMessages` lists, and `accepts` accepts. */
 export async function select(
   context: Context,
-  { axis = 'inbox', ...criteria }: MessageSelection,
+  { axis = 'inbox', ...criteria }: Selector,
   accepts: (message: MessageSummary) => boolean = () => true,
 ): Promise<Selected> {
   const found = { batches: [] as string[][], expired: 0, unreadable: 0, inBackoff: 0 }

@@ -81,6 +81,8 @@ export interface SendResult extends ActionResult {
 
 /** Creates jobs by hand. A user interface must require a permission of its own for this. */
 export interface Sends {
+  /** What the schema of its contract finds wrong with a payload. Unlike errors, these texts can quote it: show them only to its author. */
+  issues(request: SendRequest): Promise<readonly string[]>
   /** The contracts that the service handles itself, by name. */
   contracts(): Promise<readonly SendableContract[]>
   /**

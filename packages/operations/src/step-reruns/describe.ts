@@ -10,7 +10,7 @@ import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
 import { warnOfHeldJobs } from '../workflows/changed-workflows.ts'
-import { getsNewId, limitOfSends } from './rewind.ts'
+import { isRenewed } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
 
@@ -19,8 +19,7 @@ export function describe(
   plans: readonly StorePlan[],
   request: StepRerunRequest,
 ): Pick<StepRerunPlan, 'steps' | 'sent' | 'notes'> {
-  const { newSignals = false } = request
-  const sends = limitOfSends(request)
+  const { sends = [] } = request
   const rewinds = plans.flatMap((plan) => plan.rewinds)
   const sources = rewinds.map(({ rewind }) => rewind.source)
   const steps = rewinds.flatMap((one) => one.steps)
@@ -34,7 +33,7 @@ export function describe(
   const having = (fate: PlannedStep['fate'], kind?: PlannedStep['kind']) =>
     steps.filter((one) => one.fate === fate && one.kind === (kind ?? one.kind))
   const withId = <T extends { readonly name: string }>(isNew: boolean, some: readonly T[]): T[] =>
-    some.filter(({ name }) => getsNewId(request, name) === isNew)
+    some.filter(({ name }) => isRenewed(request, name) === isNew)
   const omitted = Map.groupBy(
     plans.flatMap((plan) => plan.omitted),
     (name) => name,
@@ -43,7 +42,7 @@ export function describe(
     `Workflows: ${tally(sources.map((one) => (isQueued(one) ? 'waiting' : isDead(one) ? 'dead letters' : 'finished')))}. Earlier steps do not run again, and no effect is undone.`,
     `Sent so far, by all steps: ${sent.map(({ name, count }) => `${name} (${String(count)})`).join(', ') || 'nothing that is retained'}.`,
     `Steps that had finished send ${describeLimit(sends)}. A step that has never finished sends as usual.`,
-    ...describeUnseen(sends ?? [], sent),
+    ...describeUnseen(sends, sent),
   ]
   return {
     steps: mergeBy(
@@ -66,8 +65,8 @@ export function describe(
       ]),
       ...noteOnSteps(
         'Warning: steps that keep their stepId, although others get a new one',
-        request.asNew === true ? withId(false, having('repeats', 'step')) : [],
-        'A provider returns its first answer, even if a cleanup has undone that since. After a refund, the order would go on unpaid: then omit keepIds (--keep-id).',
+        withId(true, having('repeats', 'step')).length > 0 ? withId(false, having('repeats', 'step')) : [],
+        'A provider returns its first answer, even if a cleanup has undone that since. After a refund, the order would go on unpaid: then renew that step too (--renew).',
       ),
       ...noteOnRepeatedWrites(removed),
       ...warnOfRenewedFailures(withId(true, removed)),
@@ -87,9 +86,11 @@ export function describe(
         sources.filter(({ hasCancellation, state }) => hasCancellation === true || state === 'setAside'),
       ),
       ...noteOnSteps('Sleeps that start again', having('repeats', 'sleep')),
-      ...noteOnSteps(
-        `Waits that start again, and ${newSignals ? 'discard' : 'get'} any signal that they had received`,
-        having('repeats', 'signal'),
+      ...[true, false].flatMap((isNew) =>
+        noteOnSteps(
+          `Waits that start again, and ${isNew ? 'discard' : 'get'} any signal that they had received`,
+          withId(isNew, having('repeats', 'signal')),
+        ),
       ),
       ...noteOnSteps(
         'Steps that send new child jobs',
@@ -114,7 +115,7 @@ export function describe(
       ...noteOn(
         'Workflows that run after a newer message of their ordering key',
         rewinds.flatMap(({ isOvertaken, rewind }) => (isOvertaken ? rewind.source : [])),
-        'If they overwrite data, pass skipOvertaken (--skip-overtaken).',
+        'If they overwrite data, the newer data is lost.',
       ),
       ...[...omitted].flatMap(([name, { length }]) => noteOnOmitted(length, omissions[name])),
       ...describeUnselected(plans.flatMap(({ unselected }) => unselected)),
@@ -129,9 +130,9 @@ export function describe(
 function warnOfWithheldCompensations(
   rewinds: StorePlan['rewinds'],
   sent: readonly WorkCount[],
-  sends: readonly string[] | undefined,
+  sends: readonly string[],
 ): string[] {
-  const withheld = sent.map(({ name }) => name).filter((name) => sends?.includes(name) === false)
+  const withheld = sent.map(({ name }) => name).filter((name) => !sends.includes(name))
   const repeated = rewinds.flatMap(({ compensations, rewind }) => {
     const removed = new Set(rewind.removed)
     return compensations.filter(({ name, kind }) => kind === 'step' && removed.has(name))
@@ -143,8 +144,7 @@ function warnOfWithheldCompensations(
   )
 }
 
-function describeLimit(sends: readonly string[] | undefined): string {
-  if (sends === undefined) return 'all their follow-ups again, as new messages'
+function describeLimit(sends: readonly string[]): string {
   return sends.length === 0
     ? 'nothing, unless you name contracts (--send)'
     : `only ${sends.join(', ')}, as new messages`

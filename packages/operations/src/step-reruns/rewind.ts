@@ -29,8 +29,8 @@ export interface PlannedRewind {
   readonly lacksResults: boolean
   /** Whether a wait that stays could now end before a repeated step that it has outlasted. */
   readonly keepsDeadline: boolean
-  /** The signals of the later waits that have timed out, and start again. */
-  readonly missedSignals: readonly string[]
+  /** The later waits that have timed out, and start again. */
+  readonly timedOutWaits: readonly StepOutline[]
 }
 
 /** Plans the rerun of one workflow. */
@@ -41,12 +41,12 @@ export async function planRewind(
   rerunId: string,
 ): Promise<PlannedRewind> {
   const { id, source, first } = target
-  const { keepSteps = [], alone = false, sends = [], newSignals = false, again = false } = request
+  const { keepSteps = [], alone = false, sends = [], again = false } = request
   const children = Map.groupBy(await family.below([source]), ({ step }) => step)
   const fateOf = (step: StepOutline): PlannedStep['fate'] => {
     if (alone ? step !== first : keepSteps.includes(step.name)) return 'stays'
     const contract = children.get(step)?.[0]?.child.contractName ?? ''
-    if (!step.children?.length || (limitOfSends(request)?.includes(contract) ?? true)) return 'repeats'
+    if (!step.children?.length || sends.includes(contract)) return 'repeats'
     return step === first ? 'rereads' : 'undecided'
   }
   const fates = new Map(dependentSteps(target).map((step) => [step, fateOf(step)]))
@@ -76,7 +76,9 @@ export async function planRewind(
       rerun: { rerunId, asNew: false, again, sends },
       removed: [...removed].map(({ name }) => name),
       reopened: removed.has(first) || first.endedAt === undefined ? undefined : first.name,
-      usedSignals: newSignals ? [...removed].flatMap(({ received }) => received ?? []) : [],
+      usedSignals: [...removed]
+        .filter(({ name }) => isRenewed(request, name))
+        .flatMap(({ received }) => received ?? []),
       repeated: repeatedSteps(source, new Set([first, ...removed]), request, rerunId),
       revived: revived.map((one) => one.id),
       cancelled: cancelled.map((one) => one.id),
@@ -92,7 +94,7 @@ export async function planRewind(
       (step) => fates.has(step) && step.endedAt !== undefined,
     ),
     removed: [...removed],
-    renewedAgain: deletedBefore(source).filter(({ name }) => getsNewId(request, name)),
+    renewedAgain: deletedBefore(source).filter(({ name }) => isRenewed(request, name)),
     returning: await family.descendants([source], returnsWithParent),
     lacksResults: source.steps.some((step) => !removed.has(step) && lacksResults(step)),
     keepsDeadline: [...fates].some(
@@ -105,9 +107,13 @@ export async function planRewind(
             !laterSteps(source.steps, step).includes(wait),
         ),
     ),
-    missedSignals: [...removed]
-      .filter((step) => step !== first && step.endedAt !== undefined && step.received === undefined)
-      .flatMap(({ signals = [] }) => signals),
+    timedOutWaits: [...removed].filter(
+      (step) =>
+        step !== first &&
+        step.signals !== undefined &&
+        step.endedAt !== undefined &&
+        step.received === undefined,
+    ),
   }
 }
 
@@ -160,14 +166,9 @@ function deletedBefore(source: FamilyMember): readonly RepeatedStep[] {
   return repeatedBefore(source).filter(({ name }) => !stored.has(name))
 }
 
-/** The only contracts that a step which had finished may send again. Undefined if it may send all. */
-export function limitOfSends({ sends, asNew = false }: StepRerunRequest): readonly string[] | undefined {
-  return sends ?? (asNew ? undefined : [])
-}
-
-/** Whether a repeated step gets a new `stepId`. */
-export function getsNewId({ asNew = false, keepIds = [] }: StepRerunRequest, name: string): boolean {
-  return asNew && !keepIds.includes(name)
+/** Whether a repeated step gets a new `stepId`, or a new signal. */
+export function isRenewed({ renew = [] }: StepRerunRequest, name: string): boolean {
+  return renew.includes(name)
 }
 
 function repeatedSteps(
@@ -183,8 +184,8 @@ function repeatedSteps(
     all.set(name, {
       name,
       rerunId,
-      sends: hasFinished || former?.sends !== undefined ? limitOfSends(request) : undefined,
-      renewedBy: getsNewId(request, name) ? rerunId : former?.renewedBy,
+      sends: hasFinished || former?.sends !== undefined ? (request.sends ?? []) : undefined,
+      renewedBy: isRenewed(request, name) ? rerunId : former?.renewedBy,
     })
   }
   // The latest choice also applies to the steps that an earlier rerun has deleted, and that have not run since.

@@ -1,5 +1,5 @@
 import type { WorkCount } from '@litebus/core/adapter'
-import type { ActionApproval, ActionResult, MessageSelection } from '../service-types.ts'
+import type { ActionApproval, ActionPlan, ActionResult, MessageSelection } from '../service-types.ts'
 
 /** Selects workflows in any state, and says how they run again. `handledFrom` and `handledBefore` apply to the step. */
 export interface StepRerunRequest extends MessageSelection {
@@ -9,21 +9,20 @@ export interface StepRerunRequest extends MessageSelection {
   readonly keepSteps?: readonly string[] | undefined
   /** Keeps all later steps. @defaultValue false */
   readonly alone?: boolean | undefined
-  /** The contracts that steps which had finished send again, as messages, timers or child jobs. @defaultValue none; with `asNew`, all */
-  readonly sends?: readonly string[] | undefined
-  /** Makes a repeated `receive` wait for a new signal. @defaultValue false: it gets the same one */
-  readonly newSignals?: boolean | undefined
-  /** Gives the repeated steps a new `stepId`. Without `sends`, all their follow-ups are then sent again. @defaultValue false */
-  readonly asNew?: boolean | undefined
   /**
-   * With `asNew`: the repeated steps that keep their `stepId`, such as a charge that a provider may have booked. The rerun is refused
-   * if it repeats no step with such a name. @defaultValue none
+   * The contracts that steps which had finished send again, as messages, timers or child jobs. With `renew`, it is required if the
+   * workflows have sent anything. @defaultValue none
    */
-  readonly keepIds?: readonly string[] | undefined
+  readonly sends?: readonly string[] | undefined
+  /**
+   * The repeated steps that start afresh. Such a step gets a new `stepId`, so that a provider sees a new request. If it is a `receive`,
+   * it discards its signal, and waits for a new one. @defaultValue none
+   */
+  readonly renew?: readonly string[] | undefined
   /** Includes the workflows in which an earlier rerun has repeated the step. @defaultValue false */
   readonly again?: boolean | undefined
-  /** Leaves out a finished workflow if its group and ordering key have a newer message. @defaultValue false */
-  readonly skipOvertaken?: boolean | undefined
+  /** Includes a finished workflow although its group and ordering key have a newer message. @defaultValue false */
+  readonly overtaken?: boolean | undefined
 }
 
 /** A step in the plan of a rerun, with the number of workflows that have it. */
@@ -35,11 +34,7 @@ export interface PlannedStep extends WorkCount {
 }
 
 /** What a rerun from a step would do. */
-export interface StepRerunPlan extends ActionResult {
-  /** When it was made. */
-  readonly countedAt: Date
-  /** Why `act` would refuse it. */
-  readonly refusal?: string
+export interface StepRerunPlan extends ActionPlan {
   /** The named step and the later ones. */
   readonly steps: readonly PlannedStep[]
   /** What the workflows have sent in all their steps, as far as it is retained. */
@@ -53,7 +48,7 @@ export interface StepReruns {
   /**
    * Changes each workflow in its own transaction. Without `again`, a repeated call continues with the remaining ones.
    *
-   * @throws InvalidOperationError if a step is undecided, or the redrive guard refuses.
+   * @throws InvalidOperationError if its plan has a `refusal`.
    */
   act(request: StepRerunRequest, approval: ActionApproval): Promise<ActionResult>
 }

@@ -10,11 +10,13 @@ import { inEachStore } from '../partitions/each-store.ts'
 import { describeUnselected, select } from '../selection/select-messages.ts'
 import type {
   ActionApproval,
+  ActionPlan,
   ActionResult,
   MessageSelection,
   ServiceOperationsOptions,
 } from '../service-types.ts'
 import { subjectOf } from '../subject.ts'
+import { throwRefusal, unmatchedOf, withRefusal } from '../plans.ts'
 
 /** Each costs a few statements. */
 const maxJobs = 10_000
@@ -33,7 +35,7 @@ export interface SignalRequest {
   /** Its serialized payload, of up to 1 MiB. */
   readonly body: Uint8Array | string
   /** The step that must still be waiting, such as that of a preview. @defaultValue any */
-  readonly step?: string | undefined
+  readonly step?: string
   /** Also sends it to a dead letter, which keeps it for its redrive. No step has to wait for it then. @defaultValue false */
   readonly keepIfFailed?: boolean | undefined
 }
@@ -44,7 +46,7 @@ export interface SignalSelection extends MessageSelection, Omit<SignalRequest, '
 /** Sends signals by hand. A user interface must require a permission of its own for this. */
 export interface Signals {
   /** Validates a signal, and names the step that would receive it. That is empty if a dead letter keeps it for a later one. */
-  preview(request: SignalRequest): Promise<ActionResult & { readonly countedAt: Date; readonly step: string }>
+  preview(request: SignalRequest): Promise<ActionPlan & { readonly step: string }>
   /**
    * Stores the signal, and audits it without its payload. A repeat for the same wait has the count 0.
    *
@@ -125,20 +127,27 @@ function signalsOf(
       notes.push(
         `Only the JSON syntax was checked. If the payload or version does not fit ${name}, the workflow cannot continue.`,
       )
-    return { targets, signalFor, notes, countedAt }
+    const unmatched = unmatchedOf(
+      'id' in request ? [] : request.ids,
+      targets.map(({ job }) => job.jobId),
+    )
+    return { targets, signalFor, notes, countedAt, unmatched }
   }
   return {
     async preview(request) {
-      const { targets, notes, countedAt } = await prepare(request)
-      const refusal = await refusalOf()
-      if (refusal !== undefined) notes.push(`It would be refused: ${refusal}.`)
+      const { targets, notes, countedAt, unmatched } = await prepare(request)
       const [step = '', other] = new Set(targets.map(({ wait }) => wait.name))
-      return { count: targets.length, countedAt, step: other === undefined ? step : '', notes }
+      return {
+        count: targets.length,
+        countedAt,
+        step: other === undefined ? step : '',
+        ...unmatched,
+        ...withRefusal(notes, await refusalOf()),
+      }
     },
     async act(request, approval) {
       const { actor, reason, limit = Infinity, storedBy } = readRequest('approval', approval)
-      const refusal = await refusalOf()
-      if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+      throwRefusal(await refusalOf())
       const { targets, signalFor, notes } = await prepare(request, storedBy)
       const actionId = uuidV7()
       let [count, full] = [0, 0]

@@ -60,7 +60,7 @@ export function createOperatorControl(
     operator.isPaused = isPaused
     if (isPaused)
       logger.warn(
-        'an operator has paused the handlers: litebus status shows the pause, and litebus resume [group] ends it',
+        'an operator has paused the handlers: litebus status shows the pause, and litebus doctor the command that ends it',
         fields,
       )
     else logger.info('an operator has resumed the handlers', fields)

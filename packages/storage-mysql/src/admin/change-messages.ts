@@ -18,12 +18,12 @@ import { keepFailure } from './past-failures.ts'
 import { conditionOf, sourceOf, stateName } from '../database/selection-sql.ts'
 
 export function createChanges(context: Context): Pick<MessageAdministration, 'requeue' | 'purge'> {
-  const { axis, t, logger, maintenance: database } = context
+  const { axis, t, maintenance: database } = context
   const select = (filter: MessageFilter, condition: string, limit: number): string =>
     `SELECT seq FROM ${sourceOf(t, selectionOfFilter(filter))} WHERE ${condition} AND ${conditionOf(selectionOfFilter(filter))} ORDER BY seq LIMIT ${literal(limit)}`
   return {
     async requeue(given, options) {
-      const { filter, limit } = readRequeue(given, options, logger)
+      const { filter, limit } = readRequeue(given, options)
       return Unit.run(context, { doing: `requeue messages of the ${axis}`, database }, async (unit) => {
         const found = await unit.lockFound(
           select({ states: ['parked'], ...filter }, conditionOf({ states: ['parked'] }), limit),
@@ -35,7 +35,7 @@ export function createChanges(context: Context): Pick<MessageAdministration, 're
       })
     },
     async purge(given, options) {
-      const { filter, limit } = readPurge(given, options, logger)
+      const { filter, limit } = readPurge(given, options)
       return Unit.run(context, { doing: `purge messages of the ${axis}`, database }, async (unit) => {
         const found = await unit.lockFound(select(filter, `${stateName} <> 'leased'`, limit))
         const rows = found.filter((row) => row.state !== State.leased || expiryOf(row) <= unit.now)

@@ -2,25 +2,33 @@ import { isolateLogger } from '../logging/isolate.ts'
 import { consoleLogger } from '../logging/loggers.ts'
 import type { Logger } from '../../ports/logger.ts'
 
-/** Warns of restrictions given as `undefined`. They count as omitted, so an unset variable selects more messages. */
-export function warnOfUndefinedFilters(
-  subject: string,
-  filters: object,
-  logger: Logger = consoleLogger,
-): void {
-  const names = Object.entries(filters).flatMap(([name, value]) => (value === undefined ? [name] : []))
-  if (names.length === 0) return
-  isolateLogger(logger).warn('a filter is undefined and restricts nothing; omit it if that is intended', {
-    subject,
-    filters: names.join(', '),
-  })
+/**
+ * One fault for each filter that is given without a value. That is a lookup which has failed, and ignoring it would select more.
+ *
+ * @param names - The fields that are filters. By default, all are.
+ */
+export function unsetFilterFaults(given: object, names: readonly string[] = Object.keys(given)): string[] {
+  return Object.entries(given).flatMap(([name, value]) =>
+    value == null && names.includes(name)
+      ? `expected a value for ${name}, found ${String(value)}: pass one, or leave the field out`
+      : [],
+  )
 }
 
-/** The same for the options of a processor. */
+/** Warns of the restrictions of a processor that are given as `undefined`. They count as omitted. */
 export function warnOfUndefinedProcessorFilters(
   subject: string,
   options: { readonly logger?: Logger },
 ): void {
-  const filters = Object.entries(options).filter(([name]) => name === 'tenants' || name === 'contracts')
-  warnOfUndefinedFilters(subject, Object.fromEntries(filters), options.logger)
+  const names = Object.entries<unknown>(options).flatMap(([name, value]) =>
+    value === undefined && (name === 'tenants' || name === 'contracts') ? [name] : [],
+  )
+  if (names.length === 0) return
+  isolateLogger(options.logger ?? consoleLogger).warn(
+    'a filter is undefined and restricts nothing; omit it if that is intended',
+    {
+      subject,
+      filters: names.join(', '),
+    },
+  )
 }

@@ -110,7 +110,7 @@ export function createObstacles<TTransaction>({
           kind: 'newerVersion',
           text: `Its workflow cannot read version ${String(version)} of ${name}.`,
           remedy:
-            'Deploy the workflow with that version. If a signal has a wrong version, rerun the job from its step with new signals (--new-signals).',
+            'Deploy the workflow with that version. If a signal has a wrong version, rerun the job from its step, and renew that step (--renew).',
         }),
       locked: () =>
         hold(unavailableMs, {

@@ -1,0 +1,43 @@
+/* What the plans of all changes have in common. */
+import { InvalidOperationError } from '@litebus/core'
+import type { ActionPlan } from './service-types.ts'
+
+/** The notes of a plan together with its refusal, if it has one. */
+export function withRefusal(
+  notes: readonly string[],
+  refusal: string | undefined,
+): Pick<ActionPlan, 'notes' | 'refusal'> {
+  return refusal === undefined
+    ? { notes }
+    : { refusal, notes: [...notes, `It would be refused: ${refusal}.`] }
+}
+
+/** @throws InvalidOperationError if there is a refusal. */
+export function throwRefusal(refusal: string | undefined): void {
+  if (refusal !== undefined) throw new InvalidOperationError(`${refusal}. Nothing was changed`)
+}
+
+/** Names the ids of a request that are not among those of its plan. */
+export function unmatchedOf(
+  given: readonly string[] | undefined,
+  planned: Iterable<string>,
+): Pick<ActionPlan, 'unmatchedIds'> {
+  const unmatched = new Set(given)
+  for (const id of planned) unmatched.delete(id)
+  return unmatched.size === 0 ? {} : { unmatchedIds: [...unmatched] }
+}
+
+/** The ids that have a match, for a store that only counts matches. A list is halved until all or none of a part match. */
+export async function matchingIds(
+  ids: readonly string[],
+  countAmong: (ids: readonly string[]) => Promise<number>,
+): Promise<readonly string[]> {
+  const count = await countAmong(ids)
+  if (count === 0) return []
+  if (count >= ids.length) return ids
+  const half = Math.ceil(ids.length / 2)
+  return [
+    ...(await matchingIds(ids.slice(0, half), countAmong)),
+    ...(await matchingIds(ids.slice(half), countAmong)),
+  ]
+}
