@@ -115,7 +115,7 @@ export function createOperator(
       } else if (action === 'moveTimer' || action === 'cancelTimer')
         await changeTimer(action, index % 2 ? 'k2' : 'k1', label)
       else if (action === 'erase') await erase(operations, storage, journal, index)
-      else if (action === 'replay') await operations.replay({ ...by, idleTimeoutMs: 2000 })
+      else if (action === 'replay') await operations.replay({ ...by, toAll: true, idleTimeoutMs: 2000 })
       else if (action === 'runSchedule') {
         // On a whole second, its message would have the label of a tick.
         if (clock.now() % 1000 > 0) await attempt({ action, name: 'tick' })

@@ -202,7 +202,7 @@ export async function openPaidOrders(kind: DatabaseKind) {
     ...{ database, operations, idOf, run, reach, settle, booksOf },
     /** Rolls the release back, and lets the work go on. Returns what has gone wrong for the customers. */
     async findHarm(): Promise<string[]> {
-      await run('litebus resume --reason recovered')
+      await run('litebus resume --all --reason recovered')
       await settle()
       world.isRenamed = isPacking = false
       world.packing.resolve()

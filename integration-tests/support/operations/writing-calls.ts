@@ -154,14 +154,16 @@ const ofOperator: Record<string, Arrange> = {
   resetLimits: plain((caller) => operationsOf(caller).resetLimits({ group: 'default', ...by })),
   acknowledge: plain((caller) => orGone(operationsOf(caller).acknowledge({ name: 'gone', ...by }))),
   erase: on(deadLetter, (caller) => operationsOf(caller).erase({ tenant: caller.key }, by)),
-  replay: plain((caller) => operationsOf(caller).replay({ tenants: [caller.key], ...by })),
+  replay: plain((caller) => operationsOf(caller).replay({ toAll: true, tenants: [caller.key], ...by })),
   resumeReplay: on(
-    async (caller) => (await operationsOf(caller).replay({ tenants: [caller.key], ...by })).id,
+    async (caller) => (await operationsOf(caller).replay({ toAll: true, tenants: [caller.key], ...by })).id,
     (caller, id) => operationsOf(caller).resumeReplay(id),
   ),
   'redrive of dead letters': redrive('execute'),
   'purge of dead letters': redrive('purge'),
-  rerun: on(ended, (caller, id) => createReruns(plainOptionsOf(caller)).act({ ids: [id] }, by)),
+  rerun: on(ended, (caller, id) =>
+    createReruns(plainOptionsOf(caller)).act({ ids: [id], sends: [], overtaken: true }, by),
+  ),
   'rerun from a step': on(ended, (caller, id) =>
     createStepReruns(plainOptionsOf(caller)).act({ ids: [id], fromStep: 'reserve' }, by),
   ),

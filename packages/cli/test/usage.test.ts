@@ -50,7 +50,7 @@ describe('litebus, used wrongly,', () => {
     ],
     [
       'a number for a time',
-      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'purge', '--from', '7'],
+      ['--database', 'postgres://a@127.0.0.1:1/b', 'dead-letters', 'purge', '--all', '--from', '7'],
       /expected --from to be a time such as/,
     ],
     [

@@ -2,7 +2,6 @@ export type {
   BlockedKey,
   BoundedCount,
   ControlChange,
-  Erasure,
   ErasureCounts,
   ErasureSelection,
   Finding,
@@ -27,7 +26,7 @@ export type {
   WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
-export type { ErasureOperations, ErasureRequest, ErasureResult } from './erasure-types.ts'
+export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
 export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'

@@ -3,7 +3,7 @@ import { uuidV7, type Clock } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createServiceOperations } from '../src/index.ts'
 
-const request = { actor: 'ada', reason: 'lost' }
+const request = { toAll: true, actor: 'ada', reason: 'lost' }
 
 /** Published events, and a clock that jumps over each wait after the relay has had a turn. */
 async function arrange(count: number) {
@@ -86,6 +86,9 @@ it.each<object>([
   { stream: 'orders' },
   { streams: 'orders' },
   { streams: undefined },
+  { to: undefined },
+  { from: undefined },
+  { to: 'billing' },
   { streams: [] },
   { contracts: ['\0'] },
   { from: 'yesterday' },
@@ -98,4 +101,17 @@ it.each<object>([
     code: 'ARGUMENT_INVALID',
   })
   expect((await operations.auditLog()).items).toEqual([])
+})
+
+it('refuses a replay without a receiver, or to a name that only resembles a known one', async () => {
+  const { operations } = await arrange(1)
+  const replay = (more: object) =>
+    operations.replay({ ...request, toAll: false, services: ['billing'], ...more })
+  await expect(replay({})).rejects.toThrow('expected a receiver')
+  for (const to of ['biling', 'billnig', 'billings', 'billong'])
+    await expect(replay({ to })).rejects.toThrow(`found ${to}, which resembles billing`)
+  expect((await operations.auditLog()).items).toEqual([])
+  expect((await operations.planReplay({ to: 'search' })).warnings[0]).toContain('search cannot be checked')
+  for (const more of [{ to: 'billing' }, { to: 'search' }, { to: 'billings', asTyped: true }])
+    expect(await replay(more)).toMatchObject({ queued: 1 })
 })

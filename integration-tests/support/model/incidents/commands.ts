@@ -171,10 +171,11 @@ async function rerun({ system, journal, a, visit, publish, busOf, resultOf, fini
     [{ contract: 'reminded' }, bills, true, bills],
     [{ contract: 'visited', orderingKey: 'ada' }, labelsOf(ofAda), false, []],
   ] as const) {
+    const choices = { ...request, renew: asNew, sends: asNew ? ['billed'] : [], overtaken: true }
     const start = journal.step()
-    await resultOf(a.operator.reruns.act({ ...request, asNew, again: asNew }, by))
+    await resultOf(a.operator.reruns.act({ ...choices, again: asNew }, by))
     // A repeated command finds nothing left.
-    await resultOf(a.operator.reruns.act({ ...request, asNew }, by))
+    await resultOf(a.operator.reruns.act(choices, by))
     await system.drain()
     const handler = `a/${request.contract}`
     journal.incidents.reruns.push({

@@ -69,7 +69,7 @@ function* restores(journal: Journal) {
   }
 }
 
-/** Each selected message takes effect once more. Unless it runs as new, it keeps its id, and what it sends is a repeat. */
+/** Each selected message takes effect once more. Unless it runs as new, it keeps its id, and sends nothing. */
 function* reruns(journal: Journal) {
   for (const { handler, asNew, selected, followUps, ...span } of journal.incidents.reruns) {
     const earlier = effectsIn(journal, { start: 0, end: span.start })

@@ -72,7 +72,7 @@ await describeWithServices('a copy of production', ['postgres', 'pgDumpPath'], (
     await using world = await copyWith(dump.replace(/--exclude-schema=\S+/u, ''))
     expect(await world.run(pause)).toMatchObject({ code: 0 })
     const copy = await world.startCopy()
-    for (const command of ['cancel --contract charge --confirm 1', 'resume'])
+    for (const command of ['cancel --contract charge --all --confirm 1', 'resume --all'])
       expect(await world.run(pause.replace('pause', command))).toMatchObject({ code: 0 })
     await copy.send(charge, 99)
     await until(async () => (await chargesIn(world.copied)).includes(99))

@@ -64,7 +64,12 @@ await describeServiceBrokers('a replay', ['postgres'], (open, { postgres }) => {
     const keepsEvents = mail.system === 'kafka'
     await operations.replay({ to: `${broker.prefix}mail`, actor: 'ada', reason: 'new service' })
     await mail.hasHandled(1, 2, 3)
-    const replay = await operations.replay({ streams: [stream], actor: 'ada', reason: 'new service' })
+    const replay = await operations.replay({
+      toAll: true,
+      streams: [stream],
+      actor: 'ada',
+      reason: 'new service',
+    })
     expect(replay).toMatchObject({ queued: 3, isFinished: true })
     await orders.bus.publish(contract, 4, { orderingKey: 'k' })
     await search.hasHandled(1, 2, 3, 4)

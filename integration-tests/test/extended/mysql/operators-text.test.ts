@@ -143,7 +143,7 @@ await describeWithServices("users' text", ['startMysqlNode'], ({ startMysqlNode 
           { count: 2 },
         )
         const filter = { tenants: [text], orderingKeys: [text], newestOnly: [['task']] }
-        expect(await operations.replay({ ...by, ...filter, idleTimeoutMs: 1 })).toMatchObject({
+        expect(await operations.replay({ ...by, toAll: true, ...filter, idleTimeoutMs: 1 })).toMatchObject({
           ...by,
           filter,
           queued: 1,

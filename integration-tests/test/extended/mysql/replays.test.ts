@@ -82,7 +82,7 @@ await describeMysql('a replay', (server) => {
       retained: { count: 201 },
       omitted: [{ count: 2099 }],
     })
-    const replay = operations.replay({ ...by, ...filter, ratePerSecond: 500 })
+    const replay = operations.replay({ ...by, toAll: true, ...filter, ratePerSecond: 500 })
     while (published.length < 201) await Promise.race([relay(), replay])
     expect(await replay).toMatchObject({ queued: 201, isFinished: true })
     expect(published.sort()).toEqual(

@@ -103,7 +103,11 @@ await describeMysql('the users of the manual', (server) => {
     ]
     for (const repair of repairs(application))
       await expect(repair()).rejects.toThrow("found the application's role")
-    for (const repair of [...repairs(reader), () => inspect.pause(by), () => inspect.replay(by)])
+    for (const repair of [
+      ...repairs(reader),
+      () => inspect.pause(by),
+      () => inspect.replay({ ...by, toAll: true }),
+    ])
       await expect(repair()).rejects.toThrow(lacksRight)
     expect(await inspect.overview()).toMatchObject({ inbox: { parked: 1 }, pauses: [] })
 
@@ -116,7 +120,7 @@ await describeMysql('the users of the manual', (server) => {
     await until(() => handled.length >= 2)
     await bus.drain()
     expect(handled).toEqual(['corrected', 'second'])
-    expect(await operator.operations.replay(by)).toMatchObject({ isFinished: true })
+    expect(await operator.operations.replay({ ...by, toAll: true })).toMatchObject({ isFinished: true })
     expect(await purge?.()).toMatchObject({ count: 1 })
     expect(await erase?.()).toMatchObject({ erased: { finishedMessages: 1, timers: 1 }, isComplete: true })
   })

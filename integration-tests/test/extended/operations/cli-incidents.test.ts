@@ -228,7 +228,7 @@ it('runs a schedule, and shows why it fails', async () => {
   const bus = await start({ schedules: [{ contract: remind, cron: '0 3 1 1 *', message }] })
   await bus.drain()
   isBroken = true
-  expect((await cli('run-schedule', 'remind', ...yes())).out).toBe('1 run requested.')
+  expect((await cli('run-schedule', 'remind', '--again', ...yes())).out).toBe('1 run requested.')
   await until(async () => /failing.*no template/.test((await cli('schedules')).out))
   isBroken = false
   await until(() => handled.includes('tick'))
@@ -242,17 +242,17 @@ it('names and cancels a flood, which no redrive of everything revives', async ()
     await bus.send(remind, '', { tenantId: index < 30 ? 'acme' : 'zenith' })
   expect((await follow(await cli('groups'), 'messages', '--limit', '2')).err).toContain('--after')
   expect((await cli('messages', '--count-by', 'tenant')).out).toMatch(/acme +30\nzenith +2/)
-  expect(await cli('cancel', '--tenant', 'acme', '--up-to', '10', ...yes(10))).toMatchObject({
+  expect(await cli('cancel', '--tenant', 'acme', '--all', '--up-to', '10', ...yes(10))).toMatchObject({
     code: 3,
     out: '10 messages cancelled.',
   })
-  await cli('cancel', '--tenant', 'acme', ...yes(20))
-  expect(await cli('dead-letters', 'redrive', '--limit', '5')).toMatchObject({
+  await cli('cancel', '--tenant', 'acme', '--all', ...yes(20))
+  expect(await cli('dead-letters', 'redrive', '--all', '--limit', '5')).toMatchObject({
     code: 0,
     err: expect.stringContaining('30 cancelled'),
   })
-  expect(await json('dead-letters', 'purge', '--tenant', 'acme', ...yes(30))).toEqual({ purged: 30 })
-  expect(await json('purge', '--tenant', 'zenith', ...yes(2))).toMatchObject({ count: 2 })
+  expect(await json('dead-letters', 'purge', '--all', '--tenant', 'acme', ...yes(30))).toEqual({ purged: 30 })
+  expect(await json('purge', '--all', '--tenant', 'zenith', ...yes(2))).toMatchObject({ count: 2 })
 })
 
 it.each([['purge'], ['dead-letters', 'purge', '--message']])(

@@ -174,7 +174,9 @@ test('the choice of a rerun follows its copies to another group, in all partitio
   await faulty.drain()
   await faulty.stop()
   const fixed = await deploy('new', { new: { movedFrom: 'old' } })
-  const { err } = await shop.run('litebus rerun --contract task --send-nothing --reason fixed --confirm 2')
+  const { err } = await shop.run(
+    'litebus rerun --contract task --send-nothing --all --reason fixed --confirm 2',
+  )
   await fixed.drain()
   expect([err, runs.slice(4)]).toEqual([expect.stringContaining('Sent before: 2 of placed'), ['new', 'new']])
 })
@@ -208,7 +210,7 @@ test('a payload search and a rerun cover all partitions, also if they share an i
   const selection = { state: 'succeeded', contract: 'task', payload: { field: '', equals: 'wrong' } } as const
   const { items } = await createServiceOperations(options).messages(selection)
   expect(items.map(({ message }) => message.tenantId)).toEqual(['us:2', 'eu:1'])
-  await createReruns(options).act(selection, by)
+  await createReruns(options).act({ ...selection, sends: [] }, by)
   await bus.drain()
   expect(shop.handled.slice(3).sort()).toEqual(['eu:1 wrong', 'us:2 wrong'])
 })
@@ -236,7 +238,7 @@ test('each rerun reaches all handlers into which the fix has split the faulty on
   const fixed = await deploy(['a', 'b'], { a: { movedFrom: 'default' }, b: { movedFrom: 'default' } })
   const reruns = createReruns({ storage: fixed.storage, credentials: { application: ['app'] } })
   for (const again of [false, true]) {
-    await reruns.act({ contract: task.name, again }, by)
+    await reruns.act({ contract: task.name, again, sends: [] }, by)
     await fixed.drain()
   }
   for (const ids of [runs['a'], runs['b']]) expect(ids).toEqual([expect.any(String), ids?.[0]])

@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
 import {
@@ -144,7 +144,10 @@ describe.each(storageKinds)('in %s', (kind) => {
       }
       const original = await shown()
       expect(original).toMatchObject(stepIds)
-      await createStepReruns(bus.options).act({ ids: [id], fromStep: 'charge', asNew: true, sends: [] }, by)
+      await createStepReruns(bus.options).act(
+        { ids: [id], fromStep: 'charge', renew: ['charge'], sends: [] },
+        by,
+      )
       expect(await shown()).toMatchObject(stepIds)
       expect(stepIds['reserve']).toBe(original['reserve'])
       expect(stepIds['charge']).not.toBe(original['charge'])
@@ -165,17 +168,18 @@ describe.each(storageKinds)('in %s', (kind) => {
       (
         await createStepReruns(bus.options).preview({
           fromStep: 'reserve',
-          asNew: true,
+          renew: ['reserve', 'charge'],
           ids: refused,
           ...request,
         })
       ).notes.join('\n')
     expect(await planOf({})).toMatch(warning)
     expect(await planOf({ ids: caught })).toMatch(warning)
-    for (const request of [{ ids: booking }, { asNew: false }, { keepSteps: ['charge'] }])
+    for (const request of [{ ids: booking }, { renew: ['reserve'] }, { keepSteps: ['charge'] }])
       expect(await planOf(request)).not.toMatch(warning)
-    expect((await bus.reruns.preview({ ids: caught, asNew: true })).notes.join('\n')).toMatch(warning)
-    expect((await bus.reruns.preview({ ids: caught })).notes.join('\n')).not.toMatch(warning)
+    expect((await bus.reruns.preview({ ids: caught, renew: true, sends: [] })).refusal).toContain(
+      'found workflows',
+    )
   })
 
   it('warns of a step that an earlier rerun has deleted, if it would get a new stepId too', async () => {
@@ -184,31 +188,31 @@ describe.each(storageKinds)('in %s', (kind) => {
     await bus.runUntilIdle()
     const reruns = createStepReruns(bus.options)
     await reruns.act({ ids, fromStep: 'charge' }, by)
-    const planOf = async (asNew: boolean) =>
-      (await reruns.preview({ ids, fromStep: 'reserve', asNew, again: true })).notes.join('\n')
+    const planOf = async (isRenewed: boolean) =>
+      (
+        await reruns.preview({ ids, fromStep: 'reserve', renew: isRenewed ? ['charge'] : [], again: true })
+      ).notes.join('\n')
     const warning = /^Warning: steps that an earlier rerun has deleted.*"charge" \(1\)/mu
     expect(await planOf(true)).toMatch(warning)
     expect(await planOf(false)).not.toMatch(warning)
   })
 
-  it('names the contracts that a repeated compensation could not send, and logs asNew without sends', async () => {
+  it('names the contracts that a repeated compensation could not send, and renews no step without a choice of sends', async () => {
     await using bus = await operatedBus(kind, { handlers: shop().handlers })
     const { id } = await bus.send(order, 'refused')
     await bus.runUntilIdle()
-    const warn = jest.fn()
-    const reruns = createStepReruns({ ...bus.options, logger: { ...silentLogger, warn } })
-    const request = { ids: [id], fromStep: 'reserve', asNew: true, again: true }
+    const reruns = createStepReruns(bus.options)
+    const request = { ids: [id], fromStep: 'reserve', renew: ['reserve'], again: true }
     const planOf = async (more: object) => (await reruns.preview({ ...request, ...more })).notes.join('\n')
     expect(await planOf({ sends: ['hold'] })).toMatch(
       /^Warning: .*withheld.*"free" \(1\).*sent before: release\./mu,
     )
-    for (const more of [{}, { sends: ['hold', 'release'] }, { sends: ['hold'], keepSteps: ['free'] }])
+    for (const more of [{ sends: ['hold', 'release'] }, { sends: ['hold'], keepSteps: ['free'] }])
       expect(await planOf(more)).not.toContain('withholds')
-    await reruns.act({ ...request, sends: [] }, by)
-    expect(warn).not.toHaveBeenCalled()
-    await bus.runUntilIdle()
-    await reruns.act(request, by)
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('without sends')]])
+    await expect(reruns.act(request, by)).rejects.toThrow('expected a choice of what is sent again')
+    await expect(reruns.act({ ...request, sends: [], keepSteps: ['fre'] }, by)).rejects.toThrow(
+      'expected a step "fre" to keep',
+    )
   })
 })
 

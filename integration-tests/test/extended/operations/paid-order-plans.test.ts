@@ -73,25 +73,27 @@ describe('plans and refusals, which change no order', () => {
 
   test('a rerun warns of a second charge for no transactional step, and for no step that keeps its id', async () => {
     const plan = (flags: string) =>
-      shop.run(`litebus rerun $ID --from-step reserve --as-new ${flags}`, 'sleeping')
-    expect(await plan('--dry-run')).toMatch(/with a new stepId: "charge" \(1\)\. .*charged again/u)
-    const kept = await plan('--keep-id charge --dry-run')
+      shop.run(`litebus rerun $ID --from-step reserve --send-nothing --renew reserve ${flags}`, 'sleeping')
+    expect(await plan('--renew charge --dry-run')).toMatch(
+      /with a new stepId: "charge" \(1\)\. .*charged again/u,
+    )
+    const kept = await plan('--dry-run')
     expect(kept).toContain('Transactional steps that write a second time: "reserve" (1).')
     expect(kept).toContain('Steps that run again, with the same stepId: "charge" (1).')
     expect(kept).not.toContain('charged again')
     expect(kept).toMatch(/keep their stepId.*"charge" \(1\).*After a refund, the order would go on unpaid/u)
-    expect(await plan('--keep-id chrage --reason typo')).toMatch(
+    expect(await plan('--renew chrage --reason typo')).toMatch(
       /^exit 2\n.*expected a repeated step "chrage"/su,
     )
     const { steps = [] } = (await shop.operations.message('inbox', shop.idOf('sleeping'))) ?? {}
     expect(steps.filter(({ attempts }) => attempts !== undefined)).toEqual([])
   })
 
-  test('the placeholder of a step is refused, and another unknown step is not', async () => {
+  test('the placeholder of a step is refused, and another unknown step selects nothing', async () => {
     const rerun = (step: string) =>
       shop.run(`litebus rerun $ID --from-step ${step} --reason TEXT`, 'compensated')
     expect(await rerun('STEP')).toMatch(/^exit 2\n.*found the placeholder STEP/su)
-    expect(await rerun('unknown')).toMatch(/^exit 0\n/u)
+    expect(await rerun('unknown')).toMatch(/^exit 3\n/u)
   })
 
   test.each(['show $ID', 'messages $ID', 'blocked-keys --key $KEY', 'payload $ID'])(

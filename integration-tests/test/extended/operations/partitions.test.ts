@@ -120,7 +120,7 @@ it('shows and changes both partitions in the CLI and the console', async () => {
     count: 7,
   })
   site.failing.clear()
-  expect(await site.run('litebus redrive --reason fixed --confirm 2')).toMatchObject({ code: 0 })
+  expect(await site.run('litebus redrive --all --reason fixed --confirm 2')).toMatchObject({ code: 0 })
   await eventually(
     () => {
       expect(site.handled.toSorted()).toEqual(['eu:1 bad', 'us:1 1', 'us:1 2', 'us:1 3', 'us:1 bad'])
@@ -187,13 +187,13 @@ it('names an unavailable partition, and reports no change as done', async () => 
     () => confined.erase({ tenant: 'eu:1', cancelUnfinished: true }, note),
     () => operations.act({ action: 'cancel', tenant: 'us:1', why: 'blocked' }, note),
     () => operations.deadLetters.plan(),
-    () => operations.replay({ ...note, streams: ['shop'] }),
+    () => operations.replay({ ...note, toAll: true, streams: ['shop'] }),
   ])
     await expect(call()).rejects.toThrow('partition us unavailable')
   expect(await confined.act({ action: 'purge', state: 'awaiting' }, note)).toMatchObject({ count: 5 })
-  expect(await site.run('litebus dead-letters purge --partition eu --reason gone --confirm 1')).toMatchObject(
-    { code: 0 },
-  )
+  expect(
+    await site.run('litebus dead-letters purge --partition eu --all --reason gone --confirm 1'),
+  ).toMatchObject({ code: 0 })
   await expect(operations.pause(note)).rejects.toThrow('The change has reached eu')
 
   site.proxy.accept()
@@ -288,6 +288,7 @@ it('replays all partitions under one id, also if only one has begun', async () =
   const confined = await operationsOf(combinePartitions(storage, { only: 'us' })).replay({
     ...note,
     ...filter,
+    toAll: true,
   })
   await operations.resumeReplay(confined.id)
   expect((await operations.replays()).items).toMatchObject([{ queued: 2 }, { id, queued: 3 }])
@@ -320,7 +321,7 @@ it('names the unknown tenants whose messages wait', async () => {
     },
     { expectation: 'the worker to report why it waits' },
   )
-  expect(await site.run('litebus pause --reason test')).toMatchObject({ code: 0 })
+  expect(await site.run('litebus pause --all --reason test')).toMatchObject({ code: 0 })
   await site.operations.erase({ tenant: 'asia:1', cancelUnfinished: true }, note)
   expect(await problems()).not.toContain('asia:1')
 })
@@ -380,7 +381,7 @@ it('refuses a change by an id that tenants of two partitions have used', async (
   await until(async () => (await site.operations.overview()).inbox.parked === 4, {
     expectation: 'two more dead letters',
   })
-  const purge = 'litebus dead-letters purge --tenant us:2 --reason gone --confirm 1'
+  const purge = 'litebus dead-letters purge --tenant us:2 --all --reason gone --confirm 1'
   expect((await site.run(purge)).err).toContain('found it in eu and us')
   await expect(site.operations.act({ action: 'correct', id: messageId, body: '""' }, note)).rejects.toThrow(
     'found it in eu and us',

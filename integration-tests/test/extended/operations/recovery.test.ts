@@ -66,7 +66,13 @@ async function openOutbox(kind: StorageKind, ...messages: Partial<NewMessage>[])
   await storage.outbox.append(rows)
   await relay()
   const operations = createServiceOperations({ storage })
-  const begin = (filter: ReplayFilter) => operations.replay({ ...by, ...filter, idleTimeoutMs: 1 })
+  const begin = (filter: ReplayFilter) =>
+    operations.replay({
+      ...by,
+      toAll: (filter.to ?? filter.group) === undefined,
+      ...filter,
+      idleTimeoutMs: 1,
+    })
   return { storage, operations, ids, relay, begin, [Symbol.asyncDispose]: () => scope.disposeAsync() }
 }
 
@@ -82,7 +88,11 @@ async function openReleases(kind: StorageKind) {
       running = bus
       await bus.start()
       const operations = createServiceOperations({ storage: bus.storage })
-      return { bus, replay: (filter: ReplayFilter) => operations.replay({ ...by, ...filter }) }
+      return {
+        bus,
+        replay: (filter: ReplayFilter) =>
+          operations.replay({ ...by, toAll: (filter.to ?? filter.group) === undefined, ...filter }),
+      }
     },
     [Symbol.asyncDispose]: () => scope.disposeAsync(),
   }

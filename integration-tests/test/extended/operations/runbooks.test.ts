@@ -158,7 +158,7 @@ test("the runbook for a provider's outage charges each wanted order once, also i
   await shop.withdraw('trying-cancelled', 'lost-cancelled')
   await eventually(
     async () => {
-      await run(`litebus run-now --service shop ${cancelled} --reason 'time passes'`, '1')
+      await run(`litebus run-now --service shop ${cancelled} --all --reason 'time passes'`, '1')
       expect(await run(`litebus messages --service shop ${cancelled}`)).toContain('failed after cancel')
     },
     { expectation: 'the last attempt of the cancelled order' },
@@ -244,7 +244,10 @@ test('the runbook for a bulk cancellation finds each order that was charged, and
   await reach('step release: failed after cancel', 'stuck')
   await reach('step charge: waits', 'trying', 'trying-lost', 'unread')
   provider.isUp = warehouse.isUp = true
-  await run(`litebus run-now --service shop --contract checkout --why step-retry --reason 'time passes'`, '6')
+  await run(
+    `litebus run-now --service shop --contract checkout --why step-retry --all --reason 'time passes'`,
+    '6',
+  )
   await prints(unfinished, 'No message')
 
   const pair = (...kinds: string[]) => kinds.flatMap((kind) => [`${kind}#0`, `${kind}#1`]).sort()

@@ -157,7 +157,7 @@ it('the commands read ids and options alike, and name what would match', async (
   for (const [line, text] of Object.entries({
     'dead-letters list --group mail': 'has matches: --handler-group mail',
     'messages --handler-group mail': 'has matches: litebus messages --state dead-letter --handler-group mail',
-    'purge --state dead-letter --tenant k': 'has matches: litebus messages --state dead-letter --key k',
+    'purge --state dead-letter --tenant k --all': 'has matches: litebus messages --state dead-letter --key k',
     "erase --key 'k ' --dry-run": 'has matches: --key k',
     'messages --why dead-lettered --error full --from 1h': own,
     'messages --why late': 'expected one of queued',
@@ -190,7 +190,7 @@ it('dead letters are selected by reason and encryption key, and cancelled ones r
   for (const tenantId of ['a', 'b']) await bus.send(job, 'full', { tenantId })
   await bus.send(job, '', { afterMs })
   await bus.drain()
-  await service.cli('cancel', '--why', 'delayed', '--reason', 'flood', '--confirm', '1')
+  await service.cli('cancel', '--all', '--why', 'delayed', '--reason', 'flood', '--confirm', '1')
   for (const [line, count] of Object.entries({
     'dead-letters list --encryption-key k1': 3,
     'dead-letters list --why dead-lettered --tenant a': 1,
@@ -220,7 +220,7 @@ it('every suggested command runs as it is printed', async () => {
   for (const tenantId of ['stays', 'goes']) await bus.send(job, '', { afterMs, tenantId })
   await bus.schedule(job, '', { key: '7', afterMs })
   await bus.drain()
-  await service.cli('cancel', '--tenant', 'goes', '--reason', 'flood', '--confirm', '1')
+  await service.cli('cancel', '--all', '--tenant', 'goes', '--reason', 'flood', '--confirm', '1')
   await service.cli('pause', 'journal', '--reason', 'repair', '--no-wait')
   const env = { LITEBUS_DATABASE_URL: service.url, LITEBUS_APPLICATION_USERS: 'app', USER: 'ann' }
   const lines = new Set(

@@ -24,7 +24,7 @@ const calls: Readonly<Record<string, Call>> = {
   pause: (operations) => operations.pause(note),
   purge: (operations) => operations.act({ action: 'purge', tenant: 't' }, note),
   erase: (operations) => operations.erase({ tenant: 't' }, note),
-  replay: (operations) => operations.replay({ ...note, streams: ['billing'] }),
+  replay: (operations) => operations.replay({ ...note, toAll: true, streams: ['billing'] }),
 }
 
 it.each(Object.entries(calls))('issues no statement about partitions for %s', async (_, call) => {

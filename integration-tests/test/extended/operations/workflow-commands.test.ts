@@ -76,15 +76,15 @@ test('a signal reaches a selection in all partitions, and show tells how to repl
   await shop.run('echo 1 > paid.json')
   const signal = (version: number) =>
     shop.run(
-      `litebus signal --contract checkout --signal paid --signal-version ${String(version)} --file "$PWD/paid.json" --reason webhook --confirm 2`,
+      `litebus signal --contract checkout --signal paid --signal-version ${String(version)} --file "$PWD/paid.json" --all --reason webhook --confirm 2`,
     )
   expect((await signal(1)).out).toContain('2 signals sent')
   await bus.drain()
   expect((await shop.run(`litebus show ${id}`)).out).toContain(
-    `litebus rerun ${id} --from-step payment --new-signals`,
+    `litebus rerun ${id} --from-step payment --renew payment --send-nothing`,
   )
   await shop.run(
-    'litebus rerun --contract checkout --state retrying --from-step payment --alone --new-signals --reason unfit --confirm 2',
+    'litebus rerun --contract checkout --state retrying --from-step payment --alone --renew payment --all --reason unfit --confirm 2',
   )
   await bus.drain()
   expect((await signal(2)).out).toContain('2 signals sent')

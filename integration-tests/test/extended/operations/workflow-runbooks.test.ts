@@ -205,12 +205,12 @@ test('a redrive, a rerun from a step and an erasure find the families of each pa
     )
   await allEnd({ state: 'failed' })
   factor = 2
-  expect((await shop.run('litebus redrive --contract parent --reason fixed --confirm 2')).err).toContain(
-    'redriven too: child (2)',
-  )
+  expect(
+    (await shop.run('litebus redrive --contract parent --all --reason fixed --confirm 2')).err,
+  ).toContain('redriven too: child (2)')
   await allEnd({ result: 4 })
   factor = 3
-  await shop.run('litebus rerun --contract parent --from-step sum --reason fixed --confirm 2')
+  await shop.run('litebus rerun --contract parent --from-step sum --all --reason fixed --confirm 2')
   await allEnd({ result: 6 })
   const [id = ''] =
     /[0-9a-f-]{36}/u.exec(

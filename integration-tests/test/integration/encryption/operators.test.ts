@@ -63,7 +63,7 @@ it('operators read, search and correct content only with its key, and redrive wi
     createServiceOperations({ storage }).preview({ action: 'correct', id, body: '""' }),
   ).rejects.toThrow('key k1')
   await service.start({ encryption })
-  const redrive = ['dead-letters', 'redrive', '--application', 'app', '--reason', 'fixed']
+  const redrive = ['dead-letters', 'redrive', '--all', '--application', 'app', '--reason', 'fixed']
   expect(await cli(...redrive, '--error', 'order *', '--confirm', '2', ...withKeys)).toMatchObject({
     code: 0,
   })

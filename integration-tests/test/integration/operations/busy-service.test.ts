@@ -67,7 +67,8 @@ it('delivers the events of a misspelt stream, and stops reporting a loss after i
       handlers: [defineHandler({ contract, handle: (text) => void got.push(text) })],
       transport: memoryTransport({ broker }),
     })
-  const replay = () => Promise.all([operations.replay({ ...by, streams: ['ordres'] }), clock.advance(minute)])
+  const replay = () =>
+    Promise.all([operations.replay({ ...by, toAll: true, streams: ['ordres'] }), clock.advance(minute)])
   const first = await subscribe()
   await replay()
   expect(got).toEqual(['first'])

@@ -59,7 +59,10 @@ it.each<[string, (billing: Installation) => Promise<unknown>]>([
         { id: crypto.randomUUID(), contractName: 'a', contractVersion: 1, body: Buffer.from('1') },
       ]),
   ],
-  ['warning (workers): on-call paused the service', ({ cli }) => cli('pause', '--reason', 'forgotten')],
+  [
+    'warning (workers): on-call paused the service',
+    ({ cli }) => cli('pause', '--all', '--reason', 'forgotten'),
+  ],
   [
     'warning (retention): The inbox keeps payloads that succeeded 20 days ago',
     async (billing) => {

@@ -58,7 +58,7 @@ it('leads a reader from an order to the dead letter that blocks it, and shows th
     'dead-letters list',
   ])
     expect([command, (await cli(...command.split(' '))).code]).toEqual([command, 0])
-  expect((await cli('pause', '--reason', 'x')).code).toBe(1)
+  expect((await cli('pause', '--all', '--reason', 'x')).code).toBe(1)
 
   isFixed = true
   const { deadLetters } = createOperations({ storage: billing.storage })

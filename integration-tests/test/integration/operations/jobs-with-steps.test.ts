@@ -17,7 +17,10 @@ describe.each(storageKinds)('a job with steps in %s', (kind) => {
     await service.redrive('parent')
     const access = { principal: 'on-call', credentials: { application: ['app'] } }
     for (const again of [false, true]) {
-      await createReruns({ ...access, storage: service.bus.storage, logger }).act({ ids: [id], again }, by)
+      await createReruns({ ...access, storage: service.bus.storage, logger }).act(
+        { ids: [id], again, sends: [] },
+        by,
+      )
       await service.bus.runUntilIdle()
     }
     expect([ids.length, new Set(ids).size, service.notes]).toEqual([3, 1, ['receipt']])

@@ -60,7 +60,7 @@ it('a pause lets the running handler finish, and releases prefetched messages wi
     for (const text of 'abc') await bus.send(job, text, { orderingKey: 'k' })
   })
   await until(async () => (await bus.storage.inbox.statusCounts()).leased === 3)
-  const { code } = await billing.cli('pause', '--reason', 'bad release')
+  const { code } = await billing.cli('pause', '--all', '--reason', 'bad release')
   gate.resolve(undefined)
   expect([code, (await bus.drain()).unhandled, started]).toEqual([0, 2, ['a1']])
 
@@ -68,14 +68,14 @@ it('a pause lets the running handler finish, and releases prefetched messages wi
     code: 3,
     err: 'The whole service is still paused: litebus resume',
   })
-  await billing.cli('resume', '--no-wait')
+  await billing.cli('resume', '--all', '--no-wait')
   await until(() => started.length === 3)
   expect(started).toEqual(['a1', 'b1', 'c1'])
 })
 
 it('says so if no instance has confirmed a pause', async () => {
   await using billing = await openBilling(databaseKind)
-  expect(await billing.cli('pause', '--reason', 'x')).toMatchObject({
+  expect(await billing.cli('pause', '--all', '--reason', 'x')).toMatchObject({
     code: 0,
     err: expect.stringContaining('No running instance'),
   })
@@ -84,7 +84,7 @@ it('says so if no instance has confirmed a pause', async () => {
 it.each([
   [['pause', 'mial', '--reason', 'x'], 'expected a handler group of this service (default), found mial'],
   [['pause', '', '--reason', 'x'], 'not blank'],
-  [['pause'], 'expected --reason'],
+  [['pause', '--all'], 'expected --reason'],
 ])('%j is rejected and pauses nothing', async (args, text) => {
   await using billing = await openBilling(databaseKind)
   await billing.start()
@@ -104,7 +104,7 @@ it('warns in a redrive plan if the handlers of its messages are paused', async (
   const notesOf = async (command: string) => (await billing.cli('dead-letters', command, '--dry-run')).err
   await billing.cli('pause', 'mail', '--reason', 'provider is down', '--no-wait')
   expect(await notesOf('redrive')).not.toContain('paused')
-  await billing.cli('pause', '--reason', 'bad release', '--no-wait')
+  await billing.cli('pause', '--all', '--reason', 'bad release', '--no-wait')
   expect(await notesOf('redrive')).toContain('on-call has paused the service: bad release')
   expect(await notesOf('purge')).not.toContain('paused')
 })

@@ -21,7 +21,12 @@ async function sendAndReplay(transport: Transport, name: string): Promise<boolea
     expectation: 'the first publish',
   })
   for (const reason of ['lost', 'lost again'])
-    await createServiceOperations({ storage }).replay({ contracts: [name], actor: 'ada', reason })
+    await createServiceOperations({ storage }).replay({
+      toAll: true,
+      contracts: [name],
+      actor: 'ada',
+      reason,
+    })
   return (await receiveMessages(transport, name, 3)).map(({ messageId }) => messageId === id)
 }
 

@@ -15,6 +15,7 @@ import { by } from '../../../support/operations/in-memory.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { journalSaga, opened, work } from '../../../support/sagas/journal-saga.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
 
 const task = defineContract<unknown>({ name: 'task', version: 1 })
 const mail = defineContract<unknown>({ name: 'mail', version: 1 })
@@ -47,7 +48,13 @@ describe.each(storageKinds)('in %s', (kind) => {
       /** What the handlers see in a rerun. */
       async rerun(request: RerunRequest, limit?: number) {
         seen.length = 0
-        await reruns.act(request, { ...by, limit })
+        await reruns.act({ sends: [], ...request }, { ...by, limit })
+        await bus.runUntilIdle()
+        return [...seen]
+      },
+      async rerunAsBefore(...given: [ids: string[], choices?: Parameters<typeof rerunWithoutChoice>[2]]) {
+        seen.length = 0
+        await rerunWithoutChoice(bus.storage, ...given)
         await bus.runUntilIdle()
         return [...seen]
       },
@@ -87,7 +94,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     it.each([
       [false, ['changed true']],
       [true, ['equal', 'changed true', 'keyed true']],
-    ])('with asNew %s sends %j', async (asNew, expected) => {
+    ])('of release 1.7 with asNew %s sends %j', async (asNew, expected) => {
       await using bus = await open((seen) => ({
         encryption,
         handlers: [
@@ -106,38 +113,47 @@ describe.each(storageKinds)('in %s', (kind) => {
         ],
       }))
       await bus.deliver(task, 1, { idempotency: { key: 'request' } })
-      expect(await bus.rerun({ group: 'tasks', asNew })).toEqual(expected)
+      const { items } = await bus.operations.messages({ group: 'tasks', state: 'succeeded' })
+      expect(
+        await bus.rerunAsBefore(
+          items.map(({ message }) => message.id),
+          { asNew },
+        ),
+      ).toEqual(expected)
     })
 
     it.each([
       [false, ['added', 'newer']],
       [true, ['added', 'cancelled', 'fired']],
-    ])('of a transactional handler with asNew %s leaves the timers %j', async (asNew, expected) => {
-      let runs = 0
-      const fired: unknown[] = []
-      await using bus = await open(() => ({
-        handlers: [
-          defineHandler({ contract: mail, handle: (one) => void fired.push(one) }),
-          defineHandler({
-            contract: task,
-            transactional: true,
-            async handle(_, { schedule, cancel, rerunId }) {
-              for (const key of ['fired', 'cancelled', ...(rerunId ? ['added'] : [])])
-                await schedule(mail, key, { key, afterMs: hour })
-              await cancel(mail, { key: 'newer' })
-              return ++runs === 2 ? postpone({ afterMs: 0 }) : undefined
-            },
-          }),
-        ],
-      }))
-      await bus.deliver(task, 1)
-      await bus.cancel(mail, { key: 'cancelled' })
-      await bus.advance(2 * hour)
-      await bus.schedule(mail, 'newer', { key: 'newer', afterMs: hour })
-      await bus.rerun({ ...tasks, asNew })
-      await bus.advance(2 * hour)
-      expect(fired.slice(1).sort()).toEqual(expected)
-    })
+    ])(
+      'of release 1.7, of a transactional handler with asNew %s leaves the timers %j',
+      async (asNew, expected) => {
+        let runs = 0
+        const fired: unknown[] = []
+        await using bus = await open(() => ({
+          handlers: [
+            defineHandler({ contract: mail, handle: (one) => void fired.push(one) }),
+            defineHandler({
+              contract: task,
+              transactional: true,
+              async handle(_, { schedule, cancel, rerunId }) {
+                for (const key of ['fired', 'cancelled', ...(rerunId ? ['added'] : [])])
+                  await schedule(mail, key, { key, afterMs: hour })
+                await cancel(mail, { key: 'newer' })
+                return ++runs === 2 ? postpone({ afterMs: 0 }) : undefined
+              },
+            }),
+          ],
+        }))
+        const { id } = await bus.deliver(task, 1)
+        await bus.cancel(mail, { key: 'cancelled' })
+        await bus.advance(2 * hour)
+        await bus.schedule(mail, 'newer', { key: 'newer', afterMs: hour })
+        await bus.rerunAsBefore([id], { asNew })
+        await bus.advance(2 * hour)
+        expect(fired.slice(1).sort()).toEqual(expected)
+      },
+    )
 
     describe.each([
       ['set', 'cancel', [], ['set']],
@@ -164,9 +180,9 @@ describe.each(storageKinds)('in %s', (kind) => {
         const fired: unknown[] = []
         await using bus = await openWith(fired)
         const [first, second] = [await bus.deliver(task, added), await bus.deliver(task, repeated)]
-        for (const { id } of [first, second]) await bus.rerun({ ids: [id] })
+        for (const { id } of [first, second]) await bus.rerunAsBefore([id])
         await bus.advance(2 * hour)
-        await bus.rerun({ ids: [second.id], again: true })
+        await bus.rerunAsBefore([second.id], { again: true })
         await bus.advance(2 * hour)
         expect(fired).toEqual(afterRepeated)
       })
@@ -175,7 +191,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         const fired: unknown[] = []
         await using bus = await openWith(fired)
         const [first, second] = [await bus.deliver(task, repeated), await bus.deliver(task, added)]
-        for (const { id } of [second, first]) await bus.rerun({ ids: [id] })
+        for (const { id } of [second, first]) await bus.rerunAsBefore([id])
         await bus.advance(2 * hour)
         expect(fired).toEqual(afterAdded)
       })
@@ -199,8 +215,8 @@ describe.each(storageKinds)('in %s', (kind) => {
             }),
           ],
         }))
-        await bus.deliver(task, 1)
-        await bus.rerun({ ...tasks, sends })
+        const { id } = await bus.deliver(task, 1)
+        await (sends ? bus.rerun({ ...tasks, sends }) : bus.rerunAsBefore([id]))
         await bus.advance(hour)
         expect(fired).toEqual(['reminder'])
       },
@@ -229,14 +245,33 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(fired).toEqual([1, 1])
     })
 
-    it('counts the messages whose key has a newer one, and can leave them out', async () => {
+    it('leaves out the messages whose key has a newer one, unless they are wanted', async () => {
       await using bus = await open()
       for (const text of ['a1', 'b1', 'b2']) await bus.deliver(task, text, { orderingKey: text.charAt(0) })
       await bus.deliver(mail, 'a2', { orderingKey: 'a' })
-      expect(await bus.notes(tasks)).toContain('Warning: no follow-ups were chosen')
-      expect(await bus.notes(tasks)).toContain('is a unique job')
-      expect(await bus.notes(tasks)).toContain('newer one of their ordering key: 1.')
-      expect(await bus.rerun({ ...tasks, skipOvertaken: true })).toEqual(['b1', 'b2'])
+      expect(await bus.notes(tasks)).toContain('1 left out: their ordering key has a newer message')
+      expect(await bus.rerun(tasks)).toEqual(['b1', 'b2'])
+      expect(await bus.rerun({ ...tasks, overtaken: true })).toEqual(['a1'])
+    })
+
+    it('needs a choice of sends, and one handler group', async () => {
+      await using bus = await open((seen) => ({
+        handlers: ['a', 'b'].map((group) =>
+          defineHandler({ contract: task, group, handle: (_, { messageId }) => void seen.push(messageId) }),
+        ),
+      }))
+      await bus.deliver(task, 1)
+      await expect(bus.reruns.act({ group: 'a' }, by)).rejects.toThrow(
+        'expected a choice of what is sent again',
+      )
+      await expect(bus.rerun(tasks)).rejects.toThrow(
+        'expected the messages of one handler group, found those of a, b',
+      )
+      const same = await bus.rerun({ group: 'a' })
+      expect(await bus.rerun({ group: 'a', again: true })).toEqual(same)
+      expect(await bus.rerun({ group: 'a', again: true, renew: true })).toEqual([
+        expect.not.stringContaining(String(same[0])),
+      ])
     })
 
     it('that fails compensates nothing, and blocks its key', async () => {

@@ -129,7 +129,7 @@ describe.each(storageKinds)('an operator of workflows in %s', (kind) => {
     const [partly, wholly] = [await service.start(1), await service.start(2)]
     const { stepReruns, reruns } = operatorOf(storage)
     await stepReruns.act({ ids: [partly.id], fromStep: 'a' }, by)
-    await reruns.act({ ids: [wholly.id] }, by)
+    await reruns.act({ ids: [wholly.id], sends: [] }, by)
     const { envelopes } = await storage.inbox.lease({ owner: 'w', limit: 2, leaseMs: hour, maxAttempts: 3 })
     const lifetime = storage.inbox.steps.workflows.lifetime
     expect(await Promise.all(envelopes.map(async ({ lease }) => lifetime.open(lease)))).toMatchObject([

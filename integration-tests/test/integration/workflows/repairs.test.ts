@@ -30,7 +30,12 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     return Object.assign(service, {
       job,
       rerun: (fromStep: string, more: Partial<StepRerunRequest> = {}) =>
-        thenRun(operator.stepReruns.act({ ids: [job.id], fromStep, again: true, ...more }, by)),
+        thenRun(
+          operator.stepReruns.act(
+            { ...(more.contract === undefined && { ids: [job.id] }), fromStep, again: true, ...more },
+            by,
+          ),
+        ),
       rerunWhole: () => thenRun(operator.reruns.act({ ids: [job.id], sends: [], again: true }, by)),
       redriveAll: (contract = parent.name, alone = false) =>
         thenRun(operator.redrive({ contracts: [contract], alone })),
@@ -67,16 +72,14 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     isDown = true
     await service.rerunWhole()
     isDown = false
-    expect(
-      (await service.rerun('check', { ids: undefined, contract: parent.name, state: 'parked' })).count,
-    ).toBe(1)
+    expect((await service.rerun('check', { contract: parent.name, state: 'parked' })).count).toBe(1)
     expect(service.notes).toEqual(['charged in the first run'])
   })
 
   describe.each(['failed', 'finished'])('of a %s workflow that has refunded', (end) => {
     it.each([
-      [{ asNew: true }, ['charged', 'charged', 'refunded'], 2],
-      [{ asNew: true, sends: [], keepSteps: ['reserve'] }, ['charged', 'refunded'], 1],
+      [{ renew: ['pay'], sends: [note.name, child.name] }, ['charged', 'charged', 'refunded'], 2],
+      [{ renew: ['pay'], sends: [], keepSteps: ['reserve'] }, ['charged', 'refunded'], 1],
     ])('with %j has sent %j', async (choice, notes, reservations) => {
       let isUp = false
       await using service = await start(async ({ step, run }) => {

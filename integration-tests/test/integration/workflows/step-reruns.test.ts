@@ -34,7 +34,10 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
         return result
       },
       rerun: async (fromStep: string, more: Partial<StepRerunRequest> = {}) => {
-        const result = await operator.stepReruns.act({ ids: [job.id], fromStep, ...more }, by)
+        const result = await operator.stepReruns.act(
+          { ...(more.contract === undefined && { ids: [job.id] }), fromStep, ...more },
+          by,
+        )
         await service.bus.runUntilIdle()
         return result
       },
@@ -58,7 +61,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
       await rerun('tax')
       expect([ran, notes, stepIds.size]).toEqual([['debit', 'tax', 'stock', 'tax'], ['offer'], 1])
       expect((await rerun('tax')).count).toBe(0)
-      await rerun('offer', { again: true, sends: ['note'], asNew: true })
+      await rerun('offer', { again: true, sends: ['note'], renew: ['offer'] })
       expect([ran.length, notes, stepIds.size]).toEqual([4, ['offer', 'offer'], 2])
     },
   )
@@ -120,7 +123,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     expect(new Set(ends)).toEqual(new Set(['paid']))
   })
 
-  it.each([{ keepSteps: ['window'] }, { newSignals: true }])(
+  it.each([{ keepSteps: ['window'] }, { renew: ['window'] }])(
     'needs %j for a signal that came too late',
     async (choice) => {
       const ends: string[] = []
@@ -182,20 +185,23 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     [false, 0, 'first'],
     [true, 0, 'second'],
     [true, hour, 'second'],
-  ])('with newSignals %s and a sleep of %i ms, receives the %s signal', async (newSignals, ms, payload) => {
-    let price = 0
-    await using service = await start(async ({ step, receive, sleep }) => [
-      await step('price', () => ++price),
-      await receive('approval', approved, { timeoutMs: hour }).finally(() => sleep('rest', ms)),
-    ])
-    const { bus, job, rerun } = service
-    await sendSignal(bus, approved, 'first', { job: parent, id: job.id })
-    await bus.runUntilIdle()
-    await rerun('price', { newSignals })
-    await sendSignal(bus, approved, 'second', { job: parent, id: job.id })
-    await bus.advance(2 * hour)
-    expect(await job.status()).toEqual(succeeded([2, { state: 'received', payload }]))
-  })
+  ])(
+    'with a renewed wait (%s) and a sleep of %i ms, receives the %s signal',
+    async (isRenewed, ms, payload) => {
+      let price = 0
+      await using service = await start(async ({ step, receive, sleep }) => [
+        await step('price', () => ++price),
+        await receive('approval', approved, { timeoutMs: hour }).finally(() => sleep('rest', ms)),
+      ])
+      const { bus, job, rerun } = service
+      await sendSignal(bus, approved, 'first', { job: parent, id: job.id })
+      await bus.runUntilIdle()
+      await rerun('price', { renew: isRenewed ? ['approval'] : [] })
+      await sendSignal(bus, approved, 'second', { job: parent, id: job.id })
+      await bus.advance(2 * hour)
+      expect(await job.status()).toEqual(succeeded([2, { state: 'received', payload }]))
+    },
+  )
 
   it('needs a choice for children, and replaces them on request', async () => {
     let n = 0
@@ -247,7 +253,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     const { job, rerun, act, operations } = service
     expect((await rerun('rest', { handledBefore: new Date(0) })).count).toBe(0)
     await act({ action: 'cancel', ids: [job.id] })
-    expect((await rerun('rest', { ids: undefined, contract: 'parent' })).notes).toEqual([
+    expect((await rerun('rest', { contract: 'parent' })).notes).toEqual([
       expect.stringContaining('has cancelled'),
     ])
     await operations.erase({ ids: (await job.steps())[0]?.children, cancelUnfinished: true }, by)

@@ -3,7 +3,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { createBus, defineWorkflow, partitionedStorage } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { defineHandler, postpone, retry, silentLogger as logger } from '@litebus/core'
-import { createReruns, createServiceOperations } from '@litebus/operations'
+import { createServiceOperations } from '@litebus/operations'
 import { eventually } from '../../../support/services/index.ts'
 import {
   by,
@@ -18,6 +18,7 @@ import {
   type Options,
 } from '../../../support/storages/workflow-service.ts'
 import { canPartition, storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
+import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
 
 describe.each(storageKinds)('workflows in %s', (kind) => {
   it('keep finished steps through retries and a redrive, also one that ends after its sibling has failed', async () => {
@@ -160,14 +161,13 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
     expect(await service.bus.deadLetters()).toHaveLength(letters)
   })
 
-  it.each([false, true])('start afresh in a rerun, with asNew: %s', async (asNew) => {
+  it.each([false, true])('start afresh in a rerun of release 1.7, with asNew: %s', async (asNew) => {
     let count = 0
     await using service = await open(kind, async ({ step, run }) =>
       run('one', child, await step('count', ({ send }) => send(note, 'sent').then(() => ++count))),
     )
     const job = await service.start()
-    const access = { principal: 'on-call', credentials: { application: ['app'] } }
-    await createReruns({ ...access, storage: service.bus.storage, logger }).act({ ids: [job.id], asNew }, by)
+    await rerunWithoutChoice(service.bus.storage, [job.id], { asNew })
     await service.bus.runUntilIdle()
     expect(await job.status()).toMatchObject(succeeded(succeeded(4)))
     expect(service.notes).toHaveLength(asNew ? 2 : 1)

@@ -17,7 +17,7 @@ async function expectRecovery(load: Load, stream: string, firstKept: number): Pr
   await load.expectHandled(firstKept, load.published())
   const operations = createServiceOperations({ storage: load.publisher.storage })
   expect(JSON.stringify(await operations.doctor())).toContain(`has lost the stream ${stream}`)
-  const replay = await operations.replay({ streams: [stream], actor: 'test', reason: 'loss' })
+  const replay = await operations.replay({ toAll: true, streams: [stream], actor: 'test', reason: 'loss' })
   expect(replay).toMatchObject({ isFinished: true, blocked: 0 })
   await Promise.all(load.buses.map((bus) => bus.drain()))
   await load.expectHandled(0, load.published(), { inOrder: false })

@@ -86,12 +86,12 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
       await run(command)
 
     const asApplication = `--application ${new URL(admin.urlOf()).username}`
-    expect(await run(`redrive --partition p0 --reason fixed --confirm 1 ${asApplication}`, 2)).toContain(
-      'grant OWNER_OF_THE_PARTITIONS',
-    )
+    expect(
+      await run(`redrive --partition p0 --all --reason fixed --confirm 1 ${asApplication}`, 2),
+    ).toContain('grant OWNER_OF_THE_PARTITIONS')
     state.isBroken = false
     for (const partition of ['p0', 'p1']) {
-      await run(`redrive --partition ${partition} --reason fixed --confirm 1`)
+      await run(`redrive --partition ${partition} --all --reason fixed --confirm 1`)
       await admin.move(`${schema}_p0`)
     }
     await until(() => state.handled === 2)
@@ -102,7 +102,7 @@ await describeWithServices('operators on Citus', ['startCitus'], ({ startCitus }
     expect(await (await web.fetch(new Request('http://localhost/?page=overview'))).text()).toContain(
       '<div>p1',
     )
-    expect(await operations.replay({ ...by, streams: ['orders'] })).toMatchObject({ queued: 2 })
+    expect(await operations.replay({ ...by, toAll: true, streams: ['orders'] })).toMatchObject({ queued: 2 })
     await bus.drain()
     for (const tenant of tenants) await operations.erase({ tenant, cancelUnfinished: true }, by)
     for (const table of ['p0.inbox_message', 'p1.inbox_message', 'p0.timer', 'p1.timer'])

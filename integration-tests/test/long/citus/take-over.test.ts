@@ -126,7 +126,7 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
       expect(await bus.jobOf(work, id).status()).toMatchObject({ state: 'succeeded', result: 4 })
     await until(() => handled.length >= 5 * tenants.length)
     await bus.drain()
-    expect(await shop.operations().replay({ ...by, streams: ['orders'] })).toMatchObject({
+    expect(await shop.operations().replay({ ...by, toAll: true, streams: ['orders'] })).toMatchObject({
       queued: 2 * tenants.length,
     })
     for (const tenantId of tenants) await bus.publish(placed, 'after the replay', { tenantId })

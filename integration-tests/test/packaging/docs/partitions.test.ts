@@ -80,7 +80,7 @@ async function beginWork(shop: Shop, first: Bus, tenants: readonly string[]) {
   return async (bus: Bus): Promise<void> => {
     const operations = createServiceOperations({ storage: bus.storage })
     shop.failing.clear()
-    await shop.run(`litebus redrive --reason fixed --no-stages --confirm ${String(count)}`)
+    await shop.run(`litebus redrive --all --reason fixed --no-stages --confirm ${String(count)}`)
     for (const { tenantId, messageId } of known) {
       await bus.send(task, 'known', { tenantId, messageId })
       await bus.send(closed, '', { tenantId })
@@ -196,7 +196,7 @@ it('splits a store, also after mistakes and interruptions, and loses or repeats 
   await sql(shop, eu, `select litebus_shop.enqueue('late', '1', tenant_id => 'us:1')`)
   expect(await dryRun()).toMatchObject(refusal('that differ'))
   expect((await shop.run('litebus audit --partition eu')).out).toContain('split of partition us from eu')
-  await shop.run('litebus purge --partition eu --tenant us:1 --reason late --confirm 1')
+  await shop.run('litebus purge --partition eu --tenant us:1 --all --reason late --confirm 1')
   expect(await split(shop)).toMatchObject(refusal('are split.', 0))
   expect(await split(shop)).toMatchObject(refusal('split already', 0))
 
@@ -255,7 +255,7 @@ it('guards a split, and leaves the copy no traces of the other tenants or of the
   await single.send(task, 'moves', { tenantId: 'us:1' })
   await single.drain()
   await single.stop()
-  await shop.run('litebus dead-letters purge --database "$EU_DATABASE_URL" --reason gone --confirm 1')
+  await shop.run('litebus dead-letters purge --database "$EU_DATABASE_URL" --all --reason gone --confirm 1')
   // The scan position of a busy key, with a transaction id that the new server will not reach.
   await sql(
     shop,

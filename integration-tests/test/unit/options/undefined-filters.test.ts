@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineContract, defineHandler, silentLogger, uuidV7, type Logger } from '@litebus/core'
-import { readPurge, readRequeue } from '@litebus/core/adapter'
 import { createInboxProcessor } from '@litebus/inbox'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { createProcessor } from '@litebus/processing'
@@ -38,21 +37,10 @@ describe('filters that are undefined', () => {
     },
   )
 
-  it.each([
-    ['purge', readPurge],
-    ['requeue', readRequeue],
-  ] as const)('are left out of a %s, with a warning', (subject, read) => {
-    const { logger, warnings } = recording()
-    expect(read({ ...unset, states: ['parked'] }, {}, logger).filter).toStrictEqual({ states: ['parked'] })
-    expect(warnings).toEqual([{ subject, filters: 'tenants, contracts' }])
+  it.each(['query', 'purge', 'requeue'] as const)('are refused by %s of a store', async (method) => {
+    const { inbox } = memoryStorage()
+    await expect(inbox[method]({ ...unset, states: ['parked'] })).rejects.toThrow(
+      'expected a value for tenants, found undefined',
+    )
   })
 })
-
-it.each(['ids', 'orderingKey'])(
-  'a purge rejects %s: undefined, which would delete other messages',
-  (name) => {
-    expect(() => readPurge({ states: ['awaiting'], [name]: undefined })).toThrow(
-      `expected ${name} to have a value`,
-    )
-  },
-)

@@ -1,5 +1,5 @@
 import { definedOptions } from '@litebus/core/adapter'
-import type { ErasureRequest as Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
+import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
 import { flagOf, sessionOf } from '../catalog.ts'
 import { planLine, quoted, type Flags } from '../command-line.ts'
 import { confirmCount } from '../confirmation.ts'

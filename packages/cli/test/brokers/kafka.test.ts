@@ -45,7 +45,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     const redriveAs = (application: string) =>
       litebus([
         ...[...database.options, 'dead-letters', '--kafka', brokersOf(topics.url).join(), '--queue', dead],
-        ...['--application', application, 'redrive', '--place', place, '--approver', 'ann'],
+        ...['--application', application, 'redrive', '--all', '--place', place, '--approver', 'ann'],
         ...['--reason', 'mended', '--confirm', '2', '--watch', '0'],
       ])
     const { username } = new URL(database.url)
@@ -71,7 +71,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
       const brokers = brokersOf(topics.url).join()
       const command = [...database.options, 'dead-letters', '--queue', dead]
       const moved = await withModule(kafkaTransport({ brokers, ...group }), [
-        ...[...command, '--application', 'orders', 'redrive', '--offsets', '0:1-2'],
+        ...[...command, '--application', 'orders', 'redrive', '--all', '--offsets', '0:1-2'],
         ...['--approver', 'ann', '--reason', 'mended', '--confirm', '2', '--watch', '0'],
       ])
       expect(moved).toMatchObject({ code: 0 })
@@ -88,7 +88,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     const command = ['dead-letters', '--kafka', brokersOf(topics.url).join(), '--queue', dead]
     const { code, err } = await litebus([...command, 'groups', '--limit', '2'])
     expect([code, err]).toEqual([0, expect.stringContaining('the broker reports 5')])
-    expect((await litebus([...command, 'purge'])).err).toContain('expected a database for the audit')
+    expect((await litebus([...command, 'purge', '--all'])).err).toContain('expected a database for the audit')
   })
 
   it('redrives a letter that is larger than its transport takes by default', async () => {
@@ -97,7 +97,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
     const { dead } = await parkRecords(topics, 1, 1_045_000)
     const command = [
       ...[...database.options, 'dead-letters', '--kafka', brokersOf(topics.url).join(), '--queue', dead],
-      ...['--application', 'orders', 'redrive', '--approver', 'ann', '--reason', 'mended'],
+      ...['--application', 'orders', 'redrive', '--all', '--approver', 'ann', '--reason', 'mended'],
       ...['--confirm', '1', '--watch', '0'],
     ]
     const { code, out } = await litebus(command)
@@ -118,7 +118,7 @@ await describeWithServices('litebus on a Kafka without users', ['kafka'], ({ kaf
       dead,
     ]
     const moved = await litebus([
-      ...[...command, '--application', 'orders', 'redrive', '--offsets', '0:2-3', '--limit', '5'],
+      ...[...command, '--application', 'orders', 'redrive', '--all', '--offsets', '0:2-3', '--limit', '5'],
       ...['--approver', 'ann', '--reason', 'mended', '--confirm', '2', '--watch', '0'],
     ])
     expect(moved).toMatchObject({ code: 0 })

@@ -8,7 +8,10 @@ import { litebus, type Ran } from '../run-litebus.ts'
 let database: Database
 const reasons = ['--approver', 'ann', '--reason', 'fixed']
 const act = ['--application', 'billing', ...reasons]
-const changes = [['redrive', '--watch', '0', '--no-stages'], ['purge']]
+const changes = [
+  ['redrive', '--all', '--watch', '0', '--no-stages'],
+  ['purge', '--all'],
+]
 const request = { owner: 'w', limit: 9, leaseMs: 60_000, maxAttempts: 9 }
 const failure = { category: 'UNKNOWN', code: 'X' } as const
 const letters = (...args: readonly string[]): Promise<Ran> =>
@@ -111,7 +114,7 @@ it('shows a blocked key, a pause, earlier failures, and headers only on request'
 
 it("takes the application's user from its running instances", async () => {
   await database.park(1, 'X')
-  const purge = ['purge', ...reasons, '--confirm', '1']
+  const purge = ['purge', '--all', ...reasons, '--confirm', '1']
   expect((await letters(...purge)).err).toContain('no running instance reports it')
   await database.storage.instances.announce({ id: uuidV7(), sources: [], handles: [], sends: [] }, 60_000)
   expect((await letters(...purge)).err).toContain('expected another user than the application')
@@ -189,7 +192,7 @@ it('reaches the total of --up-to across places', async () => {
 it('starts no further round if no message of a round was handled', async () => {
   await database.park(3, 'X')
   const rounds = ['--limit', '1', '--up-to', '3', '--confirm', '3']
-  const { code } = await letters('redrive', ...act, '--watch', '1', ...rounds)
+  const { code } = await letters('redrive', '--all', ...act, '--watch', '1', ...rounds)
   expect([code, await parked()]).toEqual([3, 2])
 })
 
@@ -207,7 +210,7 @@ it.each([
     `create trigger delay before insert on inbox_queue for each row when (new.failures -> -1 ->> 'k' = 'SLOW') execute function delay()`,
   )
   const rounds = ['--limit', '3', '--up-to', '4', '--confirm', '4']
-  const redriving = letters('redrive', ...act, '--watch', '3', ...rounds)
+  const redriving = letters('redrive', '--all', ...act, '--watch', '3', ...rounds)
   await handleInTurn(...Array.from({ length: 3 - left }, () => 'succeeded' as const))
   expect([(await redriving).code, await parked()]).toEqual([code, left])
 })
@@ -215,7 +218,7 @@ it.each([
 it('applies --max-failures to all rounds together, and reaches past the messages that failed again', async () => {
   await database.park(6, 'X')
   const rounds = ['--limit', '2', '--up-to', '5', '--confirm', '5']
-  const redriving = letters('redrive', ...act, '--max-failures', '1', ...rounds)
+  const redriving = letters('redrive', '--all', ...act, '--max-failures', '1', ...rounds)
   await handleInTurn('deadLettered', 'succeeded', 'succeeded', 'succeeded', 'succeeded')
   const { code, err } = await redriving
   expect([code, await parked()]).toEqual([3, 2])
@@ -225,7 +228,7 @@ it('applies --max-failures to all rounds together, and reaches past the messages
 it('stops a later round when the failures of all rounds exceed --max-failures', async () => {
   await database.park(9, 'X')
   const rounds = ['--limit', '3', '--up-to', '9', '--confirm', '9']
-  const redriving = letters('redrive', ...act, '--json', '--max-failures', '1', ...rounds)
+  const redriving = letters('redrive', '--all', ...act, '--json', '--max-failures', '1', ...rounds)
   await handleInTurn('deadLettered', 'succeeded', 'succeeded', 'deadLettered')
   expect(JSON.parse((await redriving).out)).toMatchObject({ groups: [{ moved: 4, failedAgain: 2 }] })
 })
@@ -240,7 +243,7 @@ it('selects a failure category of a newer version as UNKNOWN', async () => {
 
 it('audits which messages completed and which failed again', async () => {
   await database.park(2, 'X')
-  const redriving = letters('redrive', ...act, '--confirm', '2')
+  const redriving = letters('redrive', '--all', ...act, '--confirm', '2')
   await handleInTurn('succeeded', 'deadLettered')
   await redriving
   expect(await sql("select outcome from redrive where step = 'settled' order by id")).toEqual([
@@ -251,7 +254,7 @@ it('audits which messages completed and which failed again', async () => {
 
 it('completes the audit of a redrive that was killed in its last batch', async () => {
   await database.park(1, 'X')
-  const redrive = ['redrive', ...act, '--confirm', '1', '--watch', '0']
+  const redrive = ['redrive', '--all', ...act, '--confirm', '1', '--watch', '0']
   await letters(...redrive)
   const [id] = await sql("delete from redrive where step <> 'intended' returning redrive_id")
   await letters(...redrive, '--resume', String(id), '--dry-run')
@@ -263,7 +266,7 @@ it('completes the audit of a redrive that was killed in its last batch', async (
 it('counts what a resumed redrive has already moved towards its confirmed total', async () => {
   await database.park(9, 'X')
   const redrive = (...args: readonly string[]) =>
-    letters('redrive', ...act, '--watch', '0', '--no-stages', ...args)
+    letters('redrive', '--all', ...act, '--watch', '0', '--no-stages', ...args)
   await redrive('--limit', '4', '--confirm', '4')
   const [id] = await sql('select redrive_id from redrive')
   const resume = async (...args: readonly string[]) => [
@@ -278,9 +281,19 @@ it('counts what a resumed redrive has already moved towards its confirmed total'
 
 it('warns and starts a new redrive if --resume names a purge', async () => {
   await database.park(2, 'X')
-  await letters('purge', ...act, '--limit', '1', '--confirm', '1')
+  await letters('purge', '--all', ...act, '--limit', '1', '--confirm', '1')
   const [id] = await sql('select redrive_id from redrive')
-  const result = await letters('redrive', ...act, '--watch', '0', '--confirm', '1', '--resume', String(id))
+  const result = await letters(
+    'redrive',
+    '--all',
+    ...act,
+    '--watch',
+    '0',
+    '--confirm',
+    '1',
+    '--resume',
+    String(id),
+  )
   expect([result.code, await parked()]).toEqual([0, 0])
   expect(result.err).toContain(`${String(id)} is the id of a purge`)
   expect(await sql('select distinct redrive_id from redrive')).toHaveLength(2)
@@ -288,7 +301,18 @@ it('warns and starts a new redrive if --resume names a purge', async () => {
 
 it('warns if a resumed redrive moves the confirmed number again', async () => {
   await database.park(4, 'X')
-  const redrive = ['redrive', ...act, '--watch', '0', '--no-stages', '--limit', '2', '--confirm', '2']
+  const redrive = [
+    'redrive',
+    '--all',
+    ...act,
+    '--watch',
+    '0',
+    '--no-stages',
+    '--limit',
+    '2',
+    '--confirm',
+    '2',
+  ]
   await letters(...redrive)
   const [id] = await sql('select redrive_id from redrive')
   const { code, err } = await letters(...redrive, '--resume', String(id))
@@ -298,7 +322,7 @@ it('warns if a resumed redrive moves the confirmed number again', async () => {
 it('starts no further round of a cause while one of its messages has no outcome', async () => {
   await database.park(4, 'X')
   const rounds = ['--limit', '2', '--up-to', '4', '--confirm', '4']
-  const redriving = letters('redrive', ...act, '--watch', '3', ...rounds)
+  const redriving = letters('redrive', '--all', ...act, '--watch', '3', ...rounds)
   await handleInTurn('succeeded')
   expect([(await redriving).code, await parked()]).toEqual([3, 2])
 })
@@ -308,6 +332,6 @@ it('applies --before to later rounds', async () => {
   await sql("update inbox_dead set ended_at = '2000-01-01'")
   await database.park(2, 'X')
   const rounds = ['--limit', '2', '--up-to', '9', '--confirm', '9']
-  const { code } = await letters('purge', ...act, '--before', '2001-01-01', ...rounds)
+  const { code } = await letters('purge', '--all', ...act, '--before', '2001-01-01', ...rounds)
   expect([code, await parked()]).toEqual([0, 2])
 })

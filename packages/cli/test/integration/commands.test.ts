@@ -91,7 +91,7 @@ describe('litebus', () => {
   it('moves all at once with --no-stages, although nothing tells what becomes of them', async () => {
     await using own = await openDatabase(databaseKind)
     await own.park(3, 'MENDED')
-    const redrive = ['dead-letters', '--application', 'billing', 'redrive', ...act, '--confirm', '3']
+    const redrive = ['dead-letters', '--application', 'billing', 'redrive', '--all', ...act, '--confirm', '3']
     const { code } = await litebus([...own.options, ...redrive, '--watch', '0', '--no-stages'])
     expect([code, (await own.storage.inbox.statusCounts()).parked]).toEqual([0, 0])
   })
@@ -141,24 +141,24 @@ describe('litebus', () => {
     expect((await own.storage.redriveAudit.countRedrives('inbox', [group])).get(group) ?? 0).toBe(0)
   })
 
-  it.each([['redrive', '--watch', '0', '--no-stages'], ['purge']])(
-    'does not take a %s for done while letters lie behind its limit',
-    async (...command) => {
-      await using own = await openDatabase(databaseKind)
-      await own.park(4, 'MENDED')
-      const args = [...own.options, 'dead-letters', '--application', 'billing', ...command, ...act]
-      const limited = [...args, '--limit', '2', '--confirm', '2']
-      const dry = await litebus(['--json', ...limited, '--dry-run'])
-      expect([dry.code, JSON.parse(dry.out)]).toMatchObject([0, { cutOff: ['inbox'] }])
-      const { code, err } = await litebus(limited)
-      expect([code, err]).toEqual([3, expect.stringContaining('repeat this command, or raise --limit')])
-      expect((await litebus(limited)).code).toBe(0)
-    },
-  )
+  it.each([
+    ['redrive', '--all', '--watch', '0', '--no-stages'],
+    ['purge', '--all'],
+  ])('does not take a %s for done while letters lie behind its limit', async (...command) => {
+    await using own = await openDatabase(databaseKind)
+    await own.park(4, 'MENDED')
+    const args = [...own.options, 'dead-letters', '--application', 'billing', ...command, ...act]
+    const limited = [...args, '--limit', '2', '--confirm', '2']
+    const dry = await litebus(['--json', ...limited, '--dry-run'])
+    expect([dry.code, JSON.parse(dry.out)]).toMatchObject([0, { cutOff: ['inbox'] }])
+    const { code, err } = await litebus(limited)
+    expect([code, err]).toEqual([3, expect.stringContaining('repeat this command, or raise --limit')])
+    expect((await litebus(limited)).code).toBe(0)
+  })
 
   it('does not take a redrive for done whose letters were refused', async () => {
     await database.park(1, 'X')
-    const args = [...database.options, '--json', 'dead-letters', 'redrive', '--target', 'elsewhere']
+    const args = [...database.options, '--json', 'dead-letters', 'redrive', '--all', '--target', 'elsewhere']
     const { code, err } = await litebus(args)
     expect([code, err]).toEqual([3, expect.stringContaining('it cannot go to elsewhere')])
     expect((await litebus([...args, '--dry-run'])).code).toBe(0)
@@ -187,7 +187,7 @@ describe('litebus, used wrongly,', () => {
   it('refuses a redrive as the application, and prints what makes another role', async () => {
     await database.park(1, 'X')
     const user = new URL(database.url).username
-    const args = ['dead-letters', '--application', user, 'redrive', ...act, '--confirm', '1']
+    const args = ['dead-letters', '--application', user, 'redrive', '--all', ...act, '--confirm', '1']
     const { code, err } = await litebus([...database.options, ...args])
     expect([code, err]).toEqual([
       2,

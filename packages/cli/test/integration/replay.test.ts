@@ -27,11 +27,17 @@ it('plans a replay across a gap in the sequence, reports that it has stalled, an
   await outbox.append([{ id: uuidV7(), ...event }])
   await relay()
 
-  const filter = ['--stream', 'orders', '--from', '1h']
+  const filter = ['--all', '--stream', 'orders', '--from', '1h']
   expect((await replay(...filter, '--dry-run')).out).toMatch(
     /^2 messages to replay.*without an inbox get duplicates/su,
   )
-  for (const wrong of [filter, ['--reason', 'lost'], ['--resume', 'x'], ['--resume', uuidV7()]])
+  for (const wrong of [
+    filter,
+    [...filter.slice(1), '--reason', 'lost'],
+    ['--all', '--reason', 'lost'],
+    ['--resume', 'x'],
+    ['--resume', uuidV7()],
+  ])
     expect((await replay(...wrong)).code).toBe(2)
   expect(await relay()).toBe(0)
 

@@ -79,7 +79,7 @@ it('shows dead letters per handler group, and redrives one group alone', async (
   const { out } = await billing('show', id.toUpperCase())
   expect(out).toMatch(/handlerGroup +mail\norderingKey +key-.*\ncorrelationId +cart-7[\s\S]*ledger/)
   await park(id, 'default')
-  const { code, err } = await billing('redrive', ...act, '--handler-group', 'mail', '--confirm', '1')
+  const { code, err } = await billing('redrive', '--all', ...act, '--handler-group', 'mail', '--confirm', '1')
   expect([code, err]).toEqual([
     0,
     expect.stringMatching(/(?:schema|table prefix) cli_[\s\S]*outcome of 1 moved messages is unknown/),
@@ -114,6 +114,6 @@ it('labels a group with its most frequent error, and selects by error text', asy
 })
 
 it('warns if a confirmed count meets no dead letter', async () => {
-  const { code, err } = await billing('redrive', ...act, '--group', 'a,b', '--confirm', '500')
+  const { code, err } = await billing('redrive', '--all', ...act, '--group', 'a,b', '--confirm', '500')
   expect([code, err]).toEqual([0, expect.stringContaining('expected 500 dead letters')])
 })

@@ -73,13 +73,13 @@ await describeWithServices('the litebus program', ['postgres', 'terminal'], () =
       expect(looks[3].text).toContain('CLOSED')
       // Nobody types a count into a pipe.
       const act = ['--reason', 'open', '--watch', '0']
-      const redrive = await run('dead-letters', 'redrive', ...act)
+      const redrive = await run('dead-letters', 'redrive', '--all', ...act)
       expect([redrive.code, redrive.text]).toEqual([
         redriven,
         expect.stringContaining(typed === undefined ? 'expected 1 to be typed' : '1 of 1'),
       ])
       if (typed !== undefined) await database.park(1, 'CLOSED')
-      const purge = await run('dead-letters', 'purge', '--reason', 'old')
+      const purge = await run('dead-letters', 'purge', '--all', '--reason', 'old')
       expect(purge.code).toBe(redriven)
       expect((await database.storage.inbox.statusCounts()).parked).toBe(typed === undefined ? 1 : 0)
     },

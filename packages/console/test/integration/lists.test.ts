@@ -76,7 +76,7 @@ it.each([
     'To skip the cleanup and cancel them at once, choose “Cancel without cleanup”.',
   ],
   [
-    'Keep that step (--keep-step), or discard the signal (--new-signals).',
+    'Keep that step (--keep-step), or discard the signal (--renew).',
     'Keep that step, or discard the signal.',
   ],
   ['Choose them with sends (--send CONTRACT or --send-nothing).', 'Choose them.'],

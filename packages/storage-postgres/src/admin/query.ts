@@ -26,7 +26,7 @@ export const recordColumns: string = `m.seq::text,
     then ${milliseconds('coalesce(q.lease_expires_at, q.due_at, m.created_at)')} end,
   ${milliseconds('coalesce(d.ended_at, x.ended_at)')},
   ${milliseconds('coalesce(q.first_failure_at, x.first_failure_at)')},
-  coalesce(q.failures, x.failures)::text,
+  coalesce(q.failures, x.failures, case when not d.payload_deleted then d.failures end)::text,
   ${messageColumns}`
 
 /** One page by sequence. */

@@ -160,7 +160,7 @@ async function takeTurn(run: Run, axis: AxisNames): Promise<boolean> {
 
 function deletePayloads(axis: AxisNames, sequences: string, keptGroup: string): string {
   return `d as (
-    update ${axis.done} d set payload_deleted = true, result = null where d.seq = any (array(${sequences})) returning d.seq
+    update ${axis.done} d set payload_deleted = true, result = null, failures = null where d.seq = any (array(${sequences})) returning d.seq
   ), m as (
     update ${axis.message} m set body = null, original_body = null, body_digest = ${storedDigest}, ordering_key = null,
       correlation_id = null, causation_id = ${senderOf('m')}, source_id = null, group_name = ${keptGroup},

@@ -75,7 +75,7 @@ export function messageSource(names: AxisNames, erasure: TracedErasure): Source 
         [seqs],
       )
       await run(
-        `with d as (update ${done} set payload_deleted = true, result = null where seq = any ($1::bigint[])), m as (
+        `with d as (update ${done} set payload_deleted = true, result = null, failures = null where seq = any ($1::bigint[])), m as (
           update ${message} m set body = null, original_body = null, body_digest = '', trace = null, ordering_key = null,
             correlation_id = null, causation_id = ${senderOf('m')}, source_id = null, metadata = '{"group":"' || nullif(${groupOf('m')}, '') || '"}'
           where m.seq = any ($1::bigint[]) returning m.id)

@@ -83,9 +83,9 @@ export async function completeIn(
 function completion({ queue, done }: AxisNames): GuardedText {
   return (condition, furtherColumns) => `with q as (
       delete from ${queue} q
-      where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq, q.due_at, q.attempts
+      where q.seq = $1::bigint and q.generation = $2::bigint and q.owner = $3::text and ${condition} returning q.seq, q.due_at, q.attempts, q.failures
     ), d as (
-      insert into ${done} (seq, ended_at, result, moved_to, result_version, due_at, attempts, run_ms)
-      select q.seq, clock_timestamp(), $4::text, $5::text::uuid, $6::text::integer, q.due_at, q.attempts, $7::text::integer from q
+      insert into ${done} (seq, ended_at, result, moved_to, result_version, due_at, attempts, run_ms, failures)
+      select q.seq, clock_timestamp(), $4::text, $5::text::uuid, $6::text::integer, q.due_at, q.attempts, $7::text::integer, q.failures from q
     ) select case when ${condition} then coalesce((select pg_current_xact_id()::text from q), '') end${furtherColumns}`
 }

@@ -99,6 +99,7 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
       attempts: 'Attempts since the last redrive',
       run_ms: 'Duration of the last attempt',
       rerun_id: 'The latest rerun that has copied it',
+      failures: 'The last 20 failures before its success',
     },
   ],
   inbox_dead: [

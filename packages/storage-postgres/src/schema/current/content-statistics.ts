@@ -10,7 +10,7 @@ export function contentColumns({ inbox, outbox, timer, saga, step }: Names): Col
   return [
     ...[inbox, outbox].flatMap(({ message, queue, dead, failure, done }) => [
       ...of(message, 'body', 'original_body', 'body_digest', 'metadata', 'trace'),
-      ...[queue, dead, failure].flatMap((table) => of(table, 'failures')),
+      ...[queue, dead, failure, done].flatMap((table) => of(table, 'failures')),
       ...of(done, 'result'),
     ]),
     ...of(inbox.queue, 'progress'),
