@@ -31,6 +31,8 @@ export interface ProcessorWiring {
   readonly keepsWorkflowLifetime?: true
   /** Set during `runOnce`. Returns true if too little time is left to lease or start the messages of a contract. */
   readonly isTooLateFor?: (contractName: string) => boolean
+  /** Whether a dispatch that began at this monotonic time, and that the stop has aborted, uses its attempt. */
+  readonly hadItsTime?: (startedAt: number) => boolean
   /** Returns false if the option `control` was not allowed to read the paused contracts at its latest attempt. */
   readonly readsPauses?: () => boolean
 }

@@ -19,18 +19,15 @@ export async function turnOfAsker(turn: Turn, answer: Route | Report): Promise<T
   return former !== undefined && (await belongsTo(former.record, turn, answer)) ? former : undefined
 }
 
-/** The turn that gets a reply. A reply to a replaced instance goes to the current one, unless its step has `late` or `'asking'`. */
+/**
+ * The turn that gets a reply. A saga with `restart` has chosen `instance`. In any other, only an operator can have replaced an
+ * instance, and a reply to that one goes to the current one, unless its step has `late` or `'asking'`.
+ */
 export async function turnOfRecipient(turn: Turn, route: Route): Promise<Turn | undefined> {
-  const { on, contract } = route
+  const { on } = route
   if (on === undefined) return turn
   const asker = await turnOfAsker(turn, route)
-  if (asker === turn || on.instance !== undefined || isFailure(turn)) return asker
-  const hasLate = on.late !== undefined
-  turn.runtime.warn(
-    `a message that follows from an earlier instance was ${hasLate ? 'kept from' : 'given to'} the current one: set instance to 'asking' or 'current' in the on step for ${contract.name}`,
-    turn.message.id,
-  )
-  return hasLate ? asker : turn
+  return (on.instance ?? on.late) !== undefined || isFailure(turn) ? asker : turn
 }
 
 async function belongsTo(

@@ -81,7 +81,7 @@ export interface SagaStep {
 
 /** Declares the steps of a saga. `key` returns the business key of a message: 1 to 400 characters. */
 export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMethods = unknown> {
-  /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. */
+  /** Creates the instance. While that runs, the message goes to an `on` of the same contract, or is skipped with a warning. With `restart`, it becomes a dead letter instead. */
   readonly start: <T, TResult = never>(
     contract: ContractReturning<T, TResult>,
     step: {
@@ -104,7 +104,7 @@ export interface SagaSteps<TState, TTimeout extends string, TTransaction, TMetho
       readonly ignoreMissing?: boolean
       /**
        * Which instance gets a message that follows from a request of an earlier instance of its key.
-       * @defaultValue 'asking' for a failure, or if the step has `late` and its contract has no `start` step; otherwise 'current'
+       * @defaultValue 'asking' for a failure, and 'current' for a contract with a `start` step. For any other, a saga with `restart` has to choose.
        */
       readonly instance?: 'asking' | 'current'
       /** For a job: derives its result from the state that the step has returned. @defaultValue no result */

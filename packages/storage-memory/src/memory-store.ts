@@ -27,6 +27,7 @@ import type { ResolvedOptions } from './options.ts'
 import { checkLease, countRefundedRun, fenced, release, renew, settle, succeed } from './settle.ts'
 import { type MemoryTransaction, type Transactions, explainError } from './transaction.ts'
 import type { MemoryWorkSignal } from './work-signal.ts'
+import { buryLostSignals } from './lost-signals.ts'
 import { applyWakeUps } from './wake-ups.ts'
 
 /** What the two stores of one storage share, and what each has of its own. */
@@ -73,10 +74,18 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     },
     async lease(request) {
       signal.seen()
-      const hasEnded = applyWakeUps(state, request, clock.now())
+      const { hasEnded, finished } = applyWakeUps(state, request, clock.now())
+      const lost = finished.flatMap((job) => buryLostSignals(parts, job, clock.now()))
       const batch = batchAtLimit(state, request, clock.now()) ?? leaser.lease(request)
-      // That may have woken a parent in another group.
-      return hasEnded ? { ...(await batch), nextDueInMs: 0 } : batch
+      if (!hasEnded && lost.length === 0) return batch
+      const { parked, parkedMessages = [], ...rest } = await batch
+      return {
+        ...rest,
+        parked: parked + lost.length,
+        parkedMessages: [...parkedMessages, ...lost],
+        // That end may have woken a parent in another group.
+        ...(hasEnded && { nextDueInMs: 0 }),
+      }
     },
     get: (id) =>
       attempt(() => {

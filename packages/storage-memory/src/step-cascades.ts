@@ -4,6 +4,7 @@ import { cancelledByOperator, onCancelOfChildren } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { cleansUp, isCancelledByOperator, type Row } from './row.ts'
 import { succeed, wait } from './settle.ts'
+import { unreceivedSignals } from './wake-ups.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
@@ -11,6 +12,7 @@ export function cascadeEnd(state: AxisState, row: Row, now: number): void {
   const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
     cancelChildren(state, row, row.steps?.values(), now, { byOperator })
+  if (row.place === 'done' && unreceivedSignals(row).length > 0) state.wake(row)
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
   const { steps, hasWriter, signals, workflow, parentOnCancel } = row

@@ -8,6 +8,7 @@ import {
   type TimerSeries,
 } from '@litebus/core/adapter'
 import type { AxisState } from './axis-state.ts'
+import type { Row } from './row.ts'
 import type { OpenTransaction } from './transaction.ts'
 import { TransactionalMap } from './transactional-map.ts'
 
@@ -75,6 +76,8 @@ export interface TimerTable {
     next: Timer,
     transaction: OpenTransaction,
   ) => (Timer & { readonly id: string | undefined }) | undefined
+  /** Gives the waiting rows of a fired unique timer the body of `next`. If they cannot take it, the timer counts as started. */
+  readonly passPayload: (name: string, next: Timer, transaction: OpenTransaction) => void
   /** Whether an inbox row is waiting or leased. */
   readonly isQueued: (id: string) => boolean
 }
@@ -149,6 +152,24 @@ export function createTimerTable(state: AxisState, clock: Clock): TimerTable {
     firings,
     calls: new TransactionalMap(),
     isQueued,
+    passPayload(name, { isUnique, message }, transaction) {
+      const old = timers.latest(name)
+      const { rowIds } = firings.latest(old?.firingId ?? '') ?? {}
+      if (
+        isUnique !== true ||
+        old?.isUnique !== true ||
+        message === undefined ||
+        rowIds?.every(isQueued) !== true
+      )
+        return
+      const hasVersion = (row: Row): boolean => row.message.contractVersion === message.contractVersion
+      const stale = rowIds
+        .flatMap((id) => state.byId.get(id) ?? [])
+        .filter((row) => !hasVersion(row) || Buffer.compare(row.message.body, message.body) !== 0)
+      if (stale.every((row) => hasVersion(row) && (row.lease ?? row.lostLease) === undefined))
+        for (const row of stale) row.message = { ...row.message, body: message.body }
+      else timers.write(name, undefined, transaction)
+    },
     apply(name, given, transaction) {
       const joinedId = given && join(name, given, transaction)
       if (joinedId !== undefined) return { found: 'cancelled', messageId: joinedId, isJoined: true }

@@ -36,6 +36,7 @@ export function createTriggers(table: TimerTable, transactions: Transactions, cl
   const mergeInto = (name: string): void => {
     for (const { id, isJob, ...next } of log.take(name)) {
       const transaction = transactions.begin()
+      table.passPayload(name, next, transaction)
       const { messageId: movedTo, isJoined } = table.apply(name, next, transaction)
       if (next.message.id !== movedTo) table.reservedIds.committed.delete(next.message.id)
       transaction.commit()
@@ -71,6 +72,7 @@ export function createTriggers(table: TimerTable, transactions: Transactions, cl
       if (
         !joins ||
         last?.isOwn !== true ||
+        Buffer.compare(last.trigger.message.body, message.body) !== 0 ||
         (next.deadline ?? waiting.deadline) !== undefined ||
         waiting.at > Math.max(next.at, clock.now())
       )

@@ -3,20 +3,29 @@ import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 import { wait } from './settle.ts'
 
-/** Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. Returns whether a stopping one has ended. */
-export function applyWakeUps(state: AxisState, request: { readonly group?: string }, now: number): boolean {
+/**
+ * Makes the woken jobs of a group due if they can continue. A job with a lease keeps its wake-up. Returns whether a stopping one has
+ * ended, and the jobs that had already finished.
+ */
+export function applyWakeUps(
+  state: AxisState,
+  request: { readonly group?: string },
+  now: number,
+): { readonly hasEnded: boolean; readonly finished: readonly Row[] } {
+  const finished: Row[] = []
   let hasEnded = false
   for (const [row, isForced] of state.wakeUps) {
     const queue = state.queueOf(row.message)
     if (queue !== state.queueOf(request) || (row.lease ?? row.lostLease) !== undefined) continue
     state.wakeUps.delete(row)
+    if (row.place === 'done') finished.push(row)
     const delayMs = isForced ? 0 : delayOf(state, row)
     if (row.place !== 'queue' || row.dueAt <= now + delayMs) continue
     queue.due.remove([row])
     wait(state, row, now, delayMs)
     hasEnded ||= row.isCancelled === true
   }
-  return hasEnded
+  return { hasEnded, finished }
 }
 
 /** The committed signals that no step has received, the oldest first. */

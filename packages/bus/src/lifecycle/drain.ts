@@ -1,4 +1,4 @@
-import { systemClock } from '@litebus/core'
+import { ArgumentError, systemClock } from '@litebus/core'
 import { sleep, sqlRequests } from '@litebus/core/adapter'
 import { allEnded } from '../partitions/all-ended.ts'
 import type { Assembly, Runtime } from '../runtime/runtime.ts'
@@ -20,6 +20,14 @@ interface Limit {
   readonly isOver: () => boolean
   /** Whether further drains will follow, as with `runOnce`. */
   readonly isRepeated: boolean
+}
+
+/** @throws ArgumentError unless the argument of `drain` is a duration. */
+export function checkDrainTimeout(timeoutMs: unknown): void {
+  if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0))
+    throw new ArgumentError(
+      `expected milliseconds for drain, found ${typeof timeoutMs === 'number' ? String(timeoutMs) : typeof timeoutMs}; write drain(30_000)`,
+    )
 }
 
 /**

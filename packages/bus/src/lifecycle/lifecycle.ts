@@ -8,7 +8,7 @@ import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
 import type { Assembly, Environment } from '../runtime/runtime.ts'
 import { countBacklog, sumOfBacklogs } from './backlog.ts'
 import { withStartLine } from './describe-instance.ts'
-import { drainStores } from './drain.ts'
+import { checkDrainTimeout, drainStores } from './drain.ts'
 import { enginePart, stopShares } from './engine-part.ts'
 import { partitionedHealth, together, withoutStragglers } from './partition-parts.ts'
 import { afterAll, afterAny, createStartStep, type Precondition, type StartStep } from './start-step.ts'
@@ -230,10 +230,7 @@ export function createLifecycle<TTransaction>(
     },
     start,
     async drain(timeoutMs = 30_000) {
-      if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0))
-        logger.warn('drain expects milliseconds, as in drain(30_000), and may end early or late', {
-          found: typeof timeoutMs === 'number' ? String(timeoutMs) : typeof timeoutMs,
-        })
+      checkDrainTimeout(timeoutMs)
       const unreceived = await drainUntil(clock.monotonic() + timeoutMs)
       return {
         ...(await countBacklog(runtimes.map((runtime) => runtime.plan))),

@@ -158,7 +158,7 @@ function startTimedDrain<TTransaction>(
     shutdownBudgetMs: Math.min(blueprint.options.shutdownBudgetMs, reserveMs * reserveShares.stop),
   }
   const graceMs = options.shutdownBudgetMs * graceShare
-  const shortRun = { abortsAt: deadline + graceMs, lengthMs: workMs + graceMs, waitedMs }
+  const shortRun = { stopsAt: deadline, abortsAt: deadline + graceMs, lengthMs: workMs + graceMs, waitedMs }
   const { runtimes, ...assembly } = blueprint.assemble({
     findPeers: (partition) => lifecycle.findPeers(partition),
     // The groups of a plan outlive a run.

@@ -107,8 +107,11 @@ export interface TimerRules {
   readonly maxWaitMs?: number | undefined
   /**
    * If a unique timer with this key is pending, or all its rows are waiting in the inbox, the call joins that timer
-   * instead of replacing it. The timer keeps its message, and does not start while the transaction is open. Its due
-   * time can become later only with `maxWaitMs`.
+   * instead of replacing it. The timer's message keeps its id and metadata, and does not start while the transaction
+   * is open. Its due time can become later only with `maxWaitMs`.
+   *
+   * A pending timer takes the call's body and contract version. The rows in the inbox take the body of a trigger when
+   * that is merged. If one of them is leased or has another version, a trigger with another body starts a new timer.
    */
   readonly isUnique?: boolean | undefined
   /** Called with the message id of the timer that the call has joined. */
@@ -146,7 +149,7 @@ export interface TimerSeries {
   readonly recurrence: string
   /** The nominal time of its next tick, in milliseconds since the epoch. Moving the timer does not change it. */
   readonly tickAt: number
-  /** Omits a tick while a row of the previous one is waiting or leased. */
+  /** True omits a tick while a row of the previous one is waiting or leased. False lets ticks overlap, and differs from absent. */
   readonly skipsOverlap?: boolean
 }
 

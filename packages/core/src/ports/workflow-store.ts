@@ -42,6 +42,9 @@ export type SignalOutcome = 'sent' | 'alreadySent' | 'alreadyEnded' | 'notFound'
  * Signals and child jobs. The transaction that stores a signal, or ends a child, also stores a wake-up for the waiting job. That
  * takes effect once the job has no lease: it is due at once if one of its steps can end, and otherwise within a minute if it
  * waits for children, so that it copies their results before retention deletes them.
+ *
+ * If a job succeeds or is cancelled for good with signals that no step has received, that also stores a wake-up. The lease call that
+ * applies it makes each of these signals a dead letter with the code `SIGNAL_NOT_RECEIVED`, and lists it in `parkedMessages`.
  */
 export interface WorkflowStore<TTransaction = unknown> {
   /** Stores a signal for an unfinished job. Senders to one job take turns until they commit. */

@@ -42,6 +42,8 @@ interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   workflow?: WorkflowRecord | undefined
   /** The `seq` of the job that its end wakes. */
   parent?: number | undefined
+  /** Set once a wake-up has been applied, so that it may have signals. */
+  wasWoken?: boolean | undefined
   /** See `OpenedJob`. */
   parentOnCancel?: WorkflowTerms['onCancel']
   /** See `WorkflowLifetime`. */

@@ -3,7 +3,13 @@
  * change them as plain objects, and writes the differences. `mysql-storage.ts` explains why.
  */
 import type { Failure, StoredMessage } from '@litebus/core'
-import { boundedDelayMs, failureCode, failureHistoryLength, type Lease } from '@litebus/core/adapter'
+import {
+  boundedDelayMs,
+  failureCode,
+  failureHistoryLength,
+  type Lease,
+  type ParkedMessage,
+} from '@litebus/core/adapter'
 import { isBusy } from '../errors/server-errors.ts'
 import { Line, mutexCount, State } from '../schema/tables.ts'
 import {
@@ -75,6 +81,8 @@ export class Unit {
   readonly own: OwnTransaction
   /** The groups in which a row has become ready. Their processors are woken after the commit; for `undefined`, all. */
   readonly woken: Set<string | undefined> = new Set()
+  /** The dead letters that the rules have made of signals. */
+  readonly parked: ParkedMessage[] = []
   /** The server's time when the last rows were locked. */
   now = 0
   readonly read: Read

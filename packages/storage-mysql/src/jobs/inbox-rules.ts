@@ -18,6 +18,7 @@ import {
   stopOrRest,
   type SavedStep,
 } from './families.ts'
+import { buryLostSignals, lostSignalsOf } from './lost-signals.ts'
 import { homeOf, mailboxOf } from '../database/job-rows.ts'
 
 export const inboxRules: Rules = {
@@ -30,6 +31,8 @@ export const inboxRules: Rules = {
       if (!isReported) await reportEnd(unit, row, job.saga)
       job.saga = undefined
     }
+    if ((job.workflow ?? job.wasWoken) !== undefined && (await lostSignalsOf(unit, row)).length > 0)
+      unit.note(row.seq)
     if (row.isPurged === true || isCancelled) {
       if (job.hasSteps === true) await cancelChildren(unit, row, await stepsOf(unit, row))
     } else if (isDeadLetter(row)) {
@@ -52,12 +55,15 @@ export const inboxRules: Rules = {
       const steps = saved.map(({ step }) => parsed(step) as SavedStep)
       for (const step of steps.sort((a, b) => a.position - b.position)) await afterStep(unit, row, step)
       // A job with a lease keeps its wake-ups, since its run may already have looked.
-      if (row.owner === null && own.length > 0)
+      if (row.owner === null && own.length > 0) {
+        if (row.state === State.done) await buryLostSignals(unit, row)
+        else if (row.job.workflow === undefined) row.job.wasWoken = true
         await applyWakeUp(
           unit,
           row,
           own.some(({ forced }) => integer(forced) === 1),
         )
+      }
       used.push(...(row.owner === null ? own : saved).map(({ n }) => integer(n)))
     }
     for (const some of inChunks(used)) unit.own.defer(deleteFrom(note, 'n', some.map(literal)))
@@ -99,12 +105,13 @@ export const inboxRules: Rules = {
 async function passOn(unit: Unit, row: QueueRow, movedTo: string): Promise<void> {
   const [successor] = await unit.lockIds([movedTo])
   if (successor === undefined || successor.job.hasSteps === true) return
-  const { hasSteps, hasWriter, workflow, parentOnCancel, saga, isKeyReleased } = row.job
+  const { hasSteps, hasWriter, workflow, parentOnCancel, wasWoken, saga, isKeyReleased } = row.job
   Object.assign(successor.job, {
     hasSteps,
     hasWriter,
     workflow,
     parentOnCancel,
+    wasWoken,
     saga,
     isKeyReleased,
     home: homeOf(row),

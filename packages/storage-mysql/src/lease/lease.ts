@@ -113,7 +113,7 @@ export function createLeasing(context: Context, { sessions, signals, claims }: L
   }
 
   /** Looks, and looks again if tidying up has made rows ready. */
-  async function see(request: LeaseRequest, count: number): Promise<FairSight> {
+  async function see(request: LeaseRequest, count: number, parked: ParkedMessage[]): Promise<FairSight> {
     const order = turns.order(request)
     let sight = await look(request, count, order)
     // A transaction is found by its lease, so it has to end first.
@@ -122,7 +122,7 @@ export function createLeasing(context: Context, { sessions, signals, claims }: L
     const comeBack = (locked: readonly LooseEnd[]): void => {
       if (locked.some(({ isLost }) => isLost !== true)) context.wakeSoon(request.group ?? defaultGroup)
     }
-    if (await tidy(context, sight.looseEnds, comeBack)) sight = await look(request, count, order)
+    if (await tidy(context, sight.looseEnds, comeBack, parked)) sight = await look(request, count, order)
     const isFair = request.fairTenants === true || request.tenantLimits !== undefined
     return isFair ? tenants.arrange(request, sight, order, count) : { ...sight, waitsMs: [] }
   }
@@ -168,7 +168,7 @@ export function createLeasing(context: Context, { sessions, signals, claims }: L
     async function round(number: number): Promise<void> {
       const limit = request.limit - envelopes.length
       const count = Math.min((limit + 1) * 4 ** number, limit + maxSurplus)
-      const sight = await see(request, count)
+      const sight = await see(request, count, parked)
       ;({ nextDueInMs, waitsMs } = sight)
       const candidates = sight.candidates.filter(({ line }) => !takesSuspect || line >= Line.lost)
       last = { hasMore: false, hasSuspects: last.hasSuspects }

@@ -1,6 +1,6 @@
 /* Finishes what other transactions have left: rows that the application has completed, notes, and leases that are lost. */
 import { isLiteBusError } from '@litebus/core'
-import { errorFields, leaseExpired } from '@litebus/core/adapter'
+import { errorFields, leaseExpired, type ParkedMessage } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { errnoOf, explainError, isBusy } from '../errors/server-errors.ts'
 import { expiryOf, type QueueRow } from '../database/queue-row.ts'
@@ -32,12 +32,13 @@ const faulty = new WeakMap<Context, Map<number, number>>()
 
 /**
  * Returns whether a row may have become ready. What another transaction has locked is left for a later call, and passed
- * to `onLocked`.
+ * to `onLocked`. The dead letters that it makes are added to `parked`.
  */
 export async function tidy(
   context: Context,
   given: readonly LooseEnd[],
   onLocked?: (ends: readonly LooseEnd[]) => void,
+  parked: ParkedMessage[] = [],
 ): Promise<boolean> {
   const paused = faulty.get(context) ?? new Map<number, number>()
   faulty.set(context, paused)
@@ -49,6 +50,7 @@ export async function tidy(
     const options = { doing: `tidy the ${context.axis}`, isSingle: true }
     const unit = await Unit.run(context, options, (own) => tidyIn(own, new Map(ends)).then(() => own))
     onLocked?.(ends.flatMap(([seq, own]) => (unit.get(seq) === undefined ? own : [])))
+    parked.push(...unit.parked)
     return unit.woken.size > 0
   } catch (error) {
     if (isOutage(error)) throw error
@@ -56,7 +58,7 @@ export async function tidy(
       // One row that meets a lock, or whose rule throws, must not hold up the others.
       const halves = [ends.splice(0, ends.length >> 1), ends].map((half) => half.flatMap(([, own]) => own))
       let hasWoken = false
-      for (const half of halves) hasWoken = (await tidy(context, half, onLocked)) || hasWoken
+      for (const half of halves) hasWoken = (await tidy(context, half, onLocked, parked)) || hasWoken
       return hasWoken
     }
     if (isBusy(error)) {

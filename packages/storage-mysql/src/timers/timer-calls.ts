@@ -229,6 +229,7 @@ export function createTimerCalls<TTransaction>(
       const isIdle =
         joins &&
         own !== undefined &&
+        own.message.body === next.message?.body &&
         (next.deadline ?? own.deadline) === undefined &&
         own.at <= Math.max(next.at, time)
       if (!isIdle) {

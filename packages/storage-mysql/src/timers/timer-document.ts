@@ -84,7 +84,7 @@ export function rowIdsOf({ timer, firings }: TimerDocument): readonly string[] {
   return [...(timer?.tickIds ?? []), ...firings.flatMap(({ rowIds }) => rowIds)]
 }
 
-function lastFiringOf({ timer, firings }: TimerDocument): Firing | undefined {
+export function lastFiringOf({ timer, firings }: TimerDocument): Firing | undefined {
   return firings.find(({ id }) => id === timer?.firingId)
 }
 

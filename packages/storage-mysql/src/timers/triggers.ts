@@ -8,6 +8,7 @@ import { binary, deleteFrom, inChunks, isAmong, literal } from '../sql/literals.
 import type { Tables } from '../sql/names.ts'
 import { integer, nameOrNull, parsed, rowsOf, type Read, type Row } from '../sql/rows.ts'
 import type { Writer } from '../transaction/write-in.ts'
+import { passPayload } from './pass-payload.ts'
 import {
   join,
   replace,
@@ -134,6 +135,11 @@ export async function lockMerged(
   const triggers = (await readTriggers(read, t, [...documents.keys()])).map(storedOf)
   if (triggers.length === 0) return documents
   const { isQueued } = await readRowStates(read, t, documents.values())
+  const latest = new Map(triggers.map(({ name, trigger }) => [name, trigger]))
+  for (const [name, doc] of documents) {
+    const trigger = latest.get(name)
+    if (trigger !== undefined) await passPayload(own, t, doc, trigger, isQueued)
+  }
   for (const { name, trigger } of triggers) {
     const doc = documents.get(name)
     if (doc !== undefined) absorb(t, doc, trigger, isQueued).forEach(own.defer)

@@ -1,5 +1,5 @@
 import type { StoredMessage } from '@litebus/core'
-import { shortLived, type LeasedEnvelope } from '@litebus/core/adapter'
+import { shortLived, type LeasedEnvelope, type ParkedMessage } from '@litebus/core/adapter'
 import type { Row } from '../sql/statement.ts'
 import { createMetadataReader, decodeMessage, type BodiesAre } from '../sql/stored-message.ts'
 import type { UnreadableRow } from './parked-messages.ts'
@@ -30,6 +30,8 @@ interface LeaseHeader {
   /** The highest sequence number that had been given to a message when the call began. */
   readonly sequence: number
   readonly parked: number
+  /** The dead letters that the call has made of signals. `parked` does not count them. */
+  readonly lostSignals?: readonly Pick<ParkedMessage, 'id' | 'contractName'>[] | null
   /**
    * Whether the call has ended any leases that had expired, or whose owner was dead. A claim never does that.
    */

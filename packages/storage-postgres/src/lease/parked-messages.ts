@@ -1,4 +1,5 @@
 import type { Lease, ParkedMessage } from '@litebus/core/adapter'
+import { signalNotReceived } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { settle } from '../settle/settle.ts'
 import type { AxisNames } from '../sql/names.ts'
@@ -16,7 +17,7 @@ export interface Parked {
   /** The parked messages whose ids are known. */
   readonly messages: readonly ParkedMessage[]
   /**
-   * How many of `messages` were parked by this process as unreadable, and so are missing from the count that
+   * How many of `messages` were parked as unreadable or are lost signals, and so are missing from the count that
    * the SQL functions return.
    */
   readonly uncounted: number
@@ -77,6 +78,16 @@ export class ParkedMessages {
       parked.messages.push({ id: lease.id, contractName, ...failure })
       parked.uncounted += 1
     })
+  }
+
+  /** Records the dead letters that a call of `lease` has made of signals. */
+  addLostSignals(owner: string, letters: readonly Pick<ParkedMessage, 'id' | 'contractName'>[]): void {
+    const { category, code } = signalNotReceived
+    for (const letter of letters) {
+      const parked = this.#of(owner)
+      parked.messages.push({ ...letter, category, code })
+      parked.uncounted += 1
+    }
   }
 
   /**

@@ -142,7 +142,8 @@ async function leaseLine(context: LeaseContext, state: ScanState, request: LineR
   await sweepWhenDue(context, state, request)
   for (let statements = 1; ; statements += 1) {
     const leased = await (hasLimits ? visitTenants : scan)(context, state, request)
-    const { parked, suspects } = leased.header
+    const { parked, suspects, lostSignals } = leased.header
+    if (lostSignals != null) context.parked.addLostSignals(request.owner, lostSignals)
     // Remembers the suspects that the statement has reported. If tenant limits apply and this process is already
     // running a suspect (`passesSuspects`), the statement does not look for suspects, so the previous list is kept.
     state.suspects = suspects ?? (hasLimits && request.passesSuspects === true ? state.suspects : [])

@@ -43,7 +43,7 @@ export function createTakeDue(names: Names): TakeDue {
     ${disabled.map((name) => `set_config('${name}', 'off', true)`).join(', ')}`
   // Each update below repeats its keys in an array. Otherwise it reads the whole table if the statistics say that it is empty.
   const fireSql = `with due as (
-      select s.name, key, contract_name, tenant, t.due_at, set_at, message, body, deadline_at, is_unique, tick_ms,
+      select s.name, key, contract_name, tenant, t.due_at, set_at, message, body, deadline_at, is_unique, tick_ms, skips_overlap,
         case when skips_overlap and fired_at is not null then ${countQueued(names, 'tick_ids')} > 0 else false end as is_skipped,
         case when fired_at is not null then recurrence end as recurrence
       from (${frontsOf(names, 'timers', '$4::text::json')}) s, lateral (select * from ${timer} t
@@ -64,7 +64,7 @@ export function createTakeDue(names: Names): TakeDue {
       from batch where firing_id is not null
     )
     select message, encode(body, 'base64'), firing_id::text, (is_unique or deadline_at is not null)::text,
-      key, recurrence, tick_ms::text, is_skipped::text from batch ${order}`
+      key, recurrence, tick_ms::text, is_skipped::text, skips_overlap::text from batch ${order}`
   const advanceSql = `update ${timer} t set due_at = ${timeOf('n."dueAt"')}, tick_ms = n."tickAt", tick_ids = coalesce(n.ids, t.tick_ids)
     from json_to_recordset($1::text::json) n (key text, "contractName" text, "tenantId" text, "dueAt" float8, "tickAt" bigint, ids uuid[])
     where (t.key, t.contract_name, t.tenant) = (n.key, n."contractName", n."tenantId")
@@ -86,25 +86,28 @@ export function createTakeDue(names: Names): TakeDue {
     const advanced: object[] = []
     const firings: object[] = []
     const idsOf = (message: NewMessage): string[] => rowsOf(message).map(({ id }) => id)
-    const messages = rows.flatMap(([text, body, timerId, hasRules, key, recurrence, tickMs, isSkipped]) => {
-      const message = {
-        ...(JSON.parse(String(text)) as NewMessage),
-        body: Buffer.from(String(body), 'base64'),
-      }
-      const firing = timerId == null ? {} : { timerId }
-      if (hasRules === 'true') firings.push({ id: timerId, ids: idsOf(message) })
-      if (recurrence == null || tickOf === undefined) return { ...message, ...firing }
-      const { message: due, ...next } = tickOf({
-        key: String(key),
-        message,
-        recurrence,
-        tickAt: Number(tickMs),
-      })
-      const tick = isSkipped === 'true' ? undefined : due
-      const { contractName, tenantId = '' } = message
-      advanced.push({ ...next, key, contractName, tenantId, ids: tick && idsOf(tick) })
-      return tick === undefined ? [] : { ...tick, ...firing }
-    })
+    const messages = rows.flatMap(
+      ([text, body, timerId, hasRules, key, recurrence, tickMs, isSkipped, skips]) => {
+        const message = {
+          ...(JSON.parse(String(text)) as NewMessage),
+          body: Buffer.from(String(body), 'base64'),
+        }
+        const firing = timerId == null ? {} : { timerId }
+        if (hasRules === 'true') firings.push({ id: timerId, ids: idsOf(message) })
+        if (recurrence == null || tickOf === undefined) return { ...message, ...firing }
+        const { message: due, ...next } = tickOf({
+          key: String(key),
+          message,
+          recurrence,
+          tickAt: Number(tickMs),
+          ...(skips != null && { skipsOverlap: skips === 'true' }),
+        })
+        const tick = isSkipped === 'true' ? undefined : due
+        const { contractName, tenantId = '' } = message
+        advanced.push({ ...next, key, contractName, tenantId, ids: tick && idsOf(tick) })
+        return tick === undefined ? [] : { ...tick, ...firing }
+      },
+    )
     if (advanced.length > 0) await run(advanceSql, [JSON.stringify(advanced)])
     if (firings.length > 0) await run(rowIdsSql, [JSON.stringify(firings)])
     return { count: rows.length, messages }

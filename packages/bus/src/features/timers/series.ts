@@ -1,5 +1,5 @@
 import { ArgumentError, type TimerReceipt } from '@litebus/core'
-import { liteBusNamespace, uuidV5, type FireOptions } from '@litebus/core/adapter'
+import { liteBusNamespace, timerOrderingKey, uuidV5, type FireOptions } from '@litebus/core/adapter'
 import { cronFault, cronTicks } from './cron.ts'
 import { graceMs } from './schedule-history.ts'
 import { assertDuration, type Timing } from './timing.ts'
@@ -19,12 +19,12 @@ const retryMs = 60_000
 export function readSeries(name: string, options: SeriesOptions, now: number): Timing {
   const recurrence = recurrenceOf(name, options, now)
   const tickAt = nextTick(recurrence, Math.floor(now), now)
-  const { overlap = 'allow' } = options
-  if (overlap !== 'allow' && overlap !== 'skip')
+  const { overlap } = options
+  if (overlap !== undefined && overlap !== 'allow' && overlap !== 'skip')
     throw new ArgumentError(
       `expected overlap of schedule ${name} to be 'allow' or 'skip', found ${typeof overlap === 'string' ? overlap.slice(0, 20) : typeof overlap}`,
     )
-  const series = { recurrence, tickAt, ...(overlap === 'skip' && { skipsOverlap: true }) }
+  const series = { recurrence, tickAt, ...(overlap !== undefined && { skipsOverlap: overlap === 'skip' }) }
   return { visibility: { at: new Date(tickAt) }, rules: { series } }
 }
 
@@ -79,7 +79,7 @@ export function createTickOf({
 }: TickParts): Required<FireOptions>['tickOf'] {
   // Timers that are due together mostly share their expression, and time zones are slow to evaluate.
   const known = new Map<string, number>()
-  return ({ key, message, recurrence, tickAt }) => {
+  return ({ key, message, recurrence, tickAt, skipsOverlap }) => {
     const { contractName, tenantId = '' } = message
     const name = `${String(tickAt)} ${recurrence}`
     let nextAt = known.get(name)
@@ -91,8 +91,11 @@ export function createTickOf({
       return { tickAt, dueAt: now + retryMs }
     }
     known.set(name, nextAt)
+    // The default is applied here and never stored, so it also covers the series of release 1.7.
+    const { topic = key, orderingKey = timerOrderingKey(contractName, topic) } = message
     const tick = {
       ...message,
+      ...(skipsOverlap !== false && { topic, orderingKey }),
       id: uuidV5(liteBusNamespace, JSON.stringify(['series', service, contractName, tenantId, key, tickAt])),
       idIsNew: false,
       idNamesSend: true,

@@ -22,7 +22,11 @@ export type SendMessages<TTransaction> = <T, TInput = T, TContract extends Messa
 /** Options of `scheduleRecurring`: the key, either `cron` or `everyMs`, and the metadata of each tick. */
 export type RecurringOptions<TTransaction> = CancelOptions<TTransaction> &
   Pick<WriteOptions, 'orderingKey' | 'priority' | 'correlationId' | 'causationId' | 'headers' | 'sendKey'> & {
-    /** `skip` omits a tick while the previous one is waiting, running or being retried. @defaultValue 'allow' */
+    /**
+     * While the previous tick is waiting, running or being retried, `skip` omits a tick, and `allow` lets it run at the same time.
+     *
+     * @defaultValue a tick waits for the previous one
+     */
     readonly overlap?: 'allow' | 'skip'
   } & (
     | {

@@ -3,6 +3,7 @@ import { errorFields } from '../../api/errors/error-type.ts'
 import { InboxIngressError, OptionsError } from '../../api/errors/errors.ts'
 import { isLiteBusError } from '../../api/errors/litebus-error.ts'
 import { failureBody } from '../../api/jobs/failure-of.ts'
+import { lostSignalPrefix, payloadOfSignal } from '../../api/jobs/lost-signals.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
 import { errorText } from '../policies/error-text.ts'
 import type { Clock } from '../../ports/clock.ts'
@@ -187,6 +188,11 @@ export class Cipher implements EncryptionOptions {
     if (reported !== undefined) return this.#decryptReport(message.body, reported, wait)
     const content = payloadOf(message)
     if (!isEncrypted(content)) return undefined
+    if (message.contractName.startsWith(lostSignalPrefix))
+      return andThen(this.#keyOf(content, wait), (key) => ({
+        body: payloadOfSignal(key.decrypt('step', content).toString()),
+        key,
+      }))
     return andThen(this.#keyOf(content, wait), (key) =>
       andThen(this.#keyOrSubstitute(key, content, wait), (used) => ({
         body: used.decrypt(purposeOf(message), content),

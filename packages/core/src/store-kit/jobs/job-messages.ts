@@ -1,11 +1,15 @@
 /* The messages that a store writes when a row ends: the reactions of `failureOf`, and the reports to a saga. */
 import { failureBody, failurePrefix } from '../../api/jobs/failure-of.ts'
+import { lostSignalPrefix, payloadOfSignal } from '../../api/jobs/lost-signals.ts'
 import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { NewMessage, StoredMessage } from '../../api/messages/new-message.ts'
 import { repeatedStart, sagaPrefix, type JobReport } from '../../api/sagas/saga-rules.ts'
 import type { FailureRecord } from '../../ports/lease.ts'
 import type { SagaKey } from '../../ports/saga-store.ts'
 import type { GroupSubscription } from '../../ports/service-store.ts'
+import type { SignalRecord } from '../../ports/workflow-store.ts'
+import { liteBusNamespace } from '../../util/ids/deterministic-ids.ts'
+import { uuidV5 } from '../../util/ids/uuid.ts'
 import { definedOptions } from '../../util/options/defined-options.ts'
 import { timerOrderingKey } from '../stores/timer-ordering-key.ts'
 import { cancelledByOperator } from '../stores/work-rules.ts'
@@ -141,6 +145,18 @@ export function reportTo(job: SagaJob, message: StoredMessage, end: JobEnd): Cau
       causationId: messageId,
     }),
   }
+}
+
+/** The message that stands for a signal which a job has not received. The store makes it a dead letter at once. */
+export function lostSignalOf(job: StoredMessage, { position, name, value }: SignalRecord): NewMessage {
+  const { id, tenantId, group, correlationId = job.sourceId ?? id } = job
+  return definedOptions<NewMessage>({
+    ...{ tenantId, group, correlationId, causationId: id },
+    id: uuidV5(liteBusNamespace, JSON.stringify(['lost signal', id, position])),
+    contractName: lostSignalPrefix + name,
+    contractVersion: 1,
+    body: value.startsWith('{') ? payloadOfSignal(value) : Buffer.from(value),
+  })
 }
 
 /** Whether an inbox row is a message for a saga that has not got its business key yet. Timeouts and reports always have it. */

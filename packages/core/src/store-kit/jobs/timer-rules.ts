@@ -13,7 +13,8 @@ export interface TimerTimes {
   /** Present if it recurs. */
   readonly series?: TimerSeries | undefined
   /** Its message. It is absent once the timer has fired. */
-  readonly message?: Pick<NewMessage, 'orderingKey'> | undefined
+  readonly message?:
+    (Pick<NewMessage, 'orderingKey' | 'contractVersion'> & { readonly body: unknown }) | undefined
 }
 
 /** What a store records of a call that has a `callId`, and under the id of a `rerunMark`. */
@@ -36,7 +37,8 @@ export function withTimes<T extends TimerTimes>(next: T, old: TimerTimes | undef
 /** The pending unique timer `old` after `next` has joined it. It keeps its message, and becomes later only with a deadline. */
 export function joinedTimer<T extends TimerTimes>(next: T, old: T): T {
   const at = next.deadline === undefined ? Math.min(old.at, next.at) : next.at
-  return withTimes({ ...next, at, message: old.message }, old)
+  const { body, contractVersion } = next.message ?? {}
+  return withTimes({ ...next, at, message: old.message && { ...old.message, body, contractVersion } }, old)
 }
 
 /** Whether a debounced timer has fired and its deadline has passed, so that `next` leaves its message in the inbox. */

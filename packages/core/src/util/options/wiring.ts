@@ -20,6 +20,8 @@ export interface Wiring {
    * the step's context.
    */
   readonly busSendsAsStep?: true
+  /** The application's method that the `handle` of a workflow calls. */
+  readonly implementation?: object | undefined
 }
 
 /**

@@ -12,7 +12,9 @@ import {
   withFlag,
   withParentOnCancel,
 } from './lifetime-parts.ts'
+import { wakeForSignals } from './lost-signals.ts'
 import { isAborted } from './step-rows.ts'
+import { replacesPayloadSetting } from './timer-payloads.ts'
 
 /** The functions of the table `inbox_step`. */
 export function stepFunctions(names: Names): readonly string[] {
@@ -25,7 +27,8 @@ export function stepFunctions(names: Names): readonly string[] {
   const triggers = {
     drop_steps: `delete from ${step} s where s.id = old.id;
   return null;`,
-    reset_steps: `if new.body is not null then
+    reset_steps: `if current_setting(${replacesPayloadSetting}, true) = 'on' then return null; end if;
+  if new.body is not null then
     -- A run whose lease has expired must not store a step for the former payload.
     update ${queue} q set generation = null, owner = null where q.seq = old.seq and q.lease_expires_at is null;
     if old.step_writer = 'workflow' then
@@ -55,6 +58,7 @@ export function stepFunctions(names: Names): readonly string[] {
   if found and new.rerun_id is null then
     update ${step} s set id = new.moved_to where s.id = v_id;
     ${restoreLifetime(names, 'new.moved_to')};
+    ${wakeForSignals(names, 'new.moved_to')};
   elsif found then
     -- A rerun starts afresh, but the ids of its steps and sends depend on the number of corrections.
     insert into ${step} (id, started_at, position, kind, name)
@@ -69,6 +73,7 @@ export function stepFunctions(names: Names): readonly string[] {
   where s.id = v_id and s.has_failures and s.kind = 'step' and not ${isAborted('s.')};
   update ${step} s set ended_at = null where s.id = v_id and s.has_failures and not ${isAborted('s.')};
   ${restoreLifetime(names, 'v_id')};
+  ${wakeForSignals(names, 'v_id')};
   if old.code = ${literal(cancelledByOperator.code)} then
     -- Its children were cancelled with it, so that time does not count towards their timeout.
     update ${step} s set due_at = s.due_at + (clock_timestamp() - old.ended_at)

@@ -92,6 +92,7 @@ declare
   v_parked bigint := 0;
   v_first_wake_up bigint;
   v_has_woken boolean := false;
+  v_lost_signals jsonb;
 begin
   ${isolationGuard}
 
@@ -289,7 +290,7 @@ function applyWakeUps(names: Names): string {
     sql`
     select w.written_by into v_first_wake_up ${wakeUpsFrom(names, 'p_wake_ups_from')} limit 1;
     if found then
-      v_has_woken := ${names.inbox.fn('apply_wake_ups')}(p_group, v_first_wake_up);
+      select * into v_has_woken, v_lost_signals from ${names.inbox.fn('apply_wake_ups')}(p_group, v_first_wake_up, ${maxSteps});
       if v_has_woken then v_next_due := v_now; end if;
     end if;`,
   )
@@ -310,7 +311,7 @@ function returnHeader(): string {
         or p_limits is not null and (v_generation is not null or cardinality(v_lanes) > 0 and v_suspects is null),
       'hasWaiting', v_anchors is not null or v_front_waits is true and v_generation is null,
       'isFull', v_is_full, 'bytesLeft', v_bytes_left, 'hasPriorities', v_has_priorities, 'visits', v_visits, 'xmin', v_xmin,
-      'hasEndedLeases', v_ended > 0, 'firstWakeUp', v_first_wake_up,
+      'hasEndedLeases', v_ended > 0, 'firstWakeUp', v_first_wake_up, 'lostSignals', v_lost_signals,
       'xid', case when p_needs_xid then pg_current_xact_id() else pg_current_xact_id_if_assigned() end::text::bigint)::text;
     return next;`,
   )

@@ -1,6 +1,6 @@
 /*
  * The `lifetime` of a workflow's job is a JSON object with its recorded options, `parentOnCancel`, `cancelledAt` in microseconds, and the flags
- * `isKeyReleased`, `isRepaired` and `hasAborts`. It is on the queue row, which leases and cancellations lock anyway, and which no
+ * `isKeyReleased`, `isRepaired`, `hasAborts` and `hasSignals`. It is on the queue row, which leases and cancellations lock anyway, and which no
  * sender of a signal holds. A trigger copies it to the job's own row in `inbox_step`, which has the empty name and outlasts the queue row.
  * Any child job can have the flag `isStopping`, which is not copied; see `stopping.ts`.
  */
@@ -44,7 +44,7 @@ export const skipsCleanupSetting = `'litebus.skips_cleanup'`
 /** The `lifetime` of a row with one more flag. */
 export function withFlag(
   row: string,
-  flag: 'isKeyReleased' | 'isRepaired' | 'hasAborts' | 'isStopping',
+  flag: 'isKeyReleased' | 'isRepaired' | 'hasAborts' | 'hasSignals' | 'isStopping',
 ): string {
   return `coalesce(${row}.lifetime, '{}') || '{"${flag}": true}'`
 }

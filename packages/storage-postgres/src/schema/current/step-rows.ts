@@ -27,3 +27,9 @@ export function selectSteps({ step }: Names, id: string): string {
   return `select json_strip_nulls(json_build_object(${stepFields}))::text, ${stepValue}
   from ${step} where id = ${id} and ${isListedStep} order by position`
 }
+
+/** The `from` and `where` clauses for the signals `g` of a job that no step has received. */
+export function unreceivedSignals({ step }: Names, id: string): string {
+  return `from ${step} g where g.id = ${id} and g.kind = 'signal'
+      and g.position <> all (array(select r.received from ${step} r where r.id = ${id} and r.received is not null))`
+}

@@ -2,6 +2,7 @@ import { uniqueSendPrefix } from '@litebus/core/adapter'
 import { literal, type Names } from '../../sql/names.ts'
 import { freeId } from './free-id.ts'
 import { isolationGuard } from './function-parts.ts'
+import { passPayloadFunction, withVersionOf } from './timer-payloads.ts'
 import {
   allWorkers,
   areAllQueued,
@@ -18,7 +19,13 @@ const settings = 'language plpgsql volatile set enable_seqscan = off set jit = o
 
 /** The functions of timers. */
 export function timerFunctions(names: Names): readonly string[] {
-  return [serializeFunction(names), changeFunction(names), startFunction(names), awaitFunction(names)]
+  return [
+    serializeFunction(names),
+    passPayloadFunction(names),
+    changeFunction(names),
+    startFunction(names),
+    awaitFunction(names),
+  ]
 }
 
 /**
@@ -74,6 +81,7 @@ declare
   v_is_waiting boolean;
   v_outcome text;
   v_joins boolean;
+  v_row_ids uuid[];
   v_had_triggers boolean := false;
   v_send_key text := ${literal(uniqueSendPrefix)} || p_key;
   v_fired_at timestamptz := case when p_recurrence is not null then ${recurring} end;
@@ -114,10 +122,13 @@ begin
   if v_exists and not v_is_waiting then
     if v_joins then
       -- The lock keeps the job from starting before the commit. A job that has left the queue would never serve the call.
-      perform from ${timerFiring} f where ${isFiring} and ${areAllQueued(names, 'f.row_ids')} for update of f;
+      select f.row_ids into v_row_ids from ${timerFiring} f where ${isFiring} and ${areAllQueued(names, 'f.row_ids')} for update of f;
       v_joins := found;
     end if;
-    if p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp() then
+    if v_joins and p_triggered_at is not null then
+      -- A job that cannot take the payload counts as started, and gets a successor.
+      v_joins := ${names.fn('timer_pass_payload')}(v_row_ids, p_message, p_body);
+    elsif p_deadline is not null and not p_is_unique and v_old.deadline_at <= clock_timestamp() then
       -- After its deadline, a message keeps its place in the inbox, unless an earlier one still waits there.
       update ${timerFiring} f set is_cancelled = true, owner = null where ${isFiring} and exists (select from ${timerFiring} e
         where e.owner = ${owner} and e.id <> v_old.firing_id and not e.is_cancelled and ${areAllQueued(names, 'e.row_ids')});
@@ -137,7 +148,8 @@ begin
     delete from ${timerCall} c where c.id = v_old.message_id and c.outcome = 'reserved';
   end if;
   if v_joins then
-    update ${timer} t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline where ${isTimer} and v_is_waiting;
+    update ${timer} t set due_at = least(p_due, coalesce(p_deadline, t.due_at)), deadline_at = p_deadline,
+      message = ${withVersionOf('t.message', 'p_message')}, body = p_body where ${isTimer} and v_is_waiting;
     p_id := v_old.message_id;
     v_outcome := 'rescheduled';
   elsif p_message is null then

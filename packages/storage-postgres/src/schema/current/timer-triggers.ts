@@ -6,6 +6,7 @@ import { literal, type Names } from '../../sql/names.ts'
 import { idSeries } from './free-id.ts'
 import { isolationGuard, onePlan } from './function-parts.ts'
 import { frontsOf, isFromFront } from './timer-fronts.ts'
+import { withVersionOf } from './timer-payloads.ts'
 import { areAllQueued, isTimer, isTriggerOfTimer, isMergeable, share, recurring } from './timer-tables.ts'
 
 /** Plans are cached, and may have been made while the tables were empty. */
@@ -95,7 +96,9 @@ begin
     end if;
   end if;
   -- A call needs no row if it adds nothing to a trigger of its own transaction. Any other job may be in the middle of a cancel.
-  if v_joins_id is null or not v_waiting.is_own or coalesce(p_deadline, v_waiting.deadline_at) is not null or v_waiting.due_at > greatest(p_due, clock_timestamp()) then
+  if v_joins_id is null or not v_waiting.is_own or coalesce(p_deadline, v_waiting.deadline_at) is not null or v_waiting.due_at > greatest(p_due, clock_timestamp())
+    or p_body is distinct from (select t.body from ${timer} t where ${isTriggerOfTimer} order by t.set_at desc limit 1)
+  then
     insert into ${timer} (key, trigger_key, contract_name, tenant, due_at, set_at, message, body, message_id, deadline_at, is_unique, is_job, joins_id)
     values ('trigger:' || gen_random_uuid(), p_key, p_contract, p_tenant, least(p_due, p_deadline), clock_timestamp(), p_message, p_body, p_id,
       p_deadline, p_is_unique, p_is_job, v_joins_id);
@@ -134,7 +137,12 @@ begin
     select d.*, lead(${rules}) over (order by d.set_at) is distinct from ${rules} as is_last from d order by d.set_at
   loop
     v_count := v_count + 1;
-    if v_due is null or not r.is_unique then v_kept := r; end if;
+    if v_due is null or not r.is_unique then
+      v_kept := r;
+    else
+      v_kept.message := ${withVersionOf('v_kept.message', 'r.message')};
+      v_kept.body := r.body;
+    end if;
     v_due := case when r.deadline_at is null then least(v_due, r.due_at) else r.due_at end;
     v_deadline := least(v_deadline, r.deadline_at);
     v_ids := v_ids || r.message_id;

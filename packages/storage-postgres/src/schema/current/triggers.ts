@@ -70,6 +70,11 @@ function jobTriggers(names: Names): readonly Trigger[] {
       `create or replace trigger timer_set_writer before insert or update on ${names.timer} for each row
   when (new.fired_at is null or new.fired_at = ${recurring}) execute function ${names.fn('timer_set_writer')}()`,
     ],
+    [
+      9,
+      `create or replace trigger keep_signals after delete on ${inbox.queue} for each row
+  when (old.lifetime -> 'hasSignals' is not null) execute function ${inbox.fn('keep_signals')}()`,
+    ],
   ]
 }
 

@@ -27,20 +27,14 @@ import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
 import { notifyGroup } from './append-wake.ts'
 import { leasingSettings } from './function-parts.ts'
+import { withFlag } from './lifetime-parts.ts'
 import { lineSettings } from './line.ts'
 import { groupOf } from './message-columns.ts'
-
-const wakeUpsPerCall = '1000'
+import { unreceivedSignals } from './step-rows.ts'
 
 /** The functions that store and apply wake-ups. */
 export function wakeUpFunctions(names: Names): readonly string[] {
   return [wakeJob, wakeParent, watchChildren, signal, hasWakeUps, applyWakeUps].map((create) => create(names))
-}
-
-/** The `from` and `where` clauses for the signals `g` of a job that no step has received. */
-export function unreceivedSignals({ step }: Names, id: string): string {
-  return `from ${step} g where g.id = ${id} and g.kind = 'signal'
-      and g.position <> all (array(select r.received from ${step} r where r.id = ${id} and r.received is not null))`
 }
 
 /** The `from` and later clauses for the wake-ups `w` of the group, from a scan position on. The expression matches only their index. */
@@ -153,11 +147,14 @@ begin
 end $litebus$`
 }
 
-/** Waits for no lock. A job that is leased or locked keeps one wake-up. Returns whether the caller should lease again. */
+/**
+ * Waits for no lock. A job that is leased or locked keeps one wake-up. Returns whether the caller should lease again, and the dead
+ * letters of lost signals.
+ */
 function applyWakeUps(names: Names): string {
   const { inbox, step, wakeUp } = names
   const { message, queue } = inbox
-  return `create or replace function ${inbox.fn('apply_wake_ups')}(p_group text, p_from bigint default 0) returns boolean
+  return `create or replace function ${inbox.fn('apply_wake_ups')}(p_group text, p_from bigint, p_limit integer, out o_has_changed boolean, out o_letters jsonb)
 ${lineSettings}
 as $litebus$
 declare
@@ -166,15 +163,18 @@ declare
   v_seq bigint;
   v_children uuid[];
   v_delay interval;
-  v_has_changed boolean := false;
 begin
+  o_has_changed := false;
+  o_letters := '[]';
   for v_job in
     select w.id, bool_or(w.is_forced) as is_forced, array_agg(w.nonce) as nonces
-    from (select w.* ${wakeUpsFrom(names, 'p_from')} limit ${wakeUpsPerCall}) w group by w.id
+    from (select w.* ${wakeUpsFrom(names, 'p_from')} limit p_limit) w group by w.id
   loop
     v_seq := (select m.seq from ${message} m where m.id = v_job.id);
     perform from ${queue} q where q.seq = v_seq and q.generation is null for update skip locked;
     if found then
+      update ${queue} q set lifetime = ${withFlag('q', 'hasSignals')}
+      where q.seq = v_seq and q.lifetime -> 'hasSignals' is null and exists (select ${unreceivedSignals(names, 'v_job.id')});
       v_delay := case when v_job.is_forced then interval '0' end;
       <<steps>>
       for v_step in select s.children, s.signals from ${step} s
@@ -200,11 +200,12 @@ begin
       continue when cardinality(v_job.nonces) = 1;
       -- A new one replaces them: the holder of the lock may be deleting any of them, after an earlier check.
       insert into ${wakeUp} (group_name, id, is_forced) values (p_group, v_job.id, v_job.is_forced);
+    elsif exists (select ${unreceivedSignals(names, 'v_job.id')}) then
+      o_letters := o_letters || ${inbox.fn('bury_signals')}(v_job.id);
     end if;
     delete from ${wakeUp} where ctid = any (array(select w.ctid from ${wakeUp} w
       where w.group_name = p_group and w.id = v_job.id and w.nonce = any (v_job.nonces) for update skip locked));
-    v_has_changed := v_has_changed or found;
+    o_has_changed := o_has_changed or found;
   end loop;
-  return v_has_changed;
 end $litebus$`
 }
