@@ -21,8 +21,15 @@ export function rewriteLinks(text: string, page: string, base: string | undefine
   })
 }
 
-/** Repacks the tarballs in a folder with links to this commit of the repository. The working tree is not changed. */
-export async function linkTarballs(root: string, tarballs: string): Promise<void> {
+/**
+ * Repacks the tarballs in a folder with links to this commit of the repository. The working tree is not changed.
+ * `change` gets the folders of the unpacked packages before they are packed again.
+ */
+export async function linkTarballs(
+  root: string,
+  tarballs: string,
+  change?: (folders: readonly string[]) => Promise<void>,
+): Promise<void> {
   const url = repositoryUrl(root)
   const base = url === undefined ? undefined : `${url}/blob/${git(root, 'rev-parse', 'HEAD')}`
   if (url === undefined)
@@ -49,6 +56,7 @@ export async function linkTarballs(root: string, tarballs: string): Promise<void
       ),
     )
   }
+  await change?.(unpacked)
   await runOrExit(['npm', ['pack', '--loglevel=error', '--pack-destination', tarballs, ...unpacked]], {
     cwd: work,
     quiet: true,

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import pg from 'pg'
 import { blockOfGuide, createGuideProject, type GuideProject } from '../../../support/nestjs/guide-project.ts'
 import { startApplication } from '../../../support/nestjs/start-application.ts'
-import { packPackages } from '../../../support/packaging/pack-packages.ts'
+import { writeTarballs } from '../../../support/packaging/pack-packages.ts'
 import { removeProjects } from '../../../support/packaging/remove-projects.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { eventually } from '../../../support/services/index.ts'
@@ -22,7 +22,7 @@ await describeWithServices('the NestJS guide', ['postgres', 'rabbitmq'], ({ post
 
   beforeAll(async () => {
     work = await mkdtemp(join(tmpdir(), 'litebus-nestjs-'))
-    await packPackages(join(work, 'vendor'))
+    await writeTarballs(join(work, 'vendor'))
   }, 300_000)
   afterAll(() => {
     removeProjects(work)

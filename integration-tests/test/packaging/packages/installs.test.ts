@@ -3,12 +3,14 @@ import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { pnpmCommand } from '../../../../scripts/release/pnpm.ts'
 import { busProgram, entryPointsProgram } from '../../../support/packaging/installed-programs.ts'
 import { consoleOutput } from '../../../support/packaging/console-program.ts'
 import { installedPackages } from '../../../support/packaging/installed-packages.ts'
 import {
   createInstalledProject,
   sendThrough,
+  userEnvironment,
   type InstalledProject,
 } from '../../../support/packaging/installed-project.ts'
 import {
@@ -70,7 +72,7 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
       expect(await example.run(service, services[server])).toContain(example.output)
       expect((await installedPackages(service.folder)).filter((name) => foreign.test(name))).toEqual([])
       const [, ofCli = ''] =
-        /^npm install \.\/vendor\/(litebus-\{cli\S+)$/m.exec(readPage('docs/start/installation.md')) ?? []
+        /^npm install \.\/vendor\/(litebus-cli\S+)$/m.exec(readPage('docs/start/installation.md')) ?? []
       const install = [
         'install',
         '--no-audit',
@@ -83,6 +85,26 @@ await describeWithServices("the README's example", ['postgres', 'mysql'], (servi
     },
     600_000,
   )
+})
+
+await describeWithServices('an install with pnpm', ['postgres'], (services) => {
+  test("runs the README's example and the CLI without any setting", async () => {
+    const service = await createInstalledProject(join(work, 'pnpm'), [])
+    const tarballs = globSync(join(work, 'tarballs', 'litebus-{bus,cli,core,storage-postgres}-*.tgz'))
+    await runCommand(...pnpmCommand(['add', '--prefer-offline', ...tarballs, 'pg']), {
+      cwd: service.folder,
+      env: userEnvironment,
+      timeoutMs: 600_000,
+    })
+    expect(await readmeExample.run(service, services.postgres)).toContain(readmeExample.output)
+    await using database = await services.postgres.createDatabase()
+    const litebus = (...args: string[]) =>
+      runCommand(join(service.folder, 'node_modules/.bin/litebus'), ['--database', database.url, ...args], {
+        env: userEnvironment,
+      })
+    await litebus('migrate')
+    expect(await litebus('dead-letters', 'groups')).toBe('No dead letters.\n')
+  }, 900_000)
 })
 
 describe('installed packages', () => {
