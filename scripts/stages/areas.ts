@@ -1,4 +1,4 @@
-/* Divides the tests of the slower tiers between `.ci/run` and `.ci/full`. docs/contributing/ci.md says when to run an area. */
+/* Divides the tests of the slower tiers between the gate and the areas. `changed-areas.ts` says when an area runs. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { findFiles } from './find-files.ts'

@@ -1,5 +1,6 @@
 /* The command line of `pnpm test`. */
 import { areas, type Area } from './areas.ts'
+import { areasOfPaths, changedPaths } from './changed-areas.ts'
 import { featureFiles } from './features.ts'
 
 /** The tiers that need more than Node. The gate and the areas divide their files. */
@@ -25,6 +26,7 @@ export function readSelection(args: readonly string[]): readonly Part[] {
   const names = args.filter((arg) => arg !== '--')
   if (names.length === 0) return quickParts
   return names.flatMap((name) => {
+    if (name === 'area:changed') return areasOfPaths(changedPaths()).map((area): Part => `area:${area}`)
     const parts = partsByName.get(name)
     if (parts !== undefined) return parts
     const [expected, found] = name.startsWith('area:')
@@ -51,11 +53,8 @@ It takes about three minutes on two cores.\n\n`
 /** Says how to run the parts that were not selected. */
 export function describeOtherParts(selected: readonly Part[]): string {
   if (isQuick(selected))
-    return `To run the other tests (CONTRIBUTING.md says what they need):
-  npx pnpm@12 test integration:rest   the other integration tests, which need only Node
-  .ci/run                             these too, the static checks, brokers and killed workers
-  .ci/full                            the slower tests that .ci/run leaves out\n\n`
+    return 'Before you merge, run .ci/run. It adds the static checks, and the slower tests that your changes need.\n\n'
   const others = everything.filter((part) => !selected.includes(part))
   if (others.length === 0) return ''
-  return `Not selected: ${others.join(', ')}.\nCONTRIBUTING.md says what they need, and when to run them.\n\n`
+  return `Not selected: ${others.join(', ')}.\n.ci/run selects those that your changes need.\n\n`
 }

@@ -21,7 +21,7 @@ describe('the test command', () => {
   test('runs the quick parts by default, announces them, and says how to run the others', () => {
     expect(namesFor()).toEqual(['build', 'unit', 'features'])
     expect(describeSelection(readSelection([]))).toMatch(/unit .*features .*minutes/s)
-    expect(describeOtherParts(readSelection([]))).toContain('test integration:rest')
+    expect(describeOtherParts(readSelection([]))).toContain('.ci/run')
     expect(describeOtherParts(readSelection(['unit', 'integration']))).toContain(
       'Not selected: check, gate, area:',
     )
@@ -79,9 +79,8 @@ describe('the areas of scripts/stages/areas.ts', () => {
     expect(listTests('--runTestsByPath', ...named).toSorted()).toEqual(named.toSorted())
   })
 
-  test.each(areas)('include %s, which has tests and a row in the guide', (area) => {
+  test.each(areas)('include %s, which has tests', (area) => {
     expect(filesOf(area)).not.toEqual([])
-    expect(readPage('docs/contributing/ci.md')).toContain(`\n| \`${area}\` `)
   })
 
   test('all run on GitHub', () => {

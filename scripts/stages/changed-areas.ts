@@ -1,0 +1,54 @@
+/* Selects the areas that the changes of a branch can break. `.ci/run` adds them to the gate. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { join, matchesGlob } from 'node:path'
+import { areas, filesOf, type Area } from './areas.ts'
+
+const mysqlAreas = ['mysql', 'mysql-versions', 'mysql-faults', 'mysql-features', 'mariadb-features'] as const
+const brokerAreas = ['transports', 'conditions', 'delivery'] as const
+
+/** The areas that a path selects. The first pattern that matches decides, and a path without a pattern selects all. */
+const areasByPattern: readonly (readonly [pattern: string, areas: readonly Area[]])[] = [
+  ['{.changeset/**,.github/**,benchmarks/**,docs/{contributing,decisions}/**,**/CHANGELOG.md}', []],
+  ['{.prettier*,.dependency-cruiser.cjs,eslint.config.js,knip.json,CONTRIBUTING.md,SECURITY.md,LICENSE}', []],
+  ['packages/*/etc/**', ['compatibility', 'packages']],
+  ['docs/operations/**', ['docs', 'storage']],
+  ['{docs/**,site/**,**/*.md}', ['docs']],
+  ['packages/*/package.json', ['packages']],
+  ['examples/**', ['bus', 'docs']],
+  ['packages/storage-postgres/{src/schema/**,schema.sql}', ['model', 'storage', 'compatibility']],
+  ['packages/storage-{postgres,memory,citus}/src/**', ['model', 'storage']],
+  ['packages/storage-mysql/src/**', mysqlAreas],
+  ['packages/{transport-*/src,core/src/transport-kit}/**', brokerAreas],
+  ['packages/core/src/store-kit/**', ['model', 'storage', 'mysql']],
+  ['packages/{consumer,delivery,ingress,redrive}/src/**', ['delivery']],
+  ['packages/{inbox,outbox,processing}/src/**', ['model', 'bus', 'delivery']],
+  ['packages/{bus,host}/src/**', ['model', 'bus', 'mysql-features']],
+  ['packages/saga/src/**', ['model', 'storage']],
+  ['packages/{operations,cli}/src/**', ['storage']],
+  ['packages/{console,nestjs}/{src,assets}/**', ['docs']],
+  ['packages/opentelemetry/src/**', ['bus']],
+  ['packages/conformance/src/**', ['storage', 'transports', 'mysql']],
+]
+
+/** The areas that changes of these paths need, in the order in which they run. A test file selects the areas that run it. */
+export function areasOfPaths(paths: readonly string[]): readonly Area[] {
+  const files = new Map(areas.map((area) => [area, filesOf(area)]))
+  const areasOf = (path: string): readonly Area[] =>
+    path.endsWith('.test.ts')
+      ? areas.filter((area) => files.get(area)?.includes(path))
+      : (areasByPattern.find(([pattern]) => matchesGlob(path, pattern))?.[1] ?? areas)
+  const selected = new Set(paths.flatMap(areasOf))
+  return areas.filter((area) => selected.has(area))
+}
+
+/** The paths in which a working tree differs from the commit where it left the branch `main`. None if there is no such branch. */
+export function changedPaths(root: string = join(import.meta.dirname, '../..')): readonly string[] {
+  const base = spawnSync('git', ['merge-base', 'refs/heads/main', 'HEAD'], { cwd: root, encoding: 'utf8' })
+  if (base.status !== 0) return []
+  const list = (...args: readonly string[]): string[] =>
+    execFileSync('git', args, { cwd: root, encoding: 'utf8' }).split('\0').filter(Boolean)
+  return [
+    ...list('diff', '-z', '--name-only', '--no-renames', base.stdout.trim()),
+    ...list('ls-files', '-z', '--others', '--exclude-standard'),
+  ]
+}
