@@ -27,7 +27,10 @@ export async function erase(
   const before = new Map((await read()).map((record) => [record.message.id, record]))
   const result = await operations
     .erase(
-      { ...(tenantId ? { tenant: tenantId } : { orderingKey: key }), cancelUnfinished: index % 3 > 0 },
+      {
+        ...(tenantId ? { tenant: tenantId } : { orderingKey: String(key) }),
+        cancelUnfinished: index % 3 > 0,
+      },
       { actor: 'on-call', reason: 'history' },
     )
     .catch((error: unknown) => {

@@ -3,7 +3,8 @@ import { uuidV7, type Clock } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createServiceOperations } from '../src/index.ts'
 
-const request = { toAll: true, actor: 'ada', reason: 'lost' }
+const by = { actor: 'ada', reason: 'lost' }
+const request = { ...by, toAll: true }
 
 /** Published events, and a clock that jumps over each wait after the relay has had a turn. */
 async function arrange(count: number) {

@@ -247,6 +247,6 @@ describe.each(storageKinds)('an erasure in %s', (kind) => {
       { tenant: 'a', orderingKey: undefined },
       { tenant: 'a', key: '7' },
     ])
-      await expect(bus.operations.erase(unclear, by)).rejects.toThrow('expected')
+      await expect(bus.operations.erase(unclear as Erasure, by)).rejects.toThrow('expected')
   })
 })
