@@ -1,12 +1,36 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { createBus, type MessageBus } from '@litebus/bus'
-import { defineContract, defineHandler, reject, silentLogger, type Transport } from '@litebus/core'
+import { createBus, defineWorkflow, type MessageBus } from '@litebus/bus'
+import {
+  defineContract,
+  defineHandler,
+  defineJob,
+  reject,
+  silentLogger,
+  type JobContract,
+  type Transport,
+} from '@litebus/core'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import { orderPlaced } from './demo-settings.ts'
 
 const charge = defineContract<{ orderId: string }>({ name: 'invoice.charge', version: 1 })
 const remind = defineContract<{ orderId: string }>({ name: 'invoice.remind', version: 1 })
 const report = defineContract<{ until: string }>({ name: 'revenue.report', version: 1 })
+const quote = defineJob<{ items: number }, { cents: number }>({ name: 'quote', version: 1 })
+const approved = defineContract<unknown>({ name: 'refund.approved', version: 1 })
+
+/** The workflow of a refund, which waits for an approval. */
+export const refund: JobContract<{ orderId: string }, string> = defineJob({ name: 'refund', version: 1 })
+
+const refundOrder = defineWorkflow({
+  contract: refund,
+  onCancel: 'stop',
+  async handle({ orderId }, { step, receive }) {
+    const cents = await step('look up', () => 4200)
+    const approval = await receive('approval', approved, { timeoutMs: 86_400_000 })
+    if (approval.state !== 'received') return 'not approved'
+    return step('pay back', () => `${String(cents)} cents for ${orderId}`)
+  },
+})
 
 /**
  * The billing service of the console demo. Each of `failsOnce` becomes a dead letter whose redrive succeeds. An order in
@@ -44,6 +68,8 @@ export function createBilling(
     handlers: [
       issueInvoice,
       chargeCard,
+      refundOrder,
+      defineHandler({ contract: quote, handle: ({ items }) => ({ cents: 1400 * items }) }),
       defineHandler({ contract: remind, handle: () => undefined }),
       defineHandler({ contract: report, handle: () => undefined }),
     ],

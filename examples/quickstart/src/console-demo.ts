@@ -5,11 +5,11 @@ import { eventually } from '@litebus/integration-tests/services'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import type { QuickstartArguments } from './arguments.ts'
-import { createBilling } from './console-billing.ts'
+import { createBilling, refund } from './console-billing.ts'
 import { orderPlaced } from './demo-settings.ts'
 import { openBroker } from './open-broker.ts'
 
-/** Runs two services with traffic, dead letters and a blocked key, and serves the console until `stopped` resolves. */
+/** Runs two services with traffic, dead letters, a blocked key and waiting workflows, and serves the console until `stopped` resolves. */
 export async function runConsoleDemo(
   connection: string,
   { broker: brokerUrl }: QuickstartArguments,
@@ -51,6 +51,7 @@ export async function runConsoleDemo(
   await place({ customer: 'customer-7', fault: 'tax' })
   while (orders < 5) await place({ customer: 'customer-7' })
   while (orders < 32) await place({ fault: orders < 29 ? 'tax' : 'currency' })
+  for (const orderId of ['order-10', 'order-11', 'order-12']) await billing.send(refund, { orderId })
   await eventually(
     () => {
       if (failsOnce.size > 0) throw new Error(`${String(failsOnce.size)} are missing`)
@@ -71,10 +72,16 @@ export async function runConsoleDemo(
       title: 'billing',
       actor: 'on-call',
       permissions: ['view', 'payloads', 'act'],
+      dataPermissions: ['edit', 'purge'],
+      mayRerun: true,
+      maySignal: true,
+      mayPauseContracts: true,
+      allowSend: true,
     }),
   )
   say(`open ${server.url}?minutes=5`)
   say('search for order-3 to see why it waits, and redrive the dead letter that blocks it')
+  say('under Workflows, approve a refund with a signal; under New job, start a quote with {"items":3}')
   say('press Ctrl+C to stop')
 
   const stopping = new AbortController()

@@ -46,7 +46,7 @@ it('keeps its rate, and leaves an audit entry', async () => {
   const seconds = Map.groupBy(world.published, ({ at }) => Math.floor(at / 1000))
   expect([...seconds.values()].map(({ length }) => length)).toEqual([20, 20, 10])
   expect((await operations.auditLog()).items).toMatchObject([
-    { ...request, action: 'replay', redriveId: id, count: 50 },
+    { ...by, action: 'replay', redriveId: id, count: 50 },
   ])
 })
 

@@ -36,7 +36,7 @@ describe.each(storageKinds)('a selection in %s', (kind) => {
   it('means the same in lists, counts and actions', async () => {
     await using bus = await open()
     const { operations } = bus
-    const at = (await operations.messages()).items[0]?.message.createdAt
+    const at = new Date(Number((await operations.messages()).items[0]?.message.createdAt))
     const cases: [MessageSelection, number][] = [
       [{ state: 'parked', error: 'box f' }, 1],
       [{ state: 'parked', error: 'BOUNCED' }, 2],

@@ -95,7 +95,12 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
         for (const { contract, fate, tenantId } of all)
           ids.push((await bus.send(contract, fate, { tenantId })).id)
         await bus.runUntilIdle()
-        const selection = { group: 'default', tenant, ...(state === 'byIds' ? { ids } : { state }), ...more }
+        const selection = {
+          group: 'default',
+          ...(tenant !== undefined && { tenant }),
+          ...(state === 'byIds' ? { ids } : { state }),
+          ...more,
+        }
         const listed = await bus.list(selection)
 
         const { count, notes } = await act(bus, selection)
