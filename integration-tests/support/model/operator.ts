@@ -108,7 +108,7 @@ export function createOperator(
       orphan?: Release['handlers'][number],
     ): Promise<void> {
       if (action === 'runNow') {
-        await attempt({ action, state: index % 2 ? 'awaiting' : 'retryScheduled' })
+        await attempt(index % 2 ? { action, why: 'delayed' } : { action, state: 'retryScheduled' })
         journal.dueMs.forEach((_, delayed) => journal.dueMs.set(delayed, 0))
         for (const run of journal.runs) delete run.againMs
         for (const run of journal.workers.errands) run.isHurried = true
@@ -118,7 +118,7 @@ export function createOperator(
       else if (action === 'replay') await operations.replay({ ...by, toAll: true, idleTimeoutMs: 2000 })
       else if (action === 'runSchedule') {
         // On a whole second, its message would have the label of a tick.
-        if (clock.now() % 1000 > 0) await attempt({ action, name: 'tick' })
+        if (clock.now() % 1000 > 0) await attempt({ action, name: 'tick', again: true })
       } else if (action !== 'unsubscribe') await changeMessage(action, index)
       else if (orphan) {
         const { subscriber, group } = orphan

@@ -91,7 +91,7 @@ async function lostKey(scene: Scene): Promise<void> {
   environment.lostKeys.add(keyId)
   await restart()
   const start = journal.step()
-  await resultOf(a.operator.attempt({ action: 'runNow', state: 'awaiting' }))
+  await resultOf(a.operator.attempt({ action: 'runNow', state: 'awaiting', why: 'delayed' }))
 
   const partner = createBus<unknown>({
     service: 'partner',

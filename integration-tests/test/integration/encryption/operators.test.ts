@@ -63,8 +63,8 @@ it('operators read, search and correct content only with its key, and redrive wi
     createServiceOperations({ storage }).preview({ action: 'correct', id, body: '""' }),
   ).rejects.toThrow('key k1')
   await service.start({ encryption })
-  const redrive = ['dead-letters', 'redrive', '--all', '--application', 'app', '--reason', 'fixed']
-  expect(await cli(...redrive, '--error', 'order *', '--confirm', '2', ...withKeys)).toMatchObject({
+  const redrive = ['dead-letters', 'redrive', '--application', 'app', '--reason', 'fixed']
+  expect(await cli(...redrive, '--all', '--error', 'order *', '--confirm', '2', ...withKeys)).toMatchObject({
     code: 0,
   })
   expect(await cli(...redrive, '--message', id, '--confirm', '1')).toMatchObject({ code: 0 })
@@ -101,9 +101,6 @@ it('a backlog without its key lets other messages pass, and uses no attempts', a
   )
   available.set('k2', keys.k2)
   await until(() => attempts > 1)
-  await operations.act(
-    { action: 'runNow', state: 'awaiting' },
-    { actor: 'on-call', reason: 'the key is back' },
-  )
+  await operations.act({ action: 'runNow', why: 'delayed' }, { actor: 'on-call', reason: 'the key is back' })
   await reaches(count + 1)
 }, 600_000)

@@ -109,7 +109,7 @@ it.each(storageKinds)(
       { message: { attempts: 0, orderingKey: 'a' } },
     ])
     await operations.act(
-      { action: 'runNow', state: 'awaiting' },
+      { action: 'runNow', why: 'delayed' },
       { actor: 'on-call', reason: 'the key is back' },
     )
     await bus.runUntilIdle()

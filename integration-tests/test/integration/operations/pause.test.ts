@@ -66,7 +66,7 @@ it('a pause lets the running handler finish, and releases prefetched messages wi
 
   expect(await billing.cli('resume', 'default')).toMatchObject({
     code: 3,
-    err: 'The whole service is still paused: litebus resume',
+    err: 'The whole service is still paused: litebus resume --all',
   })
   await billing.cli('resume', '--all', '--no-wait')
   await until(() => started.length === 3)

@@ -13,6 +13,7 @@ import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
+import { rerunWithoutChoice } from '../../../support/operations/former-reruns.ts'
 
 type Bus = Awaited<ReturnType<typeof operatedBus>>
 const task = defineJob<number, unknown>({ name: 'task', version: 1 })
@@ -175,7 +176,9 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
       handlers: [defineHandler({ contract: task, handle: (_, { rerunId }) => Boolean(rerunId) })],
     })
     const job = bus.jobOf(task, (await bus.deliver(task, 1)).id)
-    await bus.reruns.act({ contract: 'task', sends }, by)
+    await (sends
+      ? bus.reruns.act({ contract: 'task', sends }, by)
+      : rerunWithoutChoice(bus.storage, [job.id]))
     expect([await job.cancel(), (await job.status()).state]).toEqual(['alreadyEnded', state])
     await bus.runUntilIdle()
     expect(await job.status()).toEqual({ state: 'succeeded', result: true })
@@ -199,13 +202,16 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
           defineHandler({ contract: failureOf(task), handle: () => void writes.push('refund') }),
         ],
       })
-      for (const n of [1, 2, 3]) await bus.deliver(task, n, { orderingKey: 'k' })
+      const ids: string[] = []
+      for (const n of [1, 2, 3]) ids.push((await bus.deliver(task, n, { orderingKey: 'k' })).id)
       refused = 2
-      await bus.rerun({ contract: 'task', sends })
+      await (sends ? bus.reruns.act({ ids, sends }, by) : rerunWithoutChoice(bus.storage, ids))
+      await bus.runUntilIdle()
       if (skips) await bus.operations.act({ action: 'skip', contract: 'task' }, by)
       await bus.runUntilIdle()
       refused = 0
-      const { notes } = await bus.operations.deadLetters.plan({ contracts: ['task'] })
+      const letters = await bus.deadLetters()
+      const { notes } = await bus.operations.deadLetters.plan({ messageIds: letters.map(({ id }) => id) })
       await bus.storage.inbox.requeue({ failureCode: 'NO' })
       await bus.runUntilIdle()
       expect([writes.slice(3), notes.join().includes('after a newer message')]).toEqual([order, skips])

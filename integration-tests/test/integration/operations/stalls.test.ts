@@ -191,7 +191,8 @@ it('logs one start line, and stack frames without the error text', async () => {
 })
 
 it.each([
-  [{ action: 'cancel', tenant: undefined }, 'expected a selection'],
+  [{ action: 'cancel' }, 'expected a selection'],
+  [{ action: 'cancel', tenant: undefined }, 'expected a value for tenant'],
   [{ action: 'cancel', group: 'default', tenantId: 'a' }, 'tenantId'],
   [{ action: 'cancel', group: 'default', tenant: null }, 'tenant'],
   [{ action: 'cancel', ids: ['1'] }, 'UUIDs'],

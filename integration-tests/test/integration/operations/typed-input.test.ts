@@ -18,7 +18,7 @@ describe('the plan of an extra run of a schedule', () => {
     { name: 'payout', contract: job, cron, timeZone: 'UTC', message: () => 'payout' },
   ]
 
-  it('shows the last run, and warns only on the day after it', async () => {
+  it('shows the last run, and is refused only on the day after it', async () => {
     await using service = await inMemory({
       schedules: schedules('0 1 1 * *'),
       worker: { pollMs: 10 * minute },
@@ -29,22 +29,22 @@ describe('the plan of an extra run of a schedule', () => {
     )
     await service.clock.advance(2 * hour)
     expect(await notesOf(service)).toMatch(
-      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*Warning: it has run within/u,
+      /tick of 2026-01-01T01:00:00Z.*succeeded[^]*refused: .*it has run within/u,
     )
     await service.clock.advance(24 * hour)
-    expect(await notesOf(service)).not.toContain('Warning')
+    expect(await notesOf(service)).not.toContain('refused')
     await service.operations.act({ action: 'runSchedule', name: 'payout' }, by)
-    expect(await notesOf(service)).toContain('Warning: an extra run has been requested already')
+    expect(await notesOf(service)).toMatch(/refused: .*an extra run has been requested already/u)
   })
 
-  it('warns of a tick that was caught up', async () => {
+  it('is refused after a tick that was caught up', async () => {
     const options = { schedules: schedules('0 1 1 * *'), handlers: [idle] }
     await using service = await inMemory(options)
     await service.clock.advance(minute)
     await Promise.all([service.bus.stop(), service.clock.advance(3 * hour)])
     const restarted = await service.another(options)
     await service.clock.advance(minute)
-    expect(await notesOf(service)).toContain('Warning: its last tick was missed, and has been caught up')
+    expect(await notesOf(service)).toContain('found that its last tick was missed, and has been caught up')
     await Promise.all([restarted.stop(), service.clock.advance(minute)])
   })
 })

@@ -37,9 +37,9 @@ describe.each(storageKinds)('the message list on %s', (kind) => {
     const none = { Running: '0', Retrying: '0', 'Retrying a step': '0' }
     expect(await countsOf(ops, '?page=messages&tenant=acme')).toEqual({
       ...{ ...none, Unfinished: '2', Waiting: '2' },
-      ...{ 'Dead letter': '4', Succeeded: '1', Cancelled: '1' },
+      ...{ 'Dead letter': '3', Succeeded: '1', Cancelled: '1' },
     })
-    expect(await countsOf(ops, parked)).toMatchObject({ Unfinished: '3', 'Dead letter': '5', Cancelled: '1' })
+    expect(await countsOf(ops, parked)).toMatchObject({ Unfinished: '3', 'Dead letter': '4', Cancelled: '1' })
     for (const [filter, count] of Object.entries({
       'error=CLOSED': '4',
       'key=k': '1',

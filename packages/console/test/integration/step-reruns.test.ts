@@ -93,7 +93,7 @@ it('says to repeat a rerun that has missed a workflow', async () => {
   const [stays, leaves] = [await service.start(), await service.start(2)]
   const { html, action, post } = openConsole({ storage: service.bus.storage })
   const target = await action(`?page=rerun&id=${stays.id}&id=${leaves.id}&from-step=charge&send=`)
-  await post(await action(`?page=purge&axis=inbox&id=${leaves.id}`), { reason: 'meanwhile', count: '1' })
+  await service.bus.storage.inbox.purge({ ids: [leaves.id], states: ['awaiting'] })
   const response = await post(target, { reason: 'repair', count: '2' })
   expect(await html(String(response.headers.get('location')))).toMatch(
     /1 message no longer matched\. Repeat/u,

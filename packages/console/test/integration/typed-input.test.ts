@@ -75,7 +75,7 @@ test('a signal with a rounded number is asked for again', async () => {
   expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining('more digits')])
 })
 
-test('the form claims nothing and warns of repeats, and a discarded payload is reported', async () => {
+test('the form claims nothing and warns of repeats, and another payload under a used key is refused', async () => {
   await using service = await openSending()
   const { ops } = service
   expect(await ops.text(page)).toMatch(/^(?!.*would be stored).*charged again.*Send job.*Handler groups/su)
@@ -85,10 +85,11 @@ test('the form claims nothing and warns of repeats, and a discarded payload is r
   }
   expect(await send('100')).not.toContain('existed already')
   expect(await send('100')).toContain('existed already, and keeps its payload')
-  expect(await send('10')).toMatch(/its payload differs from yours.*discarded.*new idempotency key/su)
+  const refused = await ops.post(page, formWith({ body: '10', 'idempotency-key': 'ticket' }))
+  expect([refused.status, await refused.text()]).toEqual([409, expect.stringContaining('another payload')])
 })
 
-test('the plan of an extra run of a schedule has its last run, and warns of a repeat', async () => {
+test('the plan of an extra run of a schedule has its last run, and refuses a repeat', async () => {
   const storage = memoryStorage()
   await using bus = createBus({
     storage: storage.another(),
@@ -101,5 +102,6 @@ test('the plan of an extra run of a schedule has its last run, and warns of a re
   const plan = '?page=runSchedule&name=payout'
   await shows(plan, 'has not run yet')
   await post(await action(plan), { reason: 'missed' })
-  expect(await shows(plan, 'Its last run was requested by hand')).toMatch(/Warning.*paid again/su)
+  expect(await shows(plan, 'Its last run was requested by hand')).toMatch(/would be refused.*paid again/su)
+  expect(await shows(`${plan}&again=on`, 'paid again')).not.toContain('would be refused')
 })

@@ -46,8 +46,7 @@ const setAsideChild = ({ axis, dead }: AxisNames): string =>
 
 /** Creates the lists and counts of messages. `aggregate` groups by hashing, where the planner would sort the whole queue. */
 export function createBrowsing(
-  read: Run,
-  aggregate: Run,
+  { read, byIndex, aggregate }: Readonly<Record<'read' | 'byIndex' | 'aggregate', Run>>,
   names: Names,
 ): Pick<
   WorkStore,
@@ -87,10 +86,14 @@ export function createBrowsing(
               select q.seq from ${names[axis].queue} q, lateral (select q.seq offset 0) c
               where ${isOfKind} and exists (select ${rows} and q.seq = c.seq offset 0) ${page(orderInKind)}) r
             order by r.seq limit ${most}`
-      const found = await readItems(read, names[axis], { chosen, values, order: `c.seq ${direction}` })
+      const found = await readItems(filter.ids === undefined ? read : byIndex, names[axis], {
+        chosen,
+        values,
+        order: `c.seq ${direction}`,
+      })
       const selected = filter.encryptionKey !== undefined && { selectedKeyId: filter.encryptionKey }
       const withOutcome = await readOutcomes(
-        read,
+        byIndex,
         names[axis],
         found.map(({ item }) => item.message),
       )

@@ -48,6 +48,7 @@ export function createOperationsStore(
       return withPlannerSettings(database, 'inspect the storage', settings, watch)(text, values)
     }
   const read = readWith({})
+  // A plan reads some hundreds of ids at a time. A scan of a table for each of those pages would take quadratic time.
   const byIndex = readWith({ enable_seqscan: 'off', enable_hashjoin: 'off', enable_mergejoin: 'off' })
   const write: Write = async (work) => {
     await migrated()
@@ -59,7 +60,7 @@ export function createOperationsStore(
   }
   return {
     work: {
-      ...createBrowsing(read, readWith({ enable_sort: 'off' }), names),
+      ...createBrowsing({ read, byIndex, aggregate: readWith({ enable_sort: 'off' }) }, names),
       ...createListDetails(byIndex, names),
       ...createActions(read, write, names),
       ...createAuditedSignals(write, names),
@@ -78,7 +79,7 @@ export function createOperationsStore(
         return rows.flatMap(([id]) => id ?? [])
       },
     },
-    reruns: createReruns(read, write, names),
+    reruns: createReruns(byIndex, write, names),
     families: createFamilies(readWith({ enable_seqscan: 'off' }), write, names),
     awaitStandby: () => awaitStandbyAlone(database),
     schemaName: () => names.schemaName,
