@@ -15,7 +15,6 @@ const billing = defineWorkflow({
   contract: bill,
   storage,
   onCancel: 'throw',
-  onChange: 'wait',
   backoff: { initialDelayMs: 500 },
   async handle({ cents }, { transactionalStep, runAll, sleep, step }) {
     await transactionalStep('charge', async ({ transaction }) => {

@@ -59,7 +59,6 @@ export async function openPaidOrders(kind: DatabaseKind) {
   }
   const terms = {
     onCancel: 'throw',
-    onChange: 'wait',
     timeoutBudget: false,
     backoff: { initialDelayMs: hour },
   } as const

@@ -22,8 +22,15 @@ export const by = { actor: 'on-call', reason: 'test' }
 export const succeeded = (result: unknown) => ({ state: 'succeeded', result })
 
 export type Flow = (context: WorkflowContext, n: number) => Promise<unknown>
+/** Unlike the default, it can be cancelled. */
 export const workflow = (flow: Flow, options: Omit<WorkflowOptions<number>, 'contract' | 'handle'> = {}) =>
-  defineWorkflow({ contract: parent, maxAttempts: 2, ...options, handle: (n, context) => flow(context, n) })
+  defineWorkflow({
+    contract: parent,
+    maxAttempts: 2,
+    onCancel: 'stop',
+    ...options,
+    handle: (n, context) => flow(context, n),
+  })
 
 /** A child doubles its number, unless `hangs` or `fails` has that. */
 export async function open(

@@ -24,7 +24,7 @@ import {
 } from '@litebus/core'
 import type { Lease, SettleResult, StepRecord } from '@litebus/core/adapter'
 import { testStorage, type StorageKind } from '../storages/tested-storages.ts'
-import { defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
+import { codeOf, defaultAttempts, evaluate, farMs, generate, hour, type Leaf, type Step } from './programs.ts'
 import { runPlain } from './reference.ts'
 
 const job = defineJob<undefined, unknown>({ name: 'program', version: 1 })
@@ -84,7 +84,7 @@ export async function checkAfterEachWrite(seed: number) {
   const check = async (renamed?: string) => {
     const workflow = defineWorkflow({
       contract: job,
-      onChange: seed % 2 === 0 ? 'wait' : 'warn',
+      ...(seed % 2 === 1 && { onChange: 'warn' }),
       handle: (_, context) =>
         evaluate(world.program, (leaf) => runLeaf(leaf, renaming(context, renamed), world)),
     })
@@ -132,23 +132,19 @@ async function sendEarlySignals(bus: Parameters<typeof sendSignal>[0], id: strin
 }
 
 function handlersOf(worldOf: (id: string) => World) {
-  const workflowOf = (onChange: 'wait' | 'warn') =>
-    defineWorkflow({
-      contract: job,
-      onChange,
-      maxAttempts: defaultAttempts,
-      backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
-      handle(_, context) {
-        const world = worldOf(context.messageId)
-        return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
-      },
-    })
-  const [waiting, warning] = [workflowOf('wait'), workflowOf('warn')]
-  const stoppable: typeof waiting = {
-    ...waiting,
+  const workflow = defineWorkflow({
+    contract: job,
+    maxAttempts: defaultAttempts,
+    backoff: { kind: 'fixed', initialDelayMs: 1000, jitter: 'none' },
+    handle(_, context) {
+      const world = worldOf(context.messageId)
+      return evaluate(world.program, (leaf) => runLeaf(leaf, context, world))
+    },
+  })
+  const stoppable: typeof workflow = {
+    ...workflow,
     async handle(message, context) {
       const world = worldOf(context.messageId)
-      const workflow = world.seed % 2 === 0 ? waiting : warning
       const run = (world.run = newRun())
       try {
         return (await workflow.handle(message, { ...context, stopping: run.stop.signal })) ?? undefined
@@ -217,7 +213,9 @@ async function runLeaf(leaf: Leaf, context: WorkflowContext, world: World): Prom
     case 'quietChild':
       return resultOf(await run(name, child, { name }, { afterMs: leaf.ms, timeoutMs: farMs, mustFinish }))
     case 'lateChild':
-      return [name, resultOf(await run(name, child, { name }, { afterMs: 2 * leaf.ms, timeoutMs: leaf.ms }))]
+      return run(name, child, { name }, { afterMs: 2 * leaf.ms, timeoutMs: leaf.ms }).catch(
+        (error: unknown) => [name, codeOf(error)],
+      )
     case 'farChild':
       return run(name, child, { id, name }, { afterMs: farMs })
   }

@@ -45,7 +45,7 @@ export async function runPlain(program: Program): Promise<Ending> {
       case 'noAnswer':
         return sleep(leaf.ms).then(() => [name, 'timedOut'])
       case 'lateChild':
-        return sleep(leaf.ms).then(() => [name, 'cancelled'])
+        return sleep(leaf.ms).then(() => [name, 'CHILD_CANCELLED'])
       case 'sleep':
       case 'postponed':
       case 'quietChild':

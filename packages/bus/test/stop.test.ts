@@ -78,12 +78,9 @@ describe('the stop of a bus', () => {
   })
 })
 
-it('warns of a backoff that contradicts itself, and of an invalid timeout of drain', async () => {
+it('warns of a backoff that contradicts itself, and refuses options for drain', async () => {
   await using f = fixture()
   const bus = await f.start(['placed'], { worker: { backoff: { initialDelayMs: 5000, maxDelayMs: 1000 } } })
-  await bus.drain(-1)
-  expect(f.logged).toEqual([
-    expect.stringContaining('below initialDelayMs'),
-    expect.stringContaining('drain expects milliseconds'),
-  ])
+  await expect(bus.drain({ timeoutMs: 1 } as never)).rejects.toThrow('drain')
+  expect(f.logged).toEqual([expect.stringContaining('below initialDelayMs')])
 })

@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals'
+import { describe, expect, it } from '@jest/globals'
 import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { jobOf, reportProgress } from '../src/index.ts'
@@ -27,12 +27,7 @@ describe.each<[string, TestBusOptions<unknown>, (bus: TestBus<unknown>) => unkno
     await use(bus)
     await use(bus)
   }
-  it('is one warning by default', async () => {
-    const warn = jest.spyOn(console, 'warn')
-    await run({})
-    expect(warn.mock.calls.map(String)).toEqual([expect.stringContaining(text)])
-  })
-  it('is thrown with strict', () => expect(run({ strict: true })).rejects.toThrow(text))
+  it('is thrown', () => expect(run({})).rejects.toThrow(text))
 })
 
 it.each(['default', 'mail'])(

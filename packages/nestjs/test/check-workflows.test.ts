@@ -51,6 +51,6 @@ it('rolls back a transaction of the host in which a replay sends', async () => {
   await using app = await application([Checkout]).start()
   await getTestBus(app).deliver(placed, { id: '1' })
   isReleased = true
-  expect(await checkWorkflows(app.get(MessageBusService))).toMatchObject({ jobs: 1, inconclusive: 1 })
+  expect(await checkWorkflows(app.get(MessageBusService))).toMatchObject({ jobs: 1 })
   expect(onCommit).not.toHaveBeenCalled()
 })

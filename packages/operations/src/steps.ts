@@ -24,8 +24,14 @@ export async function stepsOf(
   const { axis, id } = message
   const steps = stored.filter(({ kind }) => kind !== 'correction')
   const children = await readChildren(context, steps)
+  const refused = refusedCalls(steps)
   const summaries = await Promise.all(
-    steps.map(async (step) => summaryOf(step, message, children.get(step), await errorOf(context, step))),
+    steps.map(async (step) => ({
+      ...summaryOf(step, message, children.get(step), await errorOf(context, step)),
+      ...(refused.has(step) && {
+        text: 'refused after the cancellation, so it has not run; a cleanup needs mustFinish: true',
+      }),
+    })),
   )
   const signals =
     axis === 'inbox'
@@ -45,6 +51,18 @@ export async function stepsOf(
   return summaries.length === 0
     ? undefined
     : summaries.sort((a, b) => a.startedAt.getTime() - b.startedAt.getTime())
+}
+
+/** The calls that the function made after it had got `JOB_CANCELLED`, and that this cancellation has aborted at once. */
+function refusedCalls(steps: readonly StepRecord[]): ReadonlySet<StepRecord> {
+  const aborted = steps.filter(
+    (step) => isAbortedStep(step) && step.failureCode === abortCodes.byCancellation,
+  )
+  const first = Math.min(...aborted.map(({ position }) => position))
+  const later = new Set<string | undefined>(
+    steps.flatMap(({ name, position }) => (position >= first ? name : [])),
+  )
+  return new Set(aborted.filter(({ follows }) => later.has(follows)))
 }
 
 /** The last failure of the step for whose next attempt a message waits. Undefined if this role may not read steps. */

@@ -48,10 +48,12 @@ function* restarts(journal: Journal) {
 /** Any other start runs, becomes a dead letter, or is logged and listed as skipped. */
 function* starts(journal: Journal) {
   const all = replay(journal).filter(({ action }) => action === 'start')
-  for (const { label, status, restarts } of all)
+  for (const { label, status, restarts } of all) {
+    const running = restarts ? 'SAGA_ALREADY_STARTED' : 'nothing'
     if (status !== 'ended' || !restarts)
-      yield judgeFate(journal, label, { missing: 'start', running: 'nothing', ended: 'SAGA_ENDED' }[status])
-  const skipped = all.filter(({ status }) => status === 'running')
+      yield judgeFate(journal, label, { missing: 'start', running, ended: 'SAGA_ENDED' }[status])
+  }
+  const skipped = all.filter(({ status, restarts }) => status === 'running' && !restarts)
   if (skipped.length > 0 && !journal.warnings.some(({ text }) => text.includes('a start was skipped')))
     yield 'a start was skipped without a warning'
   for (const [key, { steps }] of journal.loans.instances) {

@@ -110,6 +110,7 @@ function sagaOf({ service, loans, lacksLoanStep }: Release, environment: Environ
         }),
         on(usedIn(service), {
           key,
+          instance: 'current',
           ignoreMissing: true,
           handle(message, state, saga) {
             const { action, label } = message
@@ -119,8 +120,8 @@ function sagaOf({ service, loans, lacksLoanStep }: Release, environment: Environ
             return postpone({ afterMs: 20_000 })
           },
         }),
-        on(appraisalFor(service), { key, handle: note, late: note }),
-        on(asked, { key, handle: note, result: (state) => state }),
+        on(appraisalFor(service), { key, instance: 'asking', handle: note, late: note }),
+        on(asked, { key, instance: 'current', handle: note, result: (state) => state }),
         on(failureOf(payment), { key: ({ message }) => message.key, handle: onFailure, late: onFailure }),
         onJob(chore, { handle: onEnd, late: onEnd }),
       ].filter(({ contract }) => !lacksLoanStep || contract.name !== 'used'),

@@ -25,6 +25,7 @@ const failuresOf = { smooth: 0, bumpy: 1, stranded: 2, abroad: 0 }
 export function tripHandlersOf({ service, trips, revision = 0 }: Release, { journal, world }: Environment) {
   if (!trips) return []
   const { writes, values, naps, visas, finished } = journal.trips
+  if (revision > 0) journal.trips.hasChanged = true
   const write = async (transaction: unknown, label: string, name: string): Promise<number> => {
     const step = journal.step()
     writes.push({ step, label, name })
@@ -76,6 +77,8 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
       contract: trip,
       group: tripGroup,
       maxAttempts: 2,
+      onCancel: 'stop',
+      ...(revision > 0 && { onChange: 'warn' }),
       async handle({ label, failures, isAbroad }, context) {
         if (isAbroad) await getVisa(label, context)
         for (const names of String(plans[revision % plans.length]).split(' '))

@@ -10,6 +10,8 @@ export class TripJournal {
   /** How each call of the slow step has ended, and each `catch` of it. */
   readonly visas: { label: string; attempt: number; end: 'lost' | 'stopped' | 'granted' | 'caught' }[] = []
   readonly finished = new Set<string>()
+  /** Whether a deployment has changed the steps. */
+  hasChanged = false
 }
 
 export const napMs = 20_000

@@ -7,7 +7,7 @@ const effectsOf = ({ trips, committed }: Journal, label: string, names: readonly
 
 /** A step has one value in all runs and releases. A transactional one commits once, with its send and that value. */
 function* stepsOnce(journal: Journal) {
-  const { sent, values, finished } = journal.trips
+  const { sent, values, finished, hasChanged } = journal.trips
   for (const { label, name, value } of values) {
     const first = values.find((one) => one.label === label && one.name === name)
     yield value !== first?.value && `${name} of ${label} returned different values`
@@ -17,6 +17,8 @@ function* stepsOnce(journal: Journal) {
         `${name} of ${label} returned an uncommitted value`
       )
   }
+  const wasHeld = journal.warnings.some(({ text }) => text.includes('workflow has changed'))
+  yield wasHeld && !hasChanged && 'a job of an unchanged workflow was held'
   for (const { label, cancelledAt } of sent) {
     yield cancelledAt === undefined && !finished.has(label) && `${label} never finished`
     for (const name of [...bookings, ...legs])

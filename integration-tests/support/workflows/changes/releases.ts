@@ -180,7 +180,7 @@ export function releaseOf(change: string, isNew: boolean, world: World) {
     contract: order,
     handle,
     onCancel: 'throw',
-    onChange: isGuarded || change.endsWith('onChange wait') ? 'wait' : 'warn',
+    ...(!isGuarded && !change.endsWith('onChange wait') && { onChange: 'warn' }),
     backoff: {
       kind: 'fixed',
       initialDelayMs: is('change an option') ? 2 * hour : hour,

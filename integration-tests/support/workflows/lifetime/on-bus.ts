@@ -82,7 +82,6 @@ interface JobState extends Faulty {
 interface World extends Surroundings {
   readonly seed: number
   readonly change: Change
-  readonly onChange: 'wait' | 'warn'
   readonly cancellation: Cancellation
   readonly first: Job
   readonly below: (limit: number) => number
@@ -231,7 +230,6 @@ async function planOf(seed: number) {
   )
   return {
     ...{ seed, change, first, below },
-    onChange: change === 'unguarded' ? 'wait' : pick('wait', 'warn'),
     cancellation: choices[below(choices.length || 1)] ?? 'never',
     faults: { at: new Map(faults), writes: 0, lost: [] },
   } satisfies Partial<World>
@@ -244,10 +242,10 @@ function serviceOf(
   send: (message: Event, afterMs: number) => Promise<void>,
   afterRun: (() => Promise<void>) | undefined,
 ) {
-  const releaseOf = (isNew: boolean, onChange: World['onChange']) =>
+  const releaseOf = (isNew: boolean) =>
     defineWorkflow({
       contract: contracts[change],
-      ...{ maxAttempts: 5, onCancel: 'throw', onChange },
+      ...{ maxAttempts: 5, onCancel: 'throw' },
       ...(isNew && change === 'guarded' && { revision: 2 }),
       handle({ seed, name }, context) {
         const world = worldOf(seed)
@@ -266,11 +264,11 @@ function serviceOf(
       },
     })
   const handler: ReturnType<typeof releaseOf> = {
-    ...releaseOf(change === 'guarded', 'wait'),
+    ...releaseOf(change === 'guarded'),
     async handle(message, context) {
       const world = worldOf(message.seed)
       const state = stateOf(world, message.name)
-      const release = releaseOf(meetsNewRelease(world, state), world.onChange)
+      const release = releaseOf(meetsNewRelease(world, state))
       const run = newRun(state)
       state.id = context.messageId
       const running = Promise.resolve(release.handle(message, { ...context, stopping: run.stopping }))
@@ -359,11 +357,7 @@ async function makeCall(
       const [only, ...more] = jobs.map((job) => ({ seed, name: job.name }))
       if (only === undefined) return []
       const contract = contractFor(jobs[0] ?? unexpected(name), change)
-      const ends =
-        more.length === 0
-          ? [await context.run(name, contract, only, all)]
-          : await context.runAll(name, contract, [only, ...more], all)
-      return ends.map(({ state }) => state)
+      return (await context.runAll(name, contract, [only, ...more], all)).map(({ state }) => state)
     }
     case 'step': {
       const work = async ({ attempt, signal, send }: StepContext) => {

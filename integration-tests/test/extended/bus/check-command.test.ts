@@ -12,7 +12,7 @@ const check = (flags: string[], env = {}) =>
 describe('litebus check-workflows', () => {
   it('prints only its report, passes on what the module prints while it loads, and drops what a replay prints', async () => {
     const { code, out, err } = await check(['--json', '--middleware', '--strict'])
-    expect([code, JSON.parse(out)]).toMatchObject([3, { jobs: 2, conflicts: 0, inconclusive: 1 }])
+    expect([code, JSON.parse(out)]).toMatchObject([3, { jobs: 2, conflicts: 0 }])
     expect(err).toMatch(/^loading\n\{.*"msg":"logging"\}\n$/u)
   })
 

@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { defineContract, defineJob, retry } from '@litebus/core'
 import { openInstallation } from '../../../support/operations/installation.ts'
-import { commandsOf, runLine } from '../../../support/operations/runbook.ts'
+import { runLine } from '../../../support/operations/runbook.ts'
 import { readPage } from '../../../support/readmes/pages.ts'
 import { eventually } from '../../../support/services/index.ts'
 
 const month = 30 * 86_400_000
 const checkout = defineJob<string>({ name: 'checkout', version: 1 })
 const approved = defineContract<null>({ name: 'approved', version: 1 })
-const [listSteps = '', adopt = '', ...others] = commandsOf('docs/upgrading/earlier-builds.md')
+const runNow = "litebus run-now --contract checkout --step 'return period' --all --reason early"
 const patiently = { expectation: 'the jobs have reached their waits', timeoutMs: 60_000 }
 
 /** A service whose jobs have begun without `onCancel`, and are in each state that `run-now` can reach. */
@@ -74,19 +74,10 @@ async function openShop(orders: readonly string[]) {
       await untilIdle()
       return ran
     },
-    /** The orders that release 1.2 would not lease. */
-    async adopted() {
-      const found = await shop.storage.operations.work.browse('inbox', {}, { limit: 100 })
-      const marked = found
-        .filter(({ item }) => item.workflow?.needsLifetime)
-        .map(({ item }) => item.message.id)
-      return orders.filter((order) => marked.includes(ids.get(order) ?? ''))
-    },
   })
 }
 
-test('the commands of the upgrade and of its rollback start no delayed job and end no backoff', async () => {
-  expect(others).toEqual([])
+test('the commands of the upgrade start no delayed job and end no backoff', async () => {
   await using shop = await openShop([
     'today',
     'failed once',
@@ -101,19 +92,6 @@ test('the commands of the upgrade and of its rollback start no delayed job and e
   expect(await shop.run(migrate)).toMatchObject({ code: 0 })
 
   await shop.deploy({ onCancel: 'throw' })
-  const { out } = await shop.run(listSteps)
-  for (const count of [/return period +2/, /approval +1/, /charge +1/]) expect(out).toMatch(count)
-  const runForEachWait = async (line: string) => {
-    for (const [name, count] of Object.entries({ 'return period': '2', approval: '1' })) {
-      const { code, err } = await shop.run(line.replace('return period', name), count)
-      expect(code).toBe(0)
-      expect(err).toContain('Delayed messages that start early: 0.')
-      expect(err).toContain('Backoffs that end early: 0.')
-      expect(err).toContain(`Workflows that go on waiting: ${count}.`)
-    }
-  }
-  await runForEachWait(adopt)
-  expect(await shop.adopted()).toEqual(['today', 'failed once', 'unapproved'])
   expect((await shop.run(doctor)).code).toBe(0)
   expect(shop.effects).toEqual(before)
 }, 240_000)
@@ -127,10 +105,9 @@ test('the plan of run-now counts each delay and backoff, also one beside the sel
   expect(ofAll).toContain('Workflows that go on waiting: 1.')
 
   await shop.deploy({ onCancel: 'throw' })
-  const { err } = await shop.run(adopt, 'no')
+  const { err } = await shop.run(runNow, 'no')
   expect(err).toContain('Backoffs that end early: 1.')
   expect(err).toContain(`Their ids are ${String(shop.ids.get('declined in a race'))}.`)
-  expect((await shop.run(`${adopt} ${String(shop.ids.get('today'))}`, '1')).code).toBe(0)
-  expect(await shop.adopted()).toEqual(['today'])
+  expect((await shop.run(`${runNow} ${String(shop.ids.get('today'))}`, '1')).code).toBe(0)
   expect(shop.effects).toEqual(before)
 }, 240_000)

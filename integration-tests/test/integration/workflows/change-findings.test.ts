@@ -16,7 +16,9 @@ async function afterDeployment(first: Flow, second: Flow) {
   const storage = memoryStorage({ clock })
   const warnings: string[] = []
   let flow = first
-  const handlers = [defineWorkflow({ contract: parent, handle: (n, context) => flow(context, n) })]
+  const handlers = [
+    defineWorkflow({ contract: parent, onChange: 'warn', handle: (n, context) => flow(context, n) }),
+  ]
   const bus = scope.use(
     createBus({ storage, clock, handlers, logger: { ...logger, warn: (text) => void warnings.push(text) } }),
   )

@@ -43,10 +43,13 @@ describe.each(storageKinds)('a changed workflow in %s', (kind) => {
     expect(service.warn).not.toHaveBeenCalledWith(expect.stringContaining('has changed'), expect.anything())
   })
 
-  it('warns of an unguarded change, and names both steps', async () => {
+  it('with onChange: warn, warns of an unguarded change, and names both steps', async () => {
     await using service = await shop(checkout([], () => false))
     const { id } = await service.start()
-    service.deploy(checkout([], () => true))
+    service.deploy(
+      checkout([], () => true),
+      { onChange: 'warn' },
+    )
     await service.bus.advance(2 * hour)
     expect(service.warn.mock.calls).toEqual([
       [
@@ -56,14 +59,11 @@ describe.each(storageKinds)('a changed workflow in %s', (kind) => {
     ])
   })
 
-  it('holds such a job with onChange: wait, until a release fits', async () => {
+  it('holds such a job by default, until a release fits', async () => {
     const effects: string[] = []
     await using service = await shop(checkout(effects, () => false))
     const sent = await service.start()
-    service.deploy(
-      checkout(effects, () => true),
-      { onChange: 'wait' },
-    )
+    service.deploy(checkout(effects, () => true))
     await service.bus.advance(hour)
     expect((await sent.status()).state).toBe('waiting')
     expect(service.warn).toHaveBeenCalledWith(

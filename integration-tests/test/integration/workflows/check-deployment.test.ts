@@ -110,7 +110,7 @@ it('changes no table and runs no step, even with a role that may write', async (
   await bus.schedule(note, 'timer', { key: 'pending', afterMs: hour })
   await bus.jobOf(parent, String(service.ids.at(-1))).cancel()
   const before = await dumpOf(service)
-  expect(await checkWorkflows(bus)).toMatchObject({ hasPassed: true, jobs, unchecked: held.length })
+  expect(await checkWorkflows(bus)).toMatchObject({ conflicts: 0, jobs, unchecked: held.length })
   expect(await dumpOf(service)).toEqual(before)
   expect(work).not.toHaveBeenCalled()
   await bus.stop()
@@ -142,16 +142,13 @@ it('litebus check-workflows needs only the reading role, and passes only what it
   expect(await check({ STEP: 'bill card' })).toEqual([
     3,
     `conflict: parent, jobs: 2, such as ${String(service.ids[0])}
-  They have stored "charge", but would now run "bill card" in its place or before it.
+  They have stored "charge", but the function now calls "bill card" there, so they would wait.
   Raise revision, and keep the former path for jobs with an earlier context.revision.
 
 Jobs: 3, with conflicts: 2, unchecked: 0.
 `,
   ])
-  expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([
-    3,
-    { unchecked: 2, uncheckedWorkflows: ['parent'] },
-  ])
+  expect(await check({ WRAP: 'yes' }, '--json')).toMatchObject([3, { unchecked: 2 }])
   const ofShop = await check({ SERVICE: 'shop' })
   expect(ofShop).toEqual([1, expect.stringMatching(/litebus_shop.*; correct service/u)])
   expect(ofShop).toEqual([1, expect.not.stringMatching(/start|migrate: true/u)])
@@ -198,7 +195,7 @@ it('litebus check-workflows shows its progress on a terminal, and refuses what i
 it('doctor and the console name a change that a running instance has met', async () => {
   await using service = await withJobs(checkout('charge'), 2)
   await service.storage.advanceTime?.(2 * hour)
-  await service.start({ handlers: [workflow(checkout('bill card'))] })
+  await service.start({ handlers: [workflow(checkout('bill card'), { onChange: 'warn' })] })
   await eventually(
     async () => {
       expect((await service.cli('doctor')).out).toMatch(

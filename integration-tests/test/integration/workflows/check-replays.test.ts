@@ -100,7 +100,7 @@ describe('the end of a strict replay', () => {
     await using service = await open('memory', workflow(failing))
     await service.start()
     expect((await check(service.bus, ({ sleep }) => sleep('charge', 1), strict)).findings).toMatchObject([
-      { severity: 'conflict', problem: expect.stringContaining('STEP_INVALID') },
+      { severity: 'conflict', problem: expect.stringContaining('is stored as a step') },
     ])
   })
 })
@@ -125,7 +125,7 @@ describe('a replay that is not strict, and does not run under the CLI', () => {
       declined(context, n).catch(() =>
         bus.storage.transaction?.((transaction) => bus.send(note, 'declined', { transaction })),
       )
-    expect(await check(bus, flow)).toMatchObject({ conflicts: 0, inconclusive: 1 })
+    expect(await check(bus, flow)).toMatchObject({ conflicts: 0, unchecked: 1 })
   })
 })
 
@@ -146,7 +146,7 @@ it.each([
   for (const changed of [[7, ...items], items.slice(1)])
     for (const strict of [false, true])
       expect(await check(service.bus, flow(changed), { strict })).toMatchObject({
-        hasPassed: !strict,
+        hasPassed: false,
         findings,
       })
 })
@@ -170,30 +170,18 @@ describe('a write in a replay', () => {
     ['a transaction', (bus, _, work) => bus.transaction(work)],
     ['a cancellation', (bus, id) => bus.jobOf(parent, id).cancel()],
     ['a drain', (bus) => bus.drain()],
-  ])('is held if it is %s, and fails only a strict check', async (_, write) => {
+  ])('is held if it is %s, and fails the check', async (_, write) => {
     await using service = await open('memory', workflow(checkout()))
     const [first] = [await service.start(1), await service.start(2)]
     const work = jest.fn(() => Promise.resolve())
     const flow = after((n) => n === 1 && write(bus, first.id, work).finally(work))
     const bus = createBus({ storage: service.bus.storage, handlers: [workflow(flow)], logger })
-    const report = { jobs: 2, unchecked: 1, inconclusive: 1, findings: [needsWrite] }
+    const report = { jobs: 2, unchecked: 1, findings: [needsWrite] }
     expect(await Promise.all([checkWorkflows(bus), checkWorkflows(bus, { strict: true })])).toMatchObject([
-      { ...report, hasPassed: true },
+      { ...report, hasPassed: false },
       { ...report, hasPassed: false },
     ])
     expect([work.mock.calls, await first.status()]).toEqual([[], { state: 'waiting' }])
-  })
-
-  it('fails every check if no job of the workflow could be checked without it', async () => {
-    await using service = await open('memory', workflow(checkout()))
-    await service.start()
-    const flow = after(() => service.bus.transaction(() => Promise.resolve()))
-    expect(
-      await Promise.all([false, true].map((strict) => check(service.bus, flow, { strict }))),
-    ).toMatchObject([
-      { hasPassed: false, inconclusive: 1, uncheckedWorkflows: ['parent'] },
-      { hasPassed: false, inconclusive: 1 },
-    ])
   })
 
   it('does not hinder the check if the function does not wait for it', async () => {
@@ -333,13 +321,13 @@ describe('pending timers', () => {
     ])
   })
 
-  it('fail only a strict check if they recur and no longer fit', async () => {
+  it('fail the check if they recur and no longer fit', async () => {
     await using bus = await createTestBus(options)
     await bus.scheduleRecurring(renewal, { customer: 'b' }, { key: 'b', everyMs: hour })
     const next = createBus({ storage: bus.storage, ...releaseOf(schema, 2).options })
     for (const strict of [false, true])
       expect(await checkWorkflows(next, { strict })).toMatchObject({
-        ...{ hasPassed: !strict, conflicts: 0, unchecked: 1, uncheckedWorkflows: [] },
+        ...{ hasPassed: false, conflicts: 0, unchecked: 1 },
       })
   })
 

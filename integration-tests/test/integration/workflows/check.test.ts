@@ -67,7 +67,6 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
       jobs: 4,
       conflicts: 0,
       unchecked: 0,
-      uncheckedWorkflows: [],
       findings: [],
     }
     expect(await check(service.bus, workflow(flow('charge')))).toEqual(passed)
@@ -176,7 +175,7 @@ describe('checkWorkflows', () => {
     expect(await problemsOf(service.bus, moved('charge'))).toEqual([expect.stringContaining('No workflow')])
   })
 
-  it('never calls a wrapper or a plain handler, and does not pass if no begun job could be checked', async () => {
+  it('never calls a wrapper or a plain handler, and does not pass', async () => {
     await using service = await open('memory', workflow(checkout()))
     await service.start()
     await service.bus.send(parent, 2, { afterMs: hour })
@@ -186,7 +185,7 @@ describe('checkWorkflows', () => {
       defineHandler({ contract: parent, acceptsSteps: true, handle }),
     ])
       expect(await check(service.bus, handler)).toMatchObject({
-        ...{ hasPassed: false, jobs: 2, conflicts: 0, unchecked: 1, uncheckedWorkflows: ['parent'] },
+        ...{ hasPassed: false, jobs: 2, conflicts: 0, unchecked: 1 },
         findings: [
           { severity: 'unchecked', problem: expect.stringContaining('directly from defineWorkflow') },
         ],
@@ -194,12 +193,12 @@ describe('checkWorkflows', () => {
     expect(handle).not.toHaveBeenCalled()
   })
 
-  it('counts a repaired job as unchecked until it has run, and passes if another job could be checked', async () => {
+  it('counts a repaired job as unchecked until it has run', async () => {
     await using service = await open('memory', workflow(checkout()))
     const [{ id }] = [await service.start(1), await service.start(2)]
     await operatorOf(service.bus.storage).stepReruns.act({ ids: [id], fromStep: 'charge' }, by)
     expect(await check(service.bus, workflow(checkout()))).toMatchObject({
-      hasPassed: true,
+      hasPassed: false,
       findings: [{ severity: 'unchecked', ids: [id], problem: expect.stringContaining('repaired') }],
     })
     await service.bus.runUntilIdle()

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { createBus } from '@litebus/bus'
+import { createBus, isStepError } from '@litebus/bus'
 import { reject, silentLogger as logger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import {
@@ -17,8 +17,12 @@ import { storageKinds } from '../../../support/storages/tested-storages.ts'
 import { operatorOf } from '../../../support/workflows/operator.ts'
 
 const order: Flow = async ({ run, step }, n) => {
-  const { state } = await run('ship', child, n, { timeoutMs: 5 * hour })
-  return state === 'succeeded' ? 'shipped' : step('refund', () => `refunded: ${state}`)
+  try {
+    await run('ship', child, n, { timeoutMs: 5 * hour })
+    return 'shipped'
+  } catch (error) {
+    return step('refund', () => `refunded: ${String(isStepError(error) && error.code)}`)
+  }
 }
 const batch: Flow = async ({ runAll }, n) => {
   const outcomes = await runAll('rows', child, [n, n, 3], { timeoutMs: hour })
@@ -48,8 +52,8 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
 
   it.each([
     ['redrive', 'shipped'],
-    ['purge', 'refunded: unknown'],
-    ['deadline', 'refunded: cancelled'],
+    ['purge', 'refunded: CHILD_RESULT_MISSING'],
+    ['deadline', 'refunded: CHILD_CANCELLED'],
   ])('waits visibly for a cancelled child until its %s', async (end, result) => {
     await using service = await start(order, 0)
     const { bus, job, children: ids, act, operations, repair } = service
@@ -82,7 +86,7 @@ describe.each(storageKinds)('a parent and its children in %s', (kind) => {
 
   it.each([
     [4, 'shipped'],
-    [6, 'refunded: cancelled'],
+    [6, 'refunded: CHILD_CANCELLED'],
   ])(
     'stops the timeout of a child while its parent is cancelled: after %i more hours, %s',
     async (hours, result) => {

@@ -127,21 +127,6 @@ describe.each(storageKinds)('a job in %s', (kind) => {
     expect(await letter.redrive()).toEqual(got('paid'))
   })
 
-  it.each([
-    [undefined, 1],
-    ['stop', 0],
-  ] as const)(
-    'with onCancel %s is cancelled with %i warnings for its contract',
-    async (onCancel, warnings) => {
-      const warn = jest.fn<(text: string) => void>()
-      await using service = await open(kind, workflow(waits, onCancel && { onCancel }), {
-        logger: { ...logger, warn },
-      })
-      for (const n of [1, 2]) expect(await (await service.start(n)).cancel()).toBe('cancelled')
-      expect(warn.mock.calls.filter(([text]) => text.includes('set onCancel'))).toHaveLength(warnings)
-    },
-  )
-
   it('stores progress of 64 KiB, and skips more with a warning', async () => {
     const warn = jest.fn()
     await using service = await open(

@@ -263,29 +263,26 @@ describe.each(storageKinds)('a cancelled workflow in %s', (kind) => {
       )
   })
 
-  it.each(['throw', undefined] as const)('is a child at its deadline, with onCancel %s', async (onCancel) => {
-    const [effects, warn] = [[] as string[], jest.fn()]
+  it.each(['throw', 'stop'] as const)('is a child at its deadline, with onCancel %s', async (onCancel) => {
+    const effects: string[] = []
     const rent = defineJob<number, unknown>({ name: 'rent', version: 1 })
     const handlers = [
-      workflow(async ({ run }) => {
-        const { state } = await run('rent', rent, 1, { timeoutMs: hour / 2 })
-        return [state, ...effects]
+      workflow(async ({ runAll }) => {
+        const [end] = await runAll('rent', rent, [1], { timeoutMs: hour / 2 })
+        return [end?.state, ...effects]
       }),
       defineWorkflow({
         contract: rent,
-        ...(onCancel && { onCancel }),
+        onCancel,
         handle: (n, context) =>
           rental(effects)(context, n).finally(() => context.sleep('cool down', hour, mustFinish)),
       }),
     ]
-    await using service = await open(kind, workflow(rental([])), { handlers, logger: { ...logger, warn } })
+    await using service = await open(kind, workflow(rental([])), { handlers })
     const sent = await service.start()
     await service.bus.advance(3 * hour)
     expect(await sent.status()).toEqual(
-      succeeded(onCancel ? ['cancelled', 'book', 'release'] : ['cancelled', 'book']),
-    )
-    expect(warn.mock.calls.filter(([text]) => String(text).includes('onCancel'))).toHaveLength(
-      onCancel ? 0 : 1,
+      succeeded(onCancel === 'throw' ? ['cancelled', 'book', 'release'] : ['cancelled', 'book']),
     )
   })
 })

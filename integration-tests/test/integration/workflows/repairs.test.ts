@@ -258,7 +258,11 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
         workflow(flow),
         defineWorkflow({
           contract: middle,
-          handle: async (n, { run }) => (await run('ship', child, n)).state === 'succeeded',
+          handle: (n, { run }) =>
+            run('ship', child, n).then(
+              () => true,
+              () => false,
+            ),
         }),
         defineHandler({
           contract: child,
@@ -281,8 +285,8 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     })
 
     it('is left out once its parent is cancelled for good', async () => {
-      await using service = await startFamily(({ run, sleep }) =>
-        Promise.all([run('ship', child, 1), sleep('rest', hour)]),
+      await using service = await startFamily(({ runAll, sleep }) =>
+        Promise.all([runAll('ship', child, [1]), sleep('rest', hour)]),
       )
       await service.job.cancel()
       await service.redriveAll(child.name)

@@ -169,7 +169,7 @@ describe.each(storageKinds)('a running child in %s', (kind) => {
 
   it('still ends at once at the timeoutMs of its call', async () => {
     await using service = await checkout(kind, plain, { runOptions: { timeoutMs: 3000 } })
-    expect(await service.ended()).toMatchObject(succeeded({ state: 'cancelled' }))
+    expect(await service.ended()).toMatchObject(succeeded('CHILD_CANCELLED'))
     expect(service.effects).not.toContain('charged')
   })
 })

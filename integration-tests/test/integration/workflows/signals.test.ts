@@ -86,7 +86,10 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
   })
 
   it('lets the ordering key of its job continue', async () => {
-    await using service = await open(kind, waiting)
+    await using service = await open(
+      kind,
+      workflow(({ receive }) => receive('answer', note, { timeoutMs: hour }), { onWait: 'holdKey' }),
+    )
     const { id } = await service.bus.send(job, 1, { orderingKey: 'k' })
     await service.bus.deliver(note, 'behind', { orderingKey: 'k' })
     expect(service.notes).toEqual([])

@@ -33,7 +33,10 @@ describe.each(storageKinds)('a failed step in %s', (kind) => {
   it('with a child keeps its place in a race after a redrive', async () => {
     const mail = failing(2)
     await using service = await open(kind, async ({ step, sleep, run }) => {
-      const winner = await Promise.race([run('a', child, -1), sleep('deadline', hour)])
+      const winner = await Promise.race([
+        run('a', child, -1).catch(() => ({ state: 'failed' })),
+        sleep('deadline', hour),
+      ])
       await sleep('nap', 2 * hour)
       await step('mail', mail)
       await sleep('rest', 1000)

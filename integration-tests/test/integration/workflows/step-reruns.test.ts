@@ -68,7 +68,11 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
 
   it.each([
     ['before its child was sent', 0, succeeded(2)],
-    ['after its child was sent', hour, succeeded('cancelled')],
+    [
+      'after its child was sent',
+      hour,
+      { state: 'failed', failure: expect.objectContaining({ code: 'CHILD_CANCELLED' }) },
+    ],
   ])('repeats a run that was aborted %s', async (_, patienceMs, expected) => {
     let isImpatient = true
     await using service = await start(async ({ run, sleep }) => {
@@ -79,7 +83,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
       if (patienceMs === 0) abort()
       else void sleep('patience', patienceMs).then(abort)
       const end = await run('quote', child, patienceMs === 0 ? 1 : 0, { signal: deadline.signal })
-      return 'result' in end ? end.result : end.state
+      return end.result
     })
     await service.bus.advance(2 * hour)
     expect(await service.job.status()).toMatchObject({ failure: { code: 'STEP_ABORTED' } })

@@ -319,17 +319,26 @@ it.each<[string, string, Flow]>([
   ])
 })
 
-it.each<Flow>([({ sleep }) => sleep('a', 1), ({ run }) => run('a', parent, 1)])(
-  'a stored name cannot change its meaning (%#)',
-  async (changed) => {
-    let runs = 0
-    await using service = await open('memory', (context, n) =>
-      runs++ === 0 ? context.run('a', child, 1) : changed(context, n),
-    )
-    await service.start()
-    expect(await service.bus.deadLetters()).toMatchObject([{ error: expect.stringContaining('a new name') }])
-  },
-)
+it.each<[string, Flow]>([
+  ['a sleep', ({ sleep }) => sleep('a', 1)],
+  ['the job parent', ({ run }) => run('a', parent, 1)],
+])('a stored name that has become %s holds its job until the rollback', async (found, changed) => {
+  const former: Flow = ({ run }) => run('a', child, 0)
+  let flow = former
+  const warn = jest.fn()
+  await using service = await open('memory', (context, n) => flow(context, n), {
+    logger: { ...logger, warn },
+  })
+  const job = await service.start()
+  flow = changed
+  service.hangs.clear()
+  await service.bus.advance(hour)
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining(`but is now ${found}`), expect.anything())
+  expect(await job.status()).toEqual({ state: 'waiting' })
+  flow = former
+  await service.bus.advance(hour)
+  expect(await job.status()).toMatchObject(succeeded(succeeded(0)))
+})
 
 it('a transaction that cannot open uses no attempt, and one whose answer is lost is neither caught nor repeated', async () => {
   const work = jest.fn(({ attempt }: { attempt: number }) => attempt)

@@ -89,7 +89,7 @@ it('counts failed attempts and timed-out waits once each, under at most 50 names
     async handle(_, { step, receive, run, sleep }) {
       await receive('look', paid, { timeoutMs: 0 })
       await receive('payment', paid, { timeoutMs: 1000 })
-      await run('child', child, 1, { timeoutMs: 1000 })
+      await run('child', child, 1, { timeoutMs: 1000 }).catch(() => undefined)
       await sleep('rest', 1000)
       for (let item = 0; item < 60; item++)
         await step(`item ${String(item)}`, () => Promise.reject(new Error('503')), { maxAttempts: 1 }).catch(

@@ -9,7 +9,6 @@ import {
 import { mergeBy } from '../partitions/merge.ts'
 import { describeUnseen } from '../rerun-sends.ts'
 import { describeUnselected } from '../selection/select-messages.ts'
-import { warnOfHeldJobs } from '../workflows/changed-workflows.ts'
 import { isRenewed } from './rewind.ts'
 import { omissions, type StorePlan } from './select.ts'
 import type { PlannedStep, StepRerunPlan, StepRerunRequest } from './types.ts'
@@ -52,9 +51,6 @@ export function describe(
     ),
     sent,
     notes: [
-      ...warnOfHeldJobs(
-        rewinds.flatMap(({ isHeldByChange, rewind }) => (isHeldByChange ? rewind.source : [])),
-      ),
       ...(rewinds.length > 0 ? ofSends : []),
       ...[true, false].flatMap((isNew) => [
         ...noteOnSteps(

@@ -1,10 +1,8 @@
 /*
- * Warns before a repair ends the hold of `onChange: 'wait'`. That hold is all that keeps a renamed step from running a second time, and
- * both a rerun from a step and a correction end it.
+ * Keeps a repair away from a job that is held because its workflow has changed. That hold is all that keeps a renamed step from
+ * running a second time, and both a rerun from a step and a correction would end it.
  */
-import type { FamilyMember } from '@litebus/core/adapter'
 import { readSituation, reasonOf } from '@litebus/core/internal'
-import { noteOn } from '../families/notes.ts'
 import type { Context } from '../options.ts'
 
 /** Those of up to 1000 jobs that wait because the deployed function no longer calls one of their stored steps. */
@@ -18,11 +16,6 @@ export async function heldByChange(context: Context, ids: readonly string[]): Pr
   return held
 }
 
-/** The warning of a repair of such jobs, unless there are none. */
-export function warnOfHeldJobs(held: readonly Pick<FamilyMember, 'id' | 'contractName'>[]): string[] {
-  return noteOn(
-    'Warning: jobs that are held because their workflow has changed',
-    held,
-    'This repair lets them continue with the changed function. A step that the release has renamed or added gets a new stepId, whatever this plan says of the stored steps. Its provider sees a new request, and acts a second time: a customer is charged again. First deploy a function that keeps the former path for their context.revision, or roll the release back.',
-  )
-}
+/** What has to precede the repair of such a job. */
+export const deployFirst =
+  'deploy a function that keeps the former path for its context.revision, or roll the release back'

@@ -204,8 +204,8 @@ export const lifetimeCases: readonly BusCase[] = [
   aCase('a stopping child takes no step, and ends after its own children', async (parts) => {
     const { inbox, steps, workflows, lifetime, begin, adopt, statesOf } = parts
     const [parent, child, grandchild] = [
-      await begin({ terms: {} }),
-      await begin({ terms: {} }),
+      await begin({ terms: { onCancel: 'stop' } }),
+      await begin({ terms: { onCancel: 'stop' } }),
       await aLease(inbox),
     ]
     await adopt(parent, child)

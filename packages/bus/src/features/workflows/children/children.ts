@@ -62,7 +62,9 @@ export async function runChild<TTransaction>(
   if (family.isThrown !== true) {
     // Release 1.7 has stored this end, and returned the outcome. A job that has made a call since then has lost `hasFailures`,
     // and keeps its path. For any other job, the throw is stored first, because its next call removes that flag too.
-    if (record.hasFailures !== true) return returned
+    // A resumable handler has kept the flag, so there a later step shows that the job went on.
+    const hasLaterStep = parts.log.namesOf(({ position }) => position > record.position).length > 0
+    if (record.hasFailures !== true || (record.writer !== 'workflow' && hasLaterStep)) return returned
     if (!parts.rules.stopAt)
       await parts.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
   }
