@@ -59,6 +59,7 @@ export async function openPaidOrders(kind: DatabaseKind) {
   }
   const terms = {
     onCancel: 'throw',
+    onWait: 'holdKey',
     timeoutBudget: false,
     backoff: { initialDelayMs: hour },
   } as const

@@ -28,6 +28,7 @@ export async function openShop(kind: DatabaseKind, onChange?: Parameters<typeof 
   const workflow = defineWorkflow({
     contract: checkout,
     onCancel: 'throw',
+    onWait: 'holdKey',
     backoff: { initialDelayMs: hour },
     async handle(order, { step, receive }) {
       const move = (kind: string, mustFinish = false) =>

@@ -39,7 +39,12 @@ export function journalSaga({ after, opening, ...options }: Options = {}) {
     timeouts: { due: (state, saga) => handle({ text: 'due' }, state, saga) },
     steps: ({ start, on, onJob }) => [
       start(opened, { ...opening, key, handle: (note, saga) => handle(note, [], saga) }),
-      on(noted, { key, handle, late: ({ text }, state) => [...state, `late ${text}`] }),
+      on(noted, {
+        key,
+        handle,
+        late: ({ text }, state) => [...state, `late ${text}`],
+        ...(opening?.restart && { instance: 'asking' }),
+      }),
       onJob(work, {
         handle(job, state, saga) {
           const detail = job.state === 'failed' ? job.failure.code : job.state === 'succeeded' && job.result

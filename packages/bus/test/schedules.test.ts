@@ -54,6 +54,7 @@ describe('a schedule', () => {
   )
 
   it.each([
+    [undefined, ['01', '02', '03', '04', '05']],
     ['once', ['01', '05']],
     ['skip', ['05']],
   ] as const)('with missed: %s catches up accordingly', async (missed, hours) => {
@@ -62,6 +63,18 @@ describe('a schedule', () => {
     await clock.advance(4 * hour)
     await run(hour, [ticking('0 * * * *', { missed })])
     expect(seen.map((time) => time.slice(11, 13))).toEqual(hours)
+  })
+
+  it.each<[string, (at: Date) => string, number]>([
+    ['is fixed', () => 'same', 1],
+    ['is random', () => String(Math.random()), 1],
+    ['names the day', (at) => at.toISOString().slice(0, 10), 2],
+  ])('merges the missed ticks whose payload %s', async (_, message, count) => {
+    const { clock, seen, run } = cluster('2027-01-01T00:30Z')
+    await run(1000, [ticking('0 * * * *', { message })])
+    await clock.advance(day + 4 * hour)
+    await run(hour / 4, [ticking('0 * * * *', { message })])
+    expect(seen).toHaveLength(count)
   })
 
   it('follows the expressions of all running releases, and ends when it is removed', async () => {

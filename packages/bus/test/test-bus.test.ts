@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import { defineContract, defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { jobOf, reportProgress } from '../src/index.ts'
@@ -22,12 +22,13 @@ describe.each<[string, TestBusOptions<unknown>, (bus: TestBus<unknown>) => unkno
   ['for jobOf', { sends: [job] }, (bus) => jobOf(bus, job, 'id')],
   ['expected no topic', { publishes: [event] }, (bus) => bus.publish(event, 1, { topic: 't' })],
 ])('the refusal "%s" of a real bus', (text, options, use) => {
-  const run = async (more: TestBusOptions<unknown>) => {
-    await using bus = await createTestBus({ ...shop(), ...options, ...more })
-    await use(bus)
-    await use(bus)
-  }
-  it('is thrown', () => expect(run({})).rejects.toThrow(text))
+  it('is thrown', async () => {
+    const run = async () => {
+      await using bus = await createTestBus({ ...shop(), ...options })
+      await use(bus)
+    }
+    await expect(run()).rejects.toThrow(text)
+  })
 })
 
 it.each(['default', 'mail'])(

@@ -84,7 +84,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
 
   it.each([
     [{ maxWaitMs: 4 * minute }, 'c at 4'],
-    [{ unique: true }, 'a at 3'],
+    [{ unique: true }, 'c at 3'],
   ])('a timer with %j runs once', async (rule, expected) => {
     await using shop = await open()
     for (const id of ['a', 'b', 'c']) {
@@ -98,7 +98,7 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     await using shop = await open()
     await shop.bus.send(placed, { id: 'a' }, { uniqueKey: 'k', afterMs: minute })
     await shop.bus.sendBatch(placed, [{ message: { id: 'b' } }], { uniqueKey: 'k', afterMs: 2 * minute })
-    expect(await shop.after(3)).toEqual(['a at 1'])
+    expect(await shop.after(3)).toEqual(['b at 1'])
   })
 
   it('a recurring timer ticks until it is cancelled', async () => {

@@ -79,6 +79,7 @@ async function openService() {
       defineWorkflow({
         contract: flow,
         onCancel: 'stop',
+        onWait: 'holdKey',
         async handle(_, { step, receive }) {
           await step('open', () => 1)
           await receive('payment', paid, { timeoutMs: dayMs })

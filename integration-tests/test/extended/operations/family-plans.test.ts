@@ -38,6 +38,7 @@ const end = (how: string) =>
 const handlers = [
   defineHandler({ contract: leaf, handle: end }),
   defineWorkflow({
+    onCancel: 'stop',
     contract: branch,
     async handle(own, { step, runAll }) {
       await step('first', () => 1)

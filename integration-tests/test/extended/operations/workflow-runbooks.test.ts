@@ -50,11 +50,11 @@ async function openServices() {
   const release = (rate: number) => [
     defineWorkflow({
       contract: bill,
-      async handle(order, { step, transactionalStep, sleep, run }) {
+      async handle(order, { step, transactionalStep, sleep, runAll }) {
         await transactionalStep('debit', ({ transaction }) => write(transaction, order, 'debited'))
         const tax = await step('tax', () => rate)
         await sleep('cooling off', order === 'asleep' ? 86_400_000 : 0)
-        if ((await run('ship', ship, order)).state !== 'succeeded')
+        if ((await runAll('ship', ship, [order]))[0]?.state !== 'succeeded')
           return transactionalStep('refund', ({ transaction }) => write(transaction, order, 'refunded'))
         await transactionalStep('invoice', async ({ publish, send }) => {
           if (order === 'failed' && tax === 0) return reject({ code: 'NO_TAX' })
@@ -187,10 +187,8 @@ test('a redrive, a rerun from a step and an erasure find the families of each pa
   const bus = await shop.start({
     handlers: [
       workflow(async ({ run, step }) => {
-        const outcome = await run('row', child, 1)
-        return outcome.state === 'succeeded'
-          ? step('sum', () => factor * outcome.result)
-          : reject({ code: 'ROW' })
+        const { result } = await run('row', child, 1)
+        return step('sum', () => factor * result)
       }),
       defineHandler({ contract: child, handle: () => factor || reject({ code: 'BAD' }) }),
     ],

@@ -20,6 +20,7 @@ const handlers = [
   defineWorkflow({
     contract: order,
     onCancel: 'throw',
+    onWait: 'holdKey',
     async handle(key, { step, receive, run }) {
       await step('reserve', () => undefined)
       await receive('approval', approval, { timeoutMs: 1000 * day })

@@ -20,7 +20,12 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   /** Each month asks once. */
   async function arrange(
     way: keyof typeof questions,
-    { hasLate = true, isChained = false, choice = {}, clock = systemClock } = {},
+    {
+      hasLate = true,
+      isChained = false,
+      choice = 'asking' as 'asking' | 'current',
+      clock = systemClock,
+    } = {},
   ) {
     const scope = new AsyncDisposableStack()
     const broker = memoryBroker()
@@ -29,7 +34,6 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       billing: scope.use(await testStorage('memory', 'billing')),
     }
     const ledger: string[] = []
-    const warnings: string[] = []
     const question = questions[way]
     const note = (text: unknown, month: string) => (ledger.push(`${month} got ${String(text)}`), month)
     const noteEnd = ({ message }: { message: unknown }, month: string) => note(message, month)
@@ -38,9 +42,13 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       state: defineContract<string>({ name: 'renewal', version: 1 }),
       steps: ({ start, on, onJob }) => [
         start(due, { key, restart: true, handle: ask }),
-        on(tick, { key, handle: (text, month, context) => ask(text, context).then(() => month) }),
-        on(expired, { key, handle: (_, month, { complete }) => (complete(), month) }),
-        on(answered, { key, handle: note, ...choice, ...(hasLate && { late: note }) }),
+        on(tick, {
+          key,
+          instance: 'current',
+          handle: (text, month, context) => ask(text, context).then(() => month),
+        }),
+        on(expired, { key, instance: 'current', handle: (_, month, { complete }) => (complete(), month) }),
+        on(answered, { key, handle: note, instance: choice, ...(hasLate && { late: note }) }),
         onJob(job, { handle: noteEnd, ...(hasLate && { late: noteEnd }) }),
       ],
     })
@@ -56,7 +64,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
         service,
         storage: stores[service].open(),
         transport: memoryTransport({ broker }),
-        logger: { ...silentLogger, warn: (text: string) => void warnings.push(text) },
+        logger: silentLogger,
         ...options,
       })
     const billing = scope.use(
@@ -70,7 +78,6 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
       open('shop', { sagas: [saga], sends: way === 'remote' ? [question] : [], handlers, clock }),
     )
     return {
-      warnings,
       /** Queues `due` for a month, or else the contract of that name. All answers come behind these. */
       async run(...names: string[]) {
         for (const name of names) await shop.send({ expired, tick }[name] ?? due, name)
@@ -92,24 +99,13 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   )
 
   it.each([
-    [{ instance: 'current' }, 'June got May', false],
-    [{ instance: 'asking' }, 'May got May', false],
-    [{}, 'May got May', true],
-  ])('follow the choice %j of their step', async (choice, expected, warns) => {
-    await using f = await arrange('remote', { choice })
+    ['current', true, 'June got May'],
+    ['asking', true, 'May got May'],
+    ['current', false, 'June got May'],
+    ['asking', false, 'SAGA_ENDED'],
+  ] as const)('follow the choice %s of their step, with late: %s', async (choice, hasLate, expected) => {
+    await using f = await arrange('remote', { choice, hasLate })
     expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
-    expect(f.warnings[0]?.includes('after a restart') ?? false).toBe(warns)
-    expect(f.warnings.join().includes('set instance to')).toBe(warns)
-  })
-
-  it.each([
-    [{ instance: 'asking' }, 'SAGA_ENDED', false],
-    [{}, 'June got May', true],
-    [{ ignoreMissing: true }, 'June got May', true],
-  ])('are refused without a late step only by choice: %j', async (choice, expected, warns) => {
-    await using f = await arrange('remote', { hasLate: false, choice })
-    expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
-    expect(f.warnings.join().includes('set instance to')).toBe(warns)
   })
 
   it.each([

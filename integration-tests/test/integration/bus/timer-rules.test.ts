@@ -54,7 +54,7 @@ describe.each(storageKinds)('in %s', (kind) => {
       await bus.advance(10)
     }
     await bus.advance(2 * hour)
-    expect([seen, ids.size]).toEqual([['a', 'a', 'b'], 2])
+    expect([seen, ids.size]).toEqual([['a', 'a', 'e'], 2])
   })
 
   it('a series outlives a dead letter, and ends for the tenant whose tick cancels it', async () => {

@@ -33,7 +33,7 @@ test('the timers of the fourth release continue, including one that a dead lette
       await bus.schedule(job, text, { key: 'failed', afterMs: 0, unique: true })
       await bus.advance(10)
     }
-    await bus.schedule(job, 'kept', { key: 'unique', afterMs: hour, unique: true })
+    await bus.schedule(job, 'first', { key: 'unique', afterMs: hour, unique: true })
     await bus.schedule(job, 'replaced', { key: 'debounced', afterMs: hour, maxWaitMs: 2 * hour })`
   await fourth.add({ name: 'before', code })
   await fourth.run('before', { DATABASE_URL: database.url })
@@ -50,5 +50,5 @@ test('the timers of the fourth release continue, including one that a dead lette
     await bus.schedule(job, 'latest', { key: 'debounced', afterMs: 9 * hour, maxWaitMs: 9 * hour })
   })
   await bus.advance(3 * hour)
-  expect(seen).toEqual(['blocked', 'kept', 'latest'])
+  expect(seen).toEqual(['blocked', 'joins', 'latest'])
 }, 120_000)

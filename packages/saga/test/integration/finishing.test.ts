@@ -79,7 +79,7 @@ describe.each(storageKinds)('a saga in %s', (kind) => {
     const saga = journalSaga({
       steps: ({ start, on }) => [
         start(opened, { key, restart: true, handle: () => [] }),
-        on(noted, { key, handle: (_, state, { complete }) => (complete(), state) }),
+        on(noted, { key, instance: 'current', handle: (_, state, { complete }) => (complete(), state) }),
       ],
     })
     await using bus = await open(saga)

@@ -57,7 +57,7 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
           restart: true,
           handle: ({ text }, { send }) => send(contract, text, { afterMs: hour }).then(() => []),
         }),
-        on(noted, { key, handle: (_, state, { complete }) => (complete(), state) }),
+        on(noted, { key, instance: 'current', handle: (_, state, { complete }) => (complete(), state) }),
         on(failureOf(command), { key, handle: ({ message }, state) => [...state, message] }),
       ],
     })
@@ -160,6 +160,7 @@ describe.each(storageKinds)('the instances of a saga in %s', (kind) => {
         start(opened, { key, restart: true, handle: ({ text }) => [text] }),
         on(noted, {
           key,
+          instance: 'current',
           async handle(_, state, { send, complete }) {
             for (const month of ['May', 'June']) await send(relayed, month)
             complete()

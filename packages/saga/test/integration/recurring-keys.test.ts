@@ -14,7 +14,7 @@ describe.each(storageKinds)('a recurring key in %s', (kind) => {
 
   it('logs and records a start that it skips', async () => {
     const warn = jest.fn()
-    await using bus = await open(journalSaga({ opening }), { logger: { ...silentLogger, warn } })
+    await using bus = await open(journalSaga(), { logger: { ...silentLogger, warn } })
     await bus.begin()
     const { id: messageId } = await bus.begin({ text: 'again' })
     expect([await bus.state(), await bus.codes()]).toEqual([['start'], []])
@@ -27,6 +27,16 @@ describe.each(storageKinds)('a recurring key in %s', (kind) => {
       key: id,
     })
     expect(instance?.steps.at(-1)).toMatchObject({ name: 'opened (skipped)', messageId })
+  })
+
+  it('keeps a second start as a dead letter, which can run after the end', async () => {
+    await using bus = await open(journalSaga({ opening }))
+    await bus.begin()
+    await bus.begin({ text: 'again' })
+    expect([await bus.state(), await bus.codes()]).toEqual([['start'], ['SAGA_ALREADY_STARTED']])
+    await bus.note('end', { does: 'complete' })
+    await bus.redrive()
+    expect(await bus.state()).toEqual(['again'])
   })
 
   it('keeps a start after the end as a dead letter, which can run after retention', async () => {

@@ -107,3 +107,14 @@ describe.each(storageKinds)('a repeated start in %s', (kind) => {
 it('refuses ignoreEnded beside restart', () => {
   expect(() => journalSaga({ opening: { ignoreEnded: true, restart: true } })).toThrow('beside ignoreEnded')
 })
+
+it('refuses an on step without instance beside restart', () => {
+  expect(() =>
+    journalSaga({
+      steps: ({ start, on }) => [
+        start(opened, { key: ({ id }) => id, restart: true, handle: () => [] }),
+        on(noted, { key: ({ id }) => id, handle: (_, state) => state }),
+      ],
+    }),
+  ).toThrow('expected instance in on(noted)')
+})

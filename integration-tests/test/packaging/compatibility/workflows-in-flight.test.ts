@@ -1,0 +1,47 @@
+import { readFile } from 'node:fs/promises'
+import { expect, test } from '@jest/globals'
+import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
+import { createExampleProject } from '../../../support/readmes/example-project.ts'
+import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { mysql, postgres } from '../../../support/services/services.ts'
+
+const servers = { postgres: await postgres(), mysql: await mysql() }
+const program = await readFile(
+  new URL('../../../fixtures/released-programs/waiting-workflows.ts', import.meta.url),
+  'utf8',
+)
+
+test.each(['postgres', 'mysql'] as const)(
+  'on %s, the jobs that the previous release has left in each kind of wait continue, and repeat no step',
+  async (storage) => {
+    await using released = await createExampleProject((await checkOutRelease(previousRelease)).folder)
+    await using current = await createExampleProject()
+    for (const project of [released, current])
+      await project.add({ name: 'service', code: upgraded(program.replaceAll('postgres', storage)) })
+    await using database = await servers[storage].createDatabase()
+    const env = { DATABASE_URL: database.url }
+
+    const ids = await released.run('service', env)
+    const ended = {
+      ...{ sleep: 'slept', backoff: 'shipped', signal: 'received', child: 'succeeded' },
+      // The second had already gone on with the outcome of its child.
+      ...{ 'failing child': 'refunded', 'failed child': 'failed' },
+    }
+    const deadLetters = ['litebus.signal:paid', 'pack', 'pack']
+    expect(JSON.parse(await current.run('service', { ...env, JOB_IDS: ids }))).toEqual([
+      {
+        cancellation: 'refused',
+        jobs: { ...ended, 'keyed signal': 'waiting', cancelled: 'waiting' },
+        deadLetters,
+        calls: ['failing child: refund'],
+      },
+      {
+        cancellation: 'cancelled',
+        jobs: { ...ended, 'keyed signal': 'received', cancelled: 'cancelled' },
+        deadLetters,
+        calls: ['cancelled: refund'],
+      },
+    ])
+  },
+  150_000,
+)
