@@ -1,3 +1,4 @@
+import { isLiteBusError } from '@litebus/core'
 import type { NewSignal, SignalOutcome, WorkflowStore } from '@litebus/core/adapter'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
@@ -5,11 +6,14 @@ import { micros } from '../schema/current/function-parts.ts'
 import { groupsInLine, lineOrder, place } from '../schema/current/line.ts'
 import { unreceivedSignals } from '../schema/current/step-rows.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
-import { textArray } from '../sql/statement.ts'
+import { textArray, type Run } from '../sql/statement.ts'
 import { eachPriority } from '../sql/stored-message.ts'
 import { evaluate, HeldTransactionEnded } from '../transaction/callers-transaction.ts'
 import type { JobParts } from './job-store.ts'
 import { createWorkflowLifetime, isLeased, leaseValues } from './workflow-lifetime.ts'
+
+/** How long a parent waits for a locked child. A transaction of the application can hold that lock for any time. */
+const childLockMs = 5000
 
 /** Builds the signals and wake-ups of an inbox. */
 export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTransaction> {
@@ -59,12 +63,29 @@ export function createWorkflowStore(parts: JobParts): WorkflowStore<PostgresTran
     hasBacklog: async (ageMs, exceptIds) =>
       (await readInOrder(backlogSql(axis), [ageMs, exceptIds])).length > 0,
     async watchChildren(id, children) {
-      const [[areWatched] = []] = await database.run(
-        'watch child jobs',
-        `select ${axis.fn('watch_children')}($1::uuid, $2::uuid[])::text`,
-        [id, children],
-      )
-      return areWatched === 'true'
+      const doing = 'watch child jobs'
+      const watch = async (run: Run): Promise<boolean> => {
+        const rows = await run(`select ${axis.fn('watch_children')}($1::uuid, $2::uuid[])::text`, [
+          id,
+          children,
+        ])
+        return rows[0]?.[0] === 'true'
+      }
+      if (await watch((text, values) => database.run(doing, text, values))) return true
+      // That has skipped any child that is just being leased or settled. Its end would wake nobody.
+      return database
+        .contended({ doing, lock: id, limitMs: childLockMs }, async (run) => {
+          await run(
+            `select null from ${axis.queue} q where q.seq = any (array(select m.seq from ${axis.message} m where m.id = any ($2::uuid[])))
+              and q.parent_id is distinct from $1::uuid order by q.seq for no key update`,
+            [id, children],
+          )
+          return watch(run)
+        })
+        .catch((error: unknown) => {
+          if (isLiteBusError(error, 'STORE_UNAVAILABLE')) return false
+          throw error
+        })
     },
     async measureChildren(children) {
       const [[bytes, endedAt] = []] = await database.read(

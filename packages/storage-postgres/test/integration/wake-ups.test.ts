@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from '@jest/globals'
-import { postgres } from '../../../../integration-tests/support/services/index.ts'
+import { manualClock } from '@litebus/conformance'
+import { postgres, until } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 
 const hour = 3_600_000
@@ -39,4 +40,24 @@ it('a wake-up survives a lease that is still applying an earlier one', async () 
     expect(await lease()).toEqual([])
   })
   expect([...(await lease()), ...(await lease())]).toHaveLength(20)
+})
+
+it('a parent watches a child whose row is locked for a moment, as by its lease', async () => {
+  await using database = await (await postgres()).migratedDatabase()
+  // On this clock, the wait for the lock never ends.
+  await using storage = postgresStorage({ connection: database.url, listen: false, clock: manualClock() })
+  const [parent, child] = [randomUUID(), randomUUID()]
+  await storage.inbox.append(
+    [parent, child].map((id) => ({ id, contractName: 'a', contractVersion: 1, body: Buffer.from('1') })),
+  )
+  let answer: boolean | undefined
+  await storage.transaction(async (transaction) => {
+    await transaction.query('select from litebus.inbox_queue for update')
+    void storage.inbox.steps.workflows.watchChildren(parent, [child]).then((given) => (answer = given))
+    const waiting =
+      'select from pg_locks where not granted and pg_backend_pid() = any (pg_blocking_pids(pid))'
+    await until(async () => answer !== undefined || (await transaction.query(waiting)).rows.length > 0)
+  })
+  await until(() => answer !== undefined)
+  expect(answer).toBe(true)
 })
