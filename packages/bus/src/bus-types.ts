@@ -13,7 +13,8 @@ import type {
 import type { TopologyResource } from '@litebus/core/adapter'
 import type { Host, ShutdownReport } from '@litebus/host'
 import type { BusStorage } from './plan/bus-options.ts'
-import type { Job, JobKey } from './features/jobs/job.ts'
+import type { Job, JobKey, TenantJobId } from './features/jobs/job.ts'
+import type { JobPage, ListJobsOptions } from './features/jobs/list-jobs.ts'
 import type { TransactionOptions } from './plan/transactions.ts'
 import type { Backlog } from './lifecycle/backlog.ts'
 
@@ -106,13 +107,23 @@ export interface MessageBus<TTransaction = any>
   readonly runOnce: (options?: RunOnceOptions) => Promise<RunOnceReport>
   /**
    * Finds a job by the `id` that `send` or `schedule` returned, or by its idempotency key. Works on any bus of this service.
+   * For an id from a request, pass `{ id, tenantId }`.
    *
    * @throws ArgumentError if the contract does not come from `defineJob`, or if its jobs belong to another service.
    */
   readonly jobOf: <TResult>(
     contract: JobContract<unknown, TResult, unknown, never>,
-    id: string | JobKey,
+    id: string | JobKey | TenantJobId,
   ) => Job<TResult>
+  /**
+   * Lists the jobs of one contract and tenant, newest first. A job that waits as a timer is not listed.
+   *
+   * @throws ArgumentError if `tenantId` is not a text, or as `jobOf` does.
+   */
+  readonly listJobs: <T>(
+    contract: JobContract<T, unknown, unknown, never>,
+    options: ListJobsOptions,
+  ) => Promise<JobPage<T>>
   /**
    * Reads an instance of one of this service's sagas. Returns undefined before the saga instance has started,
    * and after its state has been deleted.

@@ -21,10 +21,10 @@ export function createAdmission(
   const { jobs } = store
   const readLeased = coalesce(
     async (ids: readonly (readonly string[])[]) =>
-      new Set(
-        (await jobs.read(ids.flat())).flatMap(({ id, state, isStopping }) =>
-          state === 'leased' && isStopping !== true ? id : [],
-        ),
+      new Map(
+        (await jobs.read(ids.flat()))
+          .filter(({ state, isStopping }) => state === 'leased' && isStopping !== true)
+          .map((record) => [record.id, record]),
       ),
   )
   const startTogether = coalesce(async (calls: readonly (readonly string[])[]) => ({
@@ -48,6 +48,8 @@ export function createAdmission(
         const leased = await readLeased(ids)
         if (!ids.every((id) => leased.has(id)) || !context.begin())
           return { kind: 'unavailable', delayMs: 0, isPostponed: true }
+        for (const { lease } of envelopes)
+          if (leased.get(lease.id)?.hasOutput === true) lease.hasOutput = true
       }
       if (timerIds.length > 0) {
         cancelled = await startTimers(timerIds)

@@ -12,7 +12,6 @@ import {
   type Clock,
   type FailureClassifier,
   type HandlerContext,
-  type HandlerResult,
   type Logger,
   type Telemetry,
   type InboxStore,
@@ -30,6 +29,7 @@ import {
   decodeAccepted,
   decodeStored,
   isJob,
+  isPromiseLike,
   missingKeyOf,
   timerCallsOf,
   type Cipher,
@@ -339,9 +339,4 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
  */
 function waitForKey(keyError: unknown): DispatchOutcome | undefined {
   return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
-}
-
-/** Avoids `instanceof Promise`, because handlers may return the promises of other libraries. */
-function isPromiseLike(result: HandlerResult | Promise<HandlerResult>): result is Promise<HandlerResult> {
-  return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function'
 }

@@ -43,7 +43,9 @@ export class MessageBusService<TTransaction = unknown> extends LiteBusService<TT
     this.unwrap().scheduleRecurring(...args)
   /** Does all due work once, in a module with `autoStart: false`. */
   readonly runOnce: MessageBus<TTransaction>['runOnce'] = (...args) => this.unwrap().runOnce(...args)
-  /** Reads, awaits or cancels a job. */
+  /** Lists the jobs of a tenant. */
+  readonly listJobs: MessageBus<TTransaction>['listJobs'] = (...args) => this.unwrap().listJobs(...args)
+  /** Reads, awaits, watches, retries or cancels a job. */
   readonly jobOf: MessageBus<TTransaction>['jobOf'] = (...args) => this.unwrap().jobOf(...args)
   /** Reads an instance of a saga. */
   readonly readSaga: MessageBus<TTransaction>['readSaga'] = (...args) => this.unwrap().readSaga(...args)

@@ -62,12 +62,12 @@ const requestShape = { group: text, actor: text, reason: text }
 export function createLimitOperations(context: Context): Omit<LimitOperations, 'auditTrail'> {
   const { limits: log } = context.control
   const record = async ({ group, actor, reason }: LimitRequest, patch: LimitPatch): Promise<void> => {
-    await requireGroup(context, group)
+    await requireLimitable(context, group)
     await log.record({ group, actor, reason }, patch)
   }
   return {
     async limits(group) {
-      await requireGroup(context, readShape({ group: text }, { group }).group)
+      await requireLimitable(context, readShape({ group: text }, { group }).group)
       return limitStatusOf(group, await context.store.instances(), await log.current())
     },
     async setLimits(request) {
@@ -89,6 +89,12 @@ export function createLimitOperations(context: Context): Omit<LimitOperations, '
         rateLimit: null,
       }),
   }
+}
+
+/** A group that only limits steps has no processor, so it is not among the handler groups. */
+async function requireLimitable(context: Context, group: string): Promise<void> {
+  const instances = await context.store.instances()
+  if (!instances.some(({ stepGroups }) => stepGroups?.includes(group))) await requireGroup(context, group)
 }
 
 /** Checks the values by the rules of the options that they replace. */

@@ -53,17 +53,20 @@ export function requeue(
   const rows = select(state, filter, now)
     .filter((row) => row.place === 'dead')
     .slice(0, limit)
-  for (const row of rows) {
-    extendChildTimeouts(row, now)
-    state.unpark(row)
-    row.attempts = 0
-    row.refundedRuns = undefined
-    row.endedAt = undefined
-    row.dueAt = now
-    row.losses = row.failures.at(-1)?.code === leaseExpired.code ? 2 : 0
-    state.enqueue(row)
-  }
+  for (const row of rows) requeueRow(state, row, now)
   return { requested: rows.length, requeued: rows.length }
+}
+
+/** Returns a dead letter to the queue. */
+export function requeueRow(state: AxisState, row: Row, now: number): void {
+  extendChildTimeouts(row, now)
+  state.unpark(row)
+  row.attempts = 0
+  row.refundedRuns = undefined
+  row.endedAt = undefined
+  row.dueAt = now
+  row.losses = row.failures.at(-1)?.code === leaseExpired.code ? 2 : 0
+  state.enqueue(row)
 }
 
 /** Deletes messages that are not leased. */
@@ -142,6 +145,7 @@ export function stripPayload(row: Row): void {
   row.result = undefined
   row.steps = undefined
   row.signals = undefined
+  row.output = undefined
   row.workflow = undefined
   const { id, contractName, contractVersion, createdAt, tenantId, idempotencyKey, trace } = row.message
   row.message = {

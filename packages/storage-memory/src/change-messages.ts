@@ -1,5 +1,6 @@
 import type { MessageChange } from '@litebus/core/adapter'
 import { cancelledByOperator, filterOfChange } from '@litebus/core/internal'
+import { requeueRow } from './administration.ts'
 import type { AxisState } from './axis-state.ts'
 import { selectWork } from './browse.ts'
 import { blocksKey } from './lane.ts'
@@ -13,6 +14,7 @@ const appliesTo: Readonly<Record<MessageChange['action'], (row: Row, now: number
   runNow: (row, now) => isWaiting(row) && row.dueAt > now,
   cancel: (row) => row.place === 'queue',
   skip: (row) => row.place === 'dead' && row.message.orderingKey !== undefined && blocksKey(row),
+  retry: (row) => row.place === 'dead',
   purge: (row, now) => !isHeld(row, now),
   correct: (row) => row.place === 'dead' || isWaiting(row),
 }
@@ -49,6 +51,9 @@ export function changeRows(state: AxisState, change: MessageChange, rows: readon
         break
       case 'skip':
         state.skip(row)
+        break
+      case 'retry':
+        requeueRow(state, row, now)
         break
       case 'purge':
         state.forget(row)

@@ -1,4 +1,4 @@
-import type { ProcessorLimits } from '@litebus/core/adapter'
+import type { ProcessorLimits, RateBucket } from '@litebus/core/adapter'
 import { burstOf, type Allowance } from '@litebus/core/internal'
 import { isHeld, type Row } from './row.ts'
 
@@ -7,8 +7,7 @@ type Limits = Pick<ProcessorLimits, 'globalConcurrency' | 'rateLimit'>
 /** The token bucket and the concurrency slots of one group, or of one tenant in it. */
 export class GroupLimits {
   readonly #leased = new Set<Row>()
-  #tokens = Infinity
-  #countedAt = 0
+  bucket: RateBucket = { tokens: Infinity, countedAt: 0, nextTurnAt: 0, heldUntil: 0 }
   #fullAt = 0
 
   /** What the limits of a request allow now. */
@@ -22,8 +21,7 @@ export class GroupLimits {
   charge(request: Limits, row: Row, now: number): void {
     if (request.globalConcurrency !== undefined) this.#leased.add(row)
     if (request.rateLimit === undefined) return
-    this.#tokens = this.#tokensAt(request, now) - 1
-    this.#countedAt = now
+    this.bucket = { ...this.bucket, tokens: this.#tokensAt(request, now) - 1, countedAt: now }
     this.#fullAt = now + (burstOf(request.rateLimit) * request.rateLimit.perMs) / request.rateLimit.max
   }
 
@@ -36,7 +34,7 @@ export class GroupLimits {
     if (rateLimit === undefined) return Infinity
     return Math.min(
       burstOf(rateLimit),
-      this.#tokens + (Math.abs(now - this.#countedAt) * rateLimit.max) / rateLimit.perMs,
+      this.bucket.tokens + (Math.abs(now - this.bucket.countedAt) * rateLimit.max) / rateLimit.perMs,
     )
   }
 }

@@ -1,9 +1,9 @@
-import type { JobRecord, JobStore } from '@litebus/core/adapter'
+import type { JobRecord, JobState, JobStore } from '@litebus/core/adapter'
 import { onCancelOf } from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { earliest } from './lane.ts'
 import type { StoreParts } from './memory-store.ts'
-import { stateOf, type Row } from './row.ts'
+import { isCancelledByOperator, isHeld, stateOf, tenantOf, type Row } from './row.ts'
 import { fenced } from './settle.ts'
 import { endAsCancelled, storeCancellation } from './step-cascades.ts'
 
@@ -21,6 +21,12 @@ export function rowOfKey(
   return earliest(rows.filter(({ message }) => message.contractName === contractName))
 }
 
+function jobStateOf(row: Row, now: number): JobState {
+  if (row.isCancelled === true || isCancelledByOperator(row)) return 'cancelled'
+  if (row.place === 'queue') return isHeld(row, now) ? 'running' : 'waiting'
+  return row.place === 'dead' ? 'failed' : 'succeeded'
+}
+
 /** Builds the jobs of an inbox. */
 export function createMemoryJobs(
   { state, signal, options: { clock } }: Pick<StoreParts, 'state' | 'signal' | 'options'>,
@@ -33,6 +39,8 @@ export function createMemoryJobs(
         .map((row): JobRecord => ({
           id: row.message.id,
           contractName: row.message.contractName,
+          ...(row.message.tenantId !== undefined && { tenantId: row.message.tenantId }),
+          ...(row.output !== undefined && { hasOutput: true }),
           state: row.isCancelled === true ? 'cancelled' : stateOf(row, clock.now()),
           progress: row.progress,
           result: row.result,
@@ -55,6 +63,16 @@ export function createMemoryJobs(
           ({ message: { tenantId = '', idempotencyKey = '', ...message } }) =>
             tenantId !== '' && message.contractName === contractName && keys.includes(idempotencyKey),
         ),
+      ),
+    list: ({ contractName, tenantId, states, before = Infinity, limit }) =>
+      Promise.resolve(
+        [...state.byId.values()]
+          .filter((row) => row.message.contractName === contractName && tenantOf(row) === tenantId)
+          .filter((row) => row.sequence < before && row.movedTo === undefined)
+          .filter((row) => states.includes(jobStateOf(row, clock.now())))
+          .sort((a, b) => b.sequence - a.sequence)
+          .slice(0, limit)
+          .map(({ message: { id }, sequence }) => ({ id, sequence })),
       ),
     setProgress(lease, progress) {
       const row = fenced(state, lease)

@@ -27,11 +27,11 @@ export function keyUsesOf({ byId, history }: AxisState): KeyUse[] {
     ),
     ...usesOf(
       'retained',
-      rows.flatMap(({ result, progress, steps, signals, workflow }) => [
+      rows.flatMap(({ result, progress, steps, signals, workflow, output = [] }) => [
         workflow?.accepted?.value,
         result,
         progress,
-        ...[...(steps?.values() ?? []), ...(signals?.values() ?? [])].map(({ value }) => value),
+        ...[...(steps?.values() ?? []), ...(signals?.values() ?? []), ...output].map(({ value }) => value),
       ]),
     ),
     ...usesOf(

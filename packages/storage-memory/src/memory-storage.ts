@@ -22,6 +22,7 @@ import { createMemoryJobs } from './jobs.ts'
 import { createMemoryStore } from './memory-store.ts'
 import { createMemoryOperations } from './operations-store.ts'
 import { resolveMemoryOptions, type MemoryStorageOptions } from './options.ts'
+import { createMemoryOutput } from './output.ts'
 import { createMemoryPartition, type PartitionState } from './partition.ts'
 import { createMemoryReplays } from './replays.ts'
 import { createMemorySagas } from './sagas.ts'
@@ -156,6 +157,15 @@ export function memoryStorage(options: MemoryStorageOptions = {}): MemoryStorage
         ...storeInTurn(partition.guardStore(store('inbox'))),
         ...timers.inbox,
         jobs,
+        output: createMemoryOutput(axes.inbox.state),
+        rates: {
+          change(group, change) {
+            const { limits } = axes.inbox.state.queueOf({ group })
+            const { bucket, result } = change(limits.bucket, resolved.clock.now())
+            limits.bucket = bucket
+            return Promise.resolve(result)
+          },
+        },
         rerunCopies: createMemoryRerunCopies(axes.inbox.state),
         steps,
         sagas: sagas.store,

@@ -87,6 +87,7 @@ export function createMemoryReruns({
         (row) => kindOf(row) === 'handled' || (rerun.again && kindOf(row) === 'rerun'),
       )
       const successes = new Map(rows.map((row) => [row, lastSuccessOf(state.byId.get(row.movedTo ?? ''))]))
+      const outputs = new Map(rows.map((row) => [row, (state.byId.get(row.movedTo ?? '') ?? row).output]))
       const copies = rows.map((row) => {
         const copy = rerunCopy({ ...row.message, rerunPosition: row.sequence }, rerun)
         Object.assign(row, { wasRerun: true, movedTo: copy.id, result: rerun.sends && row.result })
@@ -98,6 +99,7 @@ export function createMemoryReruns({
       for (const row of rows) {
         copyCorrections(state, row)
         const copy = state.byId.get(row.movedTo ?? '')
+        if (copy) copy.output = outputs.get(row)?.slice()
         if (copy && rerun.sends)
           copy.rerunTerms = {
             originalId: successes.get(row) ?? row.message.id,

@@ -2,6 +2,7 @@ import type { Priority, StoredMessage } from '@litebus/core'
 import {
   bodyDigest,
   type CurrentStep,
+  type OutputEntry,
   type RerunTerms,
   type Timing,
   type FailureRecord,
@@ -37,6 +38,7 @@ export interface Row {
   wasReleased?: boolean
   refundedRuns?: Partial<Record<RefundedRun, number>> | undefined
   progress?: string | undefined
+  output?: OutputEntry[] | undefined
   result?: string | undefined
   resultVersion?: number | undefined
   /** Whether `movedTo` is the copy of a rerun. */

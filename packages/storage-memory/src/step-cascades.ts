@@ -8,19 +8,20 @@ import { unreceivedSignals } from './wake-ups.ts'
 
 /** Passes a move, a cancellation or a purge on, after a row has ended. */
 export function cascadeEnd(state: AxisState, row: Row, now: number): void {
-  if ((row.steps ?? row.signals ?? row.workflow) === undefined) return
+  if ((row.steps ?? row.signals ?? row.workflow ?? row.output) === undefined) return
   const byOperator = isCancelledByOperator(row)
   if (byOperator || row.isCancelled === true || row.place === 'gone')
     cancelChildren(state, row, row.steps?.values(), now, { byOperator })
   if (row.place === 'done' && unreceivedSignals(row).length > 0) state.wake(row)
   const successor = state.byId.get(row.movedTo ?? '')
   if (successor?.payload !== 'stored' || successor.steps !== undefined) return
-  const { steps, hasWriter, signals, workflow, parentOnCancel } = row
-  Object.assign(successor, { steps, hasWriter, signals, workflow, parentOnCancel })
+  const { steps, hasWriter, signals, workflow, parentOnCancel, output } = row
+  Object.assign(successor, { steps, hasWriter, signals, workflow, parentOnCancel, output })
   if (row.isKeyReleased === true) state.releaseKey(successor)
   if (workflow?.cancelledAt !== undefined) state.wake(successor, true)
   row.steps = undefined
   row.signals = undefined
+  row.output = undefined
   row.workflow = undefined
 }
 

@@ -226,9 +226,10 @@ export function createMemoryTimers(
     jobs: {
       read: (ids) =>
         Promise.resolve([
-          ...pendingAmong(new Set(ids)).map(({ id, contractName }): JobRecord => ({
+          ...pendingAmong(new Set(ids)).map(({ id, contractName, tenantId }): JobRecord => ({
             id,
             contractName,
+            ...(tenantId !== undefined && { tenantId }),
             state: 'awaiting',
           })),
           ...ids.flatMap((id) => triggers.ended.get(id)?.record ?? []),

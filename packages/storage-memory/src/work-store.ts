@@ -11,7 +11,13 @@ import type {
   WorkFilter,
   WorkStore,
 } from '@litebus/core/adapter'
-import { auditedIds, cancelledByOperator, isNewestFirst, timerOfSaga } from '@litebus/core/internal'
+import {
+  auditedAction,
+  auditedIds,
+  cancelledByOperator,
+  isNewestFirst,
+  timerOfSaga,
+} from '@litebus/core/internal'
 import { createActionLog } from './action-log.ts'
 import type { AxisState } from './axis-state.ts'
 import {
@@ -168,7 +174,8 @@ export function createMemoryWork({
         .slice(0, limit)
       changeRows(state, change, rows, clock.now())
       const ids = rows.toSorted((a, b) => a.sequence - b.sequence).map(({ message }) => message.id)
-      if (ids.length > 0) audit({ ...note, action, axis, messageIds: auditedIds(change, ids) })
+      if (ids.length > 0)
+        audit({ ...note, action: auditedAction(change), axis, messageIds: auditedIds(change, ids) })
       signal.raise()
       const cleaningUp = action === 'cancel' ? rows.filter(cleansUp).map(({ message }) => message.id) : []
       return Promise.resolve({

@@ -36,6 +36,7 @@ import {
 } from '@litebus/core'
 import {
   adoptLogger,
+  createKeyedQueue,
   shareAbsence,
   type ControlLog,
   type DedupStore,
@@ -51,6 +52,8 @@ import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { openServer, type Server } from './installation.ts'
 import { createJobStore } from './jobs/job-store.ts'
+import { createOutputStore } from './jobs/output-store.ts'
+import { createRateStore } from './lease/rate-store.ts'
 import { createStepStore } from './jobs/step-store.ts'
 import { createControlLog } from './operations/control-log.ts'
 import { createOperationsStore } from './operations/operations-store.ts'
@@ -184,8 +187,15 @@ function storageOf<TTransaction>(
   const { socketPath, host = 'localhost', port = 3306 } = options.config.options
   const installation = server.installation(prefix)
   const timers = createTimers(installation.inbox, transactions)
+  const store = createStore('inbox', { server, installation, transactions })
+  const output = createOutputStore(installation.inbox)
+  // A renewal skips the rows that a write of output has locked. Only the holder of a lease does either, so they take turns here.
+  const inTurn = createKeyedQueue()
   const inbox: InboxStore<TTransaction> = {
-    ...createStore('inbox', { server, installation, transactions }),
+    ...store,
+    renew: async (leases, leaseMs) => inTurn('', () => store.renew(leases, leaseMs)),
+    output: { ...output, append: async (batches) => inTurn('', () => output.append(batches)) },
+    rates: createRateStore(installation.inbox),
     ...timers.inbox,
     jobs: createJobStore(installation.inbox, timers.jobs),
     rerunCopies: createRerunCopies(installation.inbox),

@@ -1,5 +1,5 @@
 /* Results and progress as stored: JSON text, or the empty text for `undefined`. */
-import { isLiteBusError, type MessageContract } from '@litebus/core'
+import { InvalidOperationError, isLiteBusError, type MessageContract } from '@litebus/core'
 import {
   decodeResult,
   defaultMaxMessageBytes,
@@ -50,4 +50,11 @@ export async function encodeResult(
 /** @throws PayloadError if JSON cannot carry it or, with `isStrict`, would change it. */
 export function encodeProgress(value: unknown, isStrict: boolean): string {
   return encodeJobValue(value, 'progress', Infinity, isStrict ? jsonLosses : undefined)
+}
+
+/** `reportOutput` of a context that has no output. */
+export function refuseOutput(): never {
+  throw new InvalidOperationError(
+    'expected the context of a job, or of a step of a job, found another; declare the contract with defineJob, and in a workflow use the context of a step',
+  )
 }

@@ -1,7 +1,7 @@
 import { silentLogger, uuidV7 } from '@litebus/core'
 import { isolateLogger } from '@litebus/core/adapter'
 import { canClearContext, withTimeoutOr } from '@litebus/core/internal'
-import { createHost, type HealthReport, type Host, type HostedPart } from '@litebus/host'
+import { createHost, type HealthReport, type Host, type HostedPart, type RunOptions } from '@litebus/host'
 import { noteServing } from '../features/workflows/check/dry-writes.ts'
 import { pick } from '../plan/bus-options.ts'
 import type { BusLifecycle, BusStopReport } from '../bus-types.ts'
@@ -123,10 +123,22 @@ export function createLifecycle<TTransaction>(
     ...stage('sending'),
     ...handling,
   ].filter((part) => part !== undefined)
+  const endWatches = (): void => {
+    for (const { jobs } of runtimes) jobs.endWatches()
+  }
+  const stoppingFirst = (part: HostedPart): HostedPart => ({
+    ...part,
+    stop(budget) {
+      endWatches()
+      return part.stop?.(budget)
+    },
+  })
   const host: Host = createHost({
     ...pick(options, 'exitAfterMs', 'clock', 'logger'),
     parts: parts.map((part) =>
-      part === parts.at(-1) ? withStartLine(part, { ...plan, options }, [...ingresses.keys()], state) : part,
+      part === parts.at(-1)
+        ? withStartLine(stoppingFirst(part), { ...plan, options }, [...ingresses.keys()], state)
+        : part,
     ),
     shutdownBudgetMs: parts.reduce((sum, { stopBudgetMs = 0 }) => sum + stopBudgetMs, shutdownBudgetMs),
   })
@@ -182,6 +194,7 @@ export function createLifecycle<TTransaction>(
     )
   const stop = async (): Promise<BusStopReport> => {
     stopping.abort()
+    endWatches()
     const report = await host.stop()
     // A host that was never started stops no parts.
     const isUnprepared = report.parts.length === 0 && (await preparation.stop()).parts.length === 0
@@ -237,13 +250,22 @@ export function createLifecycle<TTransaction>(
         ...(unreceived > 0 && { unreceived }),
       }
     },
-    run(...given) {
+    run(given) {
       state.isRun = true
       noteServing()
-      return host.run(...given)
+      const { beforeStop } = Object(given) as RunOptions
+      if (typeof beforeStop !== 'function') return host.run(given)
+      return host.run({
+        ...(given as RunOptions),
+        beforeStop() {
+          endWatches()
+          return beforeStop()
+        },
+      })
     },
     prepare: () => preparation.start(),
     async stopHandlers() {
+      endWatches()
       const budgetMs = shutdownBudgetMs * stopShares.worker
       const budget = { budgetMs, graceMs: budgetMs * 0.8, abortWaitMs: budgetMs * 0.15 }
       // The engines keep their results, which `stop` reports.

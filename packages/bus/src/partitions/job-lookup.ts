@@ -1,9 +1,37 @@
-import type { Job } from '../features/jobs/job.ts'
+import type { Job, JobEvent } from '../features/jobs/job.ts'
+
+/** A job whose handle each call looks up. `sample` is a handle of the same job in any partition, and only checks arguments. */
+export function jobIn<TResult>(sample: Job<TResult>, find: () => Promise<Job<TResult>>): Job<TResult> {
+  return {
+    status: async () => (await find()).status(),
+    cancel: async () => (await find()).cancel(),
+    wait: async (limits) => (await find()).wait(limits),
+    retry: async (options) => (await find()).retry(options),
+    watch(options) {
+      sample.watch(options)
+      return {
+        [Symbol.asyncIterator]() {
+          let events: Promise<AsyncIterator<JobEvent<TResult>>> | undefined
+          return {
+            next: async () =>
+              (await (events ??= find().then((job) => job.watch(options)[Symbol.asyncIterator]()))).next(),
+            return: async () => (await events)?.return?.() ?? { done: true, value: undefined },
+          }
+        },
+      }
+    },
+  }
+}
 
 /** A job whose partition is unknown, given its handle in each. The partition that has it answers, even if others are down. */
-export function jobAmong<TResult>(handles: readonly Job<TResult>[]): Job<TResult> {
+export function jobAmong<TResult>(sample: Job<TResult>, handles: readonly Job<TResult>[]): Job<TResult> {
   const isKnown = ({ state }: { readonly state: string }): boolean => state !== 'unknown'
+  const find = async (): Promise<Job<TResult>> => {
+    const answers = handles.map(async (job) => ({ job, state: (await job.status()).state }))
+    return (await firstFound(answers, isKnown)).job
+  }
   return {
+    ...jobIn(sample, find),
     status: () =>
       firstFound(
         handles.map((job) => job.status()),

@@ -6,11 +6,17 @@ import {
   handlerFaults,
   ignoredNames,
   ignoreRule,
+  leaseFeatureShape,
   unreadVersions,
   versionListRule,
   type ContractVersion,
 } from '@litebus/core/internal'
-import { withoutUndefined, type ResolvedBusOptions, type WorkerOptions } from './bus-options.ts'
+import {
+  withoutUndefined,
+  type GroupOptions,
+  type ResolvedBusOptions,
+  type WorkerOptions,
+} from './bus-options.ts'
 
 /** One handler group of a bus. */
 export interface HandlerGroup<TTransaction> {
@@ -58,12 +64,13 @@ export function readGroups<TTransaction>(
   const labels = new Set([
     defaultGroup,
     ...bus.handlers.map(copyHandler).map(({ group = defaultGroup }) => group),
-    ...configured.keys(),
+    ...[...configured].flatMap(([label, { stepsOnly }]) => (stepsOnly === true ? [] : label)),
     ...origins,
   ])
-  const faults: string[] = []
+  const faults = [...configured].flatMap(([label, group]) => stepsOnlyFaults(label, group, labels.has(label)))
   const groups = [...labels].map((label) => {
     const { storedAs: name = label, removed = false, movedFrom: origin, ...own } = configured.get(label) ?? {}
+    delete own.stepsOnly
     const handlers = bus.handlers
       .map(copyHandler)
       .filter(({ group = defaultGroup }) => group === label)
@@ -82,7 +89,7 @@ export function readGroups<TTransaction>(
       faults.push(`expected no handlers in the removed group ${label}, found ${String(handlers.length)}`)
     if (!removed && handlers.length === 0 && label !== defaultGroup && !origins.includes(label))
       faults.push(
-        `expected a handler with group: '${label}', found none; correct the name in groups, or set removed: true`,
+        `expected a handler with group: '${label}', found none; correct the name in groups, or set removed: true or stepsOnly: true`,
       )
     const explicit = ignoreLists.filter(
       (list) => typeof list !== 'function' || (list === own.ignore && name !== defaultGroup),
@@ -120,6 +127,29 @@ export function readGroups<TTransaction>(
       ignoredVersions: unreadVersions(group.listedVersions, contracts),
     }
   })
+}
+
+function stepsOnlyFaults<TTransaction>(
+  label: string,
+  { stepsOnly = false, storedAs = label, rateLimit, ...others }: GroupOptions<TTransaction>,
+  getsMessages: boolean,
+): string[] {
+  if (typeof stepsOnly !== 'boolean')
+    return [`expected groups.${label}.stepsOnly to be a boolean, found ${typeof stepsOnly}`]
+  if (!stepsOnly) return []
+  if (getsMessages)
+    return [`expected no stepsOnly in the group ${label}, since it gets messages, found it; remove it`]
+  return [
+    ...nameFaults('a group name', storedAs),
+    ...(rateLimit === undefined
+      ? [`expected a rateLimit in the group ${label}, since it has stepsOnly, found none`]
+      : []),
+    ...rangeFaults(`groups.${label}.`, { rateLimit }, { rateLimit: leaseFeatureShape.rateLimit }),
+    ...Object.keys(withoutUndefined(others)).map(
+      (name) =>
+        `expected only a rateLimit in the group ${label}, since it has stepsOnly, found ${name}; for other limits, run a child job`,
+    ),
+  ]
 }
 
 function duplicateFaults(group: string, handlers: readonly Pick<AnyMessageHandler, 'contract'>[]): string[] {

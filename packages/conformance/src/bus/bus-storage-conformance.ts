@@ -5,7 +5,9 @@ import { busCompletionCases } from './cases/completion.ts'
 import { busExactTextCases } from './cases/exact-texts.ts'
 import { groupRetentionCases } from './cases/group-retention.ts'
 import { jobCases } from './cases/jobs.ts'
+import { outputCases } from './cases/output.ts'
 import { partitionCases } from './cases/partitions.ts'
+import { rateCases } from './cases/rates.ts'
 import { redriveAuditCases } from './cases/redrive-audit.ts'
 import { sagaCases } from './cases/sagas.ts'
 import { scheduleCases } from './cases/schedules.ts'
@@ -28,6 +30,8 @@ export function busStorageConformance(binding: BusStorageBinding): BoundSuite {
     ...transactionCases,
     ...busCompletionCases,
     ...jobCases,
+    ...outputCases,
+    ...rateCases,
     ...stepCases,
     ...lifetimeCases,
     ...peekCases,

@@ -69,6 +69,12 @@ async function handleAll({ inbox }: OperationsFixture): Promise<string[]> {
 
 /** Operators browse and change unfinished work, and read its history. */
 export const workCases: readonly OperationsCase[] = [
+  workCase('retries only dead letters, and their key then continues in order', async (fixture, work) => {
+    const stored = ids(await holdKey(fixture, 'letter'))
+    deepStrictEqual(await change(work, 'retry', { ids: stored }), stored.slice(0, 1))
+    deepStrictEqual(await change(work, 'retry', { ids: stored }), [])
+    deepStrictEqual(await handleAll(fixture), stored)
+  }),
   workCase('leads from each count to its list', async (fixture, work) => {
     await holdKey(fixture, 'retry')
     await fixture.inbox.append(

@@ -69,6 +69,8 @@ export interface ServiceInstance {
   readonly deletesFrom?: readonly ('inbox' | 'outbox')[]
   /** The handler groups that it runs. */
   readonly groups?: readonly string[]
+  /** Its groups with `stepsOnly`. @defaultValue none */
+  readonly stepGroups?: readonly string[]
   /** The contract and group of each of its handlers. */
   readonly subscriptions?: readonly GroupSubscription[]
   /** The `name` of each of its handlers that has steps. A `stepId` derives from that name. `onCancel` is its option. @defaultValue unknown */

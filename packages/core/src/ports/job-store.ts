@@ -7,6 +7,10 @@ export interface JobRecord {
   readonly id: string
   /** Its contract. */
   readonly contractName: string
+  /** Its tenant. */
+  readonly tenantId?: string | undefined
+  /** Whether it may have entries in the `OutputStore`. @defaultValue false */
+  readonly hasOutput?: boolean | undefined
   /** `cancelled`: ended by {@link JobStore.cancel}. Other queries see such a row as succeeded. */
   readonly state: MessageState | 'cancelled'
   /** The latest progress. It is deleted when the row ends. */
@@ -29,6 +33,23 @@ export interface JobRecord {
   readonly isStopping?: boolean | undefined
 }
 
+/** The state of a job in a list. `cancelled` includes a job that an operator has set aside. */
+export type JobState = 'waiting' | 'running' | 'succeeded' | 'failed' | 'cancelled'
+
+/** Selects the rows of one contract and tenant, except those that have moved. */
+export interface JobSelection {
+  /** Their contract. */
+  readonly contractName: string
+  /** Their tenant, or the empty text for none. */
+  readonly tenantId: string
+  /** Any of these states. */
+  readonly states: readonly JobState[]
+  /** Only rows with a lower sequence. */
+  readonly before?: number | undefined
+  /** The most rows. */
+  readonly limit: number
+}
+
 /**
  * Results, progress and cancellation. The inbox also stores {@link Lease.result} with each kind of completion,
  * and writes the messages of `failureOf` together with each dead letter.
@@ -47,6 +68,8 @@ export interface JobStore {
    * A caller that is in a transaction passes it, so that the store need not wait for another connection.
    */
   isKeyOfTenant(contractName: string, keys: readonly string[], transaction?: unknown): Promise<boolean>
+  /** The selected rows, newest first. */
+  list(selection: JobSelection): Promise<readonly { readonly id: string; readonly sequence: number }[]>
   /** Replaces the progress of a row, unless the lease is lost. */
   setProgress(lease: Lease, progress: string): Promise<void>
   /**

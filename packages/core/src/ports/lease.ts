@@ -27,6 +27,8 @@ export interface Lease {
    * being stopped; see `WorkflowLifetime`.
    */
   cancellation?: AbortController | undefined
+  /** Set by the holder of a job's lease if earlier attempts may have stored output. */
+  hasOutput?: boolean | undefined
   /** When its handler started, by `performance.now()`; set by the holder. */
   startedAt?: number
   /** When that handler returned. */

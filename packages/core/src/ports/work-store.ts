@@ -167,7 +167,7 @@ export interface PastFailure {
   readonly failures: readonly FailureRecord[]
 }
 
-/** A change to the messages of a filter, except those that were stored after `storedBy`. `runNow` also ends the backoff of their steps. */
+/** A change to the messages of a filter, except those that were stored after `storedBy`. `runNow` also ends the backoff of their steps. `retry` requeues dead letters. */
 export type MessageChange = {
   readonly axis: Axis
   readonly filter: WorkFilter
@@ -177,7 +177,7 @@ export type MessageChange = {
   /** Makes `cancel` set aside also the jobs and descendants that would clean up, instead of storing their cancellation. */
   readonly skipsCleanup?: boolean | undefined
 } & (
-  | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' }
+  | { readonly action: 'runNow' | 'cancel' | 'skip' | 'purge' | 'retry' }
   | { readonly action: 'correct'; readonly body: Uint8Array }
 )
 
@@ -204,7 +204,7 @@ export interface ActionNote {
 /** An audited change. */
 export interface ActionRecord extends ActionNote {
   /** What was done. */
-  readonly action: (MessageChange | ServiceChange)['action'] | 'erase'
+  readonly action: Exclude<(MessageChange | ServiceChange)['action'], 'retry'> | 'erase'
   /** Present for a rerun, whose `action` is `runNow`. */
   readonly rerunId?: string
   /** The contract of a signal that an operator has sent. Its `action` is `runNow`. */

@@ -1,10 +1,11 @@
 import type { FamilyMember } from '@litebus/core/adapter'
+import { refusalsOf, reopenedParents, revivalOf } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
 import { askFamilies, isDead, isQueued, portionsOf, type Family } from './family.ts'
 import { noteOn, noteOnDenial } from './notes.ts'
-import { refusalsOf, reopenedParents, revivalNotes, revivalOf } from './revival.ts'
+import { describeRefusal, revivalNotes } from './revival.ts'
 import { inEachStore } from '../partitions/each-store.ts'
 
 /** Adds parents, children and steps to the place of the inbox. */
@@ -42,7 +43,12 @@ function relativesIn(context: Context, place: DeadLetterPlace): Relatives {
   }
   return {
     finalFailures,
-    refusals: async (letters) => new Map((await ask((family) => refusalsOf(family, idsOf(letters)))).flat()),
+    refusals: async (letters) =>
+      new Map(
+        (await ask((family) => refusalsOf(family, idsOf(letters))))
+          .flat()
+          .map(([id, refusal]) => [id, describeRefusal(refusal)]),
+      ),
     async describe(letters, { forPurge = false, alone = false }) {
       if (forPurge) return purgeOf(context, letters)
       const { found, members, relatives } = await revive(letters, alone)

@@ -35,6 +35,7 @@ interface JobDocument extends Partial<Record<RefundedRun, number | undefined>> {
   /** Set if the job has moved on, and has taken its steps with it. */
   hasMoved?: boolean | undefined
   hasSteps?: boolean | undefined
+  hasOutput?: boolean | undefined
   /** Whether its last step was saved with a `writer`. */
   hasWriter?: boolean | undefined
   /** Its first member is `name`, by which `selection-sql.ts` finds it. */

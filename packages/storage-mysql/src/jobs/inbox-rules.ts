@@ -19,6 +19,7 @@ import {
   type SavedStep,
 } from './families.ts'
 import { buryLostSignals, lostSignalsOf } from './lost-signals.ts'
+import { copyOutput } from './output-store.ts'
 import { homeOf, mailboxOf } from '../database/job-rows.ts'
 
 export const inboxRules: Rules = {
@@ -84,7 +85,16 @@ export const inboxRules: Rules = {
   },
 
   stripped(unit, rows) {
-    const { step, signal, child, cell } = unit.t
+    const { step, signal, child, cell, output } = unit.t
+    const withOutput = rows.filter(({ job }) => job.hasOutput === true || job.hasMoved === true)
+    if (withOutput.length > 0)
+      unit.own.defer(
+        deleteFrom(
+          output,
+          'id',
+          withOutput.map(({ id }) => binary(id)),
+        ),
+      )
     const homes = rows.filter(({ job }) => job.hasMoved !== true)
     const ids = homes.map((row) => binary(homeOf(row)))
     for (const table of [step, signal]) unit.own.defer(deleteFrom(table, 'home', ids))
@@ -101,10 +111,12 @@ export const inboxRules: Rules = {
   passDeadLetters,
 }
 
-/** Hands the steps, the signals and the saga of a job to the row that replaces it. */
+/** Hands the steps, the signals, the output and the saga of a job to the row that replaces it. */
 async function passOn(unit: Unit, row: QueueRow, movedTo: string): Promise<void> {
   const [successor] = await unit.lockIds([movedTo])
   if (successor === undefined || successor.job.hasSteps === true) return
+  copyOutput(unit, row, successor)
+  if (row.job.hasOutput === true) unit.own.defer(deleteFrom(unit.t.output, 'id', [binary(row.id)]))
   const { hasSteps, hasWriter, workflow, parentOnCancel, wasWoken, saga, isKeyReleased } = row.job
   Object.assign(successor.job, {
     hasSteps,

@@ -10,6 +10,7 @@ import { binary, isAmong, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { uuid, type Read } from '../sql/rows.ts'
 import { endAsCancelled, storeCancellation } from './families.ts'
+import { listJobs } from './list-jobs.ts'
 import { readRows, type SeenRow } from '../database/job-rows.ts'
 
 type KeyOfJob = Parameters<JobStore['findByKey']>
@@ -77,6 +78,7 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
       }
       return false
     },
+    list: (selection) => listJobs(read, t, selection),
     async setProgress(lease, progress) {
       await Unit.run(context, { doing: 'store the progress of a job' }, async (unit) => {
         const row = await unit.lockLeased(lease)
@@ -95,7 +97,7 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
 }
 
 function recordOf(row: SeenRow): JobRecord {
-  const { id, contractName, stateName, job } = row
+  const { id, contractName, tenantId, stateName, job } = row
   const {
     result,
     resultVersion = row.contractVersion,
@@ -106,6 +108,8 @@ function recordOf(row: SeenRow): JobRecord {
   const { workflow, progress, isStopping } = isQueued(row) ? job : {}
   return {
     ...{ id, contractName, state: isCancelled ? 'cancelled' : stateName, progress, result, movedTo },
+    ...(tenantId !== '' && { tenantId }),
+    ...(job.hasOutput === true && { hasOutput: true }),
     failure: stateName === 'parked' ? failuresOf(row).at(-1) : undefined,
     ...(result !== undefined && { resultVersion }),
     ...(wasRerun === true && { wasRerun }),

@@ -1,5 +1,6 @@
 /* Runs, cancels, skips, purges and corrects the messages that an operator selects. */
 import {
+  auditedAction,
   auditedIds,
   filterOfChange,
   isNewestFirst,
@@ -9,6 +10,7 @@ import {
   type MessageChange,
   type WorkStore,
 } from '@litebus/core/adapter'
+import { requeue } from '../admin/change-messages.ts'
 import { forget } from '../admin/forget.ts'
 import { firstMessages, operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
 import { conditionOf, isDead, joined, stateName, sourceOf } from '../database/selection-sql.ts'
@@ -29,6 +31,7 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
   runNow: `${isWaiting} AND due_at > ${now}`,
   cancel: isAmong('state', [State.leased, State.waiting], literal),
   skip: `state = ${literal(State.dead)} AND lane IS NOT NULL`,
+  retry: `${isDead} AND line <> ${literal(Line.ended)}`,
   purge: `${stateName} <> 'leased'`,
   correct: `(${isDead} OR ${isWaiting})`,
 }
@@ -106,7 +109,12 @@ export async function changeMessages(
     await unit.applyRules()
     const ids = rows.toSorted((a, b) => a.seq - b.seq).map(({ id }) => id)
     if (ids.length > 0)
-      audit(unit.own, t, { ...note, action: change.action, axis, messageIds: auditedIds(change, ids) })
+      audit(unit.own, t, {
+        ...note,
+        action: auditedAction(change),
+        axis,
+        messageIds: auditedIds(change, ids),
+      })
     const cleaningUp = change.action === 'cancel' ? rows.filter(cleansUp).map(({ id }) => id) : []
     return { ids, next, ...(cleaningUp.length > 0 && { cleaningUp }) }
   })
@@ -135,6 +143,7 @@ async function apply(
   }
   for (const row of rows) {
     if (change.action === 'correct') await correct(unit, row, change.body)
+    else if (action === 'retry') await requeue(unit, row)
     else if (action === 'runNow') await runNow(unit, row)
     // Its parent may have been cancelled first.
     else if (isQueued(row) && (skipsCleanup || !(await storeCancellation(unit, row))))

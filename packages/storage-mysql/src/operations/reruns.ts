@@ -19,6 +19,7 @@ import { Unit } from '../database/unit.ts'
 import { appendIn } from '../jobs/caused-messages.ts'
 import { rewriteStep, stepsOf } from '../jobs/families.ts'
 import { readRows } from '../database/job-rows.ts'
+import { copyOutput } from '../jobs/output-store.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, inChunks, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import { integer, parsed, uuid, type Read, type Row } from '../sql/rows.ts'
@@ -119,6 +120,7 @@ export async function queueCopies(
       const steps = row.job.hasSteps === true ? await stepsOf(unit, row) : []
       for (const step of steps)
         if (step.kind === 'correction') rewriteStep(unit, copy, { ...step, rewind: undefined })
+      copyOutput(unit, former ?? row, copy)
       if (rerun.sends)
         copy.job.rerunTerms = {
           originalId: lastSuccessOf(former) ?? row.id,

@@ -1,6 +1,6 @@
 /* Counts the stored content by its encryption key, and by its contract version. */
 import { keyIdOf, keyIdsOf, type Axis, type KeyUse, type VersionUse } from '@litebus/core/adapter'
-import { headOfMember, operatorsReader, scanMessages } from '../admin/seen-messages.ts'
+import { headBytes, headOfMember, operatorsReader, scanMessages } from '../admin/seen-messages.ts'
 import { hasJson, isDead, isDone } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'
 import { endingIn, isDeadLetter, isQueued, storedFailuresOf } from '../database/queue-row.ts'
@@ -54,6 +54,13 @@ export async function* keyUses({ inbox, outbox }: Axes): AsyncGenerator<KeyUse> 
     }))
       // The head of an empty text is its closing quote.
       if (!text(head).startsWith('"')) yield* usesOf('retained', [head])
+  for await (const { head } of scanTable(inbox, {
+    select: `SELECT id, position, LEFT(value, ${literal(headBytes)}) AS head FROM ${inbox.t.output}`,
+    columns: 'id, position',
+    key: ({ id, position }) =>
+      `id >= ${literal(id)} AND (id > ${literal(id)} OR position > ${literal(integer(position))})`,
+  }))
+    yield* usesOf('retained', [head])
   for (const context of [inbox, outbox]) yield* keyUsesOfAxis(context)
 }
 

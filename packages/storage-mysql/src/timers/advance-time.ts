@@ -1,6 +1,7 @@
 import { cancelledByOperator } from '@litebus/core/adapter'
 import type { Context } from '../database/context.ts'
 import { limitCellOf, type Buckets } from '../lease/group-limits.ts'
+import { turnsCellOf, type Turns } from '../lease/rate-store.ts'
 import { saveCell } from '../database/cells.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, jsonLiteral, literal, micros, now } from '../sql/literals.ts'
@@ -26,8 +27,24 @@ export async function advanceTime(context: Context, ms: number): Promise<void> {
       defer(
         `UPDATE ${t.trigger} SET due_at = due_at - ${span}, doc = ${jsonLiteral(earlier(parsed(doc) as Timer))} WHERE n = ${literal(integer(n))}`,
       )
-    for (const { grp } of (await run(`SELECT DISTINCT grp FROM ${t.queue}`)).rows) {
-      const name = limitCellOf(axis, text(grp))
+    const groups = new Set(
+      (await run(`SELECT DISTINCT grp FROM ${t.queue}`)).rows.map(({ grp }) => text(grp)),
+    )
+    for (const { doc } of (
+      await run(`SELECT doc FROM ${t.cell} WHERE LOCATE(${literal('{"turnsOf":')}, doc) = 1`)
+    ).rows) {
+      const { turnsOf, nextTurnAt, heldUntil } = parsed(doc) as Turns
+      groups.add(turnsOf)
+      defer(
+        saveCell(t, turnsCellOf(turnsOf), {
+          turnsOf,
+          nextTurnAt: nextTurnAt - ms,
+          heldUntil: heldUntil - ms,
+        }),
+      )
+    }
+    for (const group of groups) {
+      const name = limitCellOf(axis, group)
       const buckets = parsed(
         (await run(`SELECT doc FROM ${t.cell} WHERE name = ${binary(name)} FOR UPDATE`)).rows[0]?.doc,
       ) as Buckets | undefined

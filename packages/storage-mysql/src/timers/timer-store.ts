@@ -187,20 +187,26 @@ function createPendingJobs(context: Context): PendingJobs {
   /** The pending timers with these message ids. Triggers are merged first, since a trigger may join another job. */
   async function find(
     ids: readonly string[],
-  ): Promise<readonly { name: string; id: string; contractName: string }[]> {
+  ): Promise<readonly { name: string; id: string; contractName: string; tenantId: string | undefined }[]> {
     const among = isAmong('id', ids, binary)
-    const ofTriggers = `SELECT name, id, contract FROM ${t.trigger} WHERE ${among}`
+    const tenantAt = (path: string): string =>
+      `CAST(JSON_EXTRACT(CONVERT(doc USING utf8mb4), '${path}') AS BINARY) AS tenant`
+    const ofTriggers = `SELECT name, id, contract, ${tenantAt('$.message.tenantId')} FROM ${t.trigger} WHERE ${among}`
     await mergeInto(
       context,
       (await read(ofTriggers)).map(({ name }) => nameOrNull(name) ?? ''),
     )
     const rows = await read(
-      unionOf([`SELECT name, id, contract FROM ${t.timer} WHERE ${among} AND share <> 'series'`, ofTriggers]),
+      unionOf([
+        `SELECT name, id, contract, ${tenantAt('$.timer.message.tenantId')} FROM ${t.timer} WHERE ${among} AND share <> 'series'`,
+        ofTriggers,
+      ]),
     )
-    return rows.map(({ name, id, contract }) => ({
+    return rows.map(({ name, id, contract, tenant }) => ({
       name: nameOrNull(name) ?? '',
       id: uuid(id),
       contractName: text(contract),
+      tenantId: parsed(tenant) as string | undefined,
     }))
   }
   return {
@@ -210,9 +216,10 @@ function createPendingJobs(context: Context): PendingJobs {
       await mergeInto(context, timerNamesOf(timerId === undefined ? [] : [timerId]))
     },
     async read(ids) {
-      const pending = (await find(ids)).map(({ id, contractName }): JobRecord => ({
+      const pending = (await find(ids)).map(({ id, contractName, tenantId }): JobRecord => ({
         id,
         contractName,
+        ...(tenantId !== undefined && { tenantId }),
         state: 'awaiting',
       }))
       const ended = await read(

@@ -7,6 +7,7 @@ import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'
 import { textArray, type Row, type Run } from '../sql/statement.ts'
 import { deleteRows } from './purge.ts'
+import { requeueLocked } from './requeue.ts'
 import { lockLanes } from './rewind-lanes.ts'
 import { isHeld, selectionSql } from './selection-sql.ts'
 
@@ -14,6 +15,7 @@ const appliesTo: Readonly<Record<MessageChange['action'], string>> = {
   runNow: 'q.lease_expires_at is null and q.due_at > now()',
   cancel: 'q.seq is not null',
   skip: 'x.blocks and x.lane is not null',
+  retry: 'x.seq is not null',
   purge: `not ${isHeld}`,
   correct: '(x.seq is not null or q.seq is not null and q.lease_expires_at is null)',
 }
@@ -123,6 +125,9 @@ export async function changeMessages(
     case 'skip':
       await run(`update ${names.dead} set blocks = false where seq = any ($1::bigint[])`, [seqs])
       await run(wakeSql(names), [lanes])
+      break
+    case 'retry':
+      await requeueLocked(run, names, rows)
       break
     case 'purge':
       await deleteRows(run, names, rows)

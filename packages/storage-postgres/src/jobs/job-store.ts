@@ -1,7 +1,13 @@
-import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import {
+  cancelledByOperator,
+  isUuid,
+  type JobRecord,
+  type JobState,
+  type JobStore,
+} from '@litebus/core/adapter'
 import { cancelWithCleanup, lockChangedRows } from '../admin/change-messages.ts'
 import { failuresOf } from '../admin/query.ts'
-import { stateOfMessage } from '../admin/selection-sql.ts'
+import { anyOf, isHeld, stateOfMessage } from '../admin/selection-sql.ts'
 import { awaitStandbyAlone } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import { isLockTimeout } from '../errors/translate-error.ts'
@@ -10,7 +16,7 @@ import { rowByRow } from '../schema/current/function-parts.ts'
 import { onCancelOf } from '../schema/current/lifetime-parts.ts'
 import { cancelledSend, isTrigger, withDeleted } from '../schema/current/timer-tables.ts'
 import { selectByKey } from '../schema/current/wake-ups.ts'
-import type { AxisNames, Names } from '../sql/names.ts'
+import { literal, type AxisNames, type Names } from '../sql/names.ts'
 import { plainArray, textArray, type Run } from '../sql/statement.ts'
 import type { LateCalls } from '../transaction/late-calls.ts'
 import { readWithin } from '../transaction/read-within.ts'
@@ -45,14 +51,37 @@ function readSql(axis: AxisNames, { timer, timerCall }: Names, ids: readonly str
       q.progress, case when not d.payload_deleted then d.result end, x.failures::text, d.moved_to::text,
       coalesce(d.result_version, m.contract_version)::text, d.rerun_id::text,
       case when q.seq is not null then ${onCancelOf(axis)} end,
-      q.lifetime ->> 'cancelledAt', q.lifetime ->> 'isStopping'
+      q.lifetime ->> 'cancelledAt', q.lifetime ->> 'isStopping', nullif(m.tenant, ''), m.has_output::text
     from ${axis.message} m ${join(axis.queue, 'q', 'attempts, lease_expires_at, progress, lifetime')} ${join(axis.dead, 'x', 'failures')}
       ${join(axis.done, 'd', 'is_cancelled, payload_deleted, result, result_version, moved_to, rerun_id')} where m.id = ${wanted}
-    union all (select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null, null, null, null from ${timer} t
+    union all (select t.message_id::text, t.contract_name, 'awaiting', null, null, null, null, null, null, null, null, null, nullif(t.tenant, '') collate "C", null from ${timer} t
       where t.message_id = ${wanted} and t.fired_at is null order by t.message_id)
     union all select c.id::text, substr(c.outcome, ${String(cancelledSend.length + 1)}) collate "C",
-      case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null, null, null, null from ${timerCall} c
+      case when c.outcome = 'joined' then 'succeeded' else 'cancelled' end, null, null, null, c.message_id::text, null, null, null, null, null, null, null from ${timerCall} c
     where c.id = ${wanted} and (c.outcome = 'joined' or starts_with(c.outcome, '${cancelledSend}'))`
+}
+
+const isSetAside = `code = ${literal(cancelledByOperator.code)}`
+
+/** Where the rows `q` of each state are. */
+const placesOf: Readonly<Record<JobState, Partial<Record<'queue' | 'dead' | 'done', string>>>> = {
+  waiting: { queue: `not ${isHeld}` },
+  running: { queue: isHeld },
+  succeeded: { done: 'is_cancelled is not true and moved_to is null' },
+  failed: { dead: `not ${isSetAside}` },
+  cancelled: { dead: isSetAside, done: 'is_cancelled' },
+}
+
+/** Each table has a query of its own, so that the planner can start from that table if it is smaller than the tenant's history. */
+function listSql(axis: AxisNames, states: readonly JobState[], tenantId: string): string {
+  const pages = (['queue', 'dead', 'done'] as const).flatMap((table) => {
+    const conditions = states.flatMap((state) => placesOf[state][table] ?? [])
+    if (conditions.length === 0) return []
+    return `(select m.id, m.seq from ${axis.message} m join ${axis[table]} q on q.seq = m.seq
+      where m.contract_name = $1::text and m.tenant = $2::text ${tenantId === '' ? '' : `and m.tenant <> ''`}
+        and m.seq < $3::bigint and ${anyOf(conditions)} order by m.seq desc limit $4::integer)`
+  })
+  return `select j.id::text, j.seq::text from (${pages.join(' union all ')}) j order by j.seq desc limit $4::integer`
 }
 
 /** Builds the jobs of an inbox. */
@@ -76,6 +105,8 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           onCancel,
           cancelledAt,
           isStopping,
+          tenantId,
+          hasOutput,
         ]) => ({
           id: String(id),
           contractName: String(contractName),
@@ -89,6 +120,8 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           ...(onCancel != null && { onCancel: onCancel as JobRecord['onCancel'] }),
           ...(cancelledAt != null && { isCleaningUp: true }),
           ...(isStopping != null && { isStopping: true }),
+          ...(tenantId != null && { tenantId }),
+          ...(hasOutput != null && { hasOutput: true }),
         }),
       )
     },
@@ -116,6 +149,17 @@ export function createJobStore({ database, axis, installation, ready, wake }: Jo
           return (await run(sql, [contractName, textArray(keys)])).length > 0
         },
       )
+    },
+    async list({ contractName, tenantId, states, before = Number.MAX_SAFE_INTEGER, limit }) {
+      if (states.length === 0) return []
+      await ready()
+      const rows = await database.read('list jobs', listSql(axis, states, tenantId), [
+        contractName,
+        tenantId,
+        before,
+        limit,
+      ])
+      return rows.map(([id, sequence]) => ({ id: String(id), sequence: Number(sequence) }))
     },
     async setProgress({ sequence, generation, owner }, progress) {
       // A longer lock is that of `completeIn`, after which the progress no longer matters.

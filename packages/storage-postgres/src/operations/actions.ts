@@ -1,5 +1,5 @@
 import type { ServiceChange, WorkStore } from '@litebus/core/adapter'
-import { auditedIds } from '@litebus/core/internal'
+import { auditedAction, auditedIds } from '@litebus/core/internal'
 import { audit } from '../admin/action-log.ts'
 import { changedRows, changeMessages } from '../admin/change-messages.ts'
 import { endSagaSql } from '../sagas/saga-store.ts'
@@ -26,7 +26,12 @@ export function createActions(
       write(async (run) => {
         const result = await changeMessages(run, names[change.axis], change, range)
         if (result.ids.length > 0)
-          await audit(run, names, { ...change, ...note, messageIds: auditedIds(change, result.ids) })
+          await audit(run, names, {
+            ...change,
+            ...note,
+            action: auditedAction(change),
+            messageIds: auditedIds(change, result.ids),
+          })
         return result
       }),
     changeService: (change, note) =>

@@ -93,6 +93,11 @@ export async function* readKeyUses(read: Run, names: Names): AsyncIterable<KeyUs
       key: { id: 'uuid', name: 'text' },
       uses: `select ${keyOfText('m.value')}, 'retained' where m.value <> ''`,
     },
+    {
+      table: names.output,
+      key: { id: 'uuid', position: 'integer' },
+      uses: `select ${keyOfText('m.value')}, 'retained' where m.value <> ''`,
+    },
   ]
   for (const source of sources) yield* countUses<KeyUse>(read, source, ['keyId', 'place'])
 }

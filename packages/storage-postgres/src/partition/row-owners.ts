@@ -38,6 +38,7 @@ export const rowOwners: Readonly<Record<string, RowOwner>> = {
   ...axisTables('inbox'),
   ...axisTables('outbox'),
   inbox_step: workflow,
+  inbox_output: workflow,
   inbox_wake_up: workflow,
   inbox_message: { tenant: placingTenant },
   outbox_message: tenant,

@@ -80,7 +80,7 @@ export function auditRemoval(run: Run, names: Names, note: ActionNote): Promise<
 }
 
 /** Sums a hash of each row, whose text depends on no setting of the server. */
-function surveySql({ inbox, outbox, timer, saga, step }: Names): string {
+function surveySql({ inbox, outbox, timer, saga, step, output }: Names): string {
   const rows = [
     ...[inbox, outbox].map(
       ({ message, queue, dead }) => `select row(m.seq, m.id, md5(m.body), q.seq, x.blocks)::text
@@ -89,6 +89,7 @@ function surveySql({ inbox, outbox, timer, saga, step }: Names): string {
     `select row(tenant, contract_name, key, extract(epoch from due_at), fired_at is null, md5(body))::text from ${timer} where ${isSelected}`,
     `select row(id, status, progress, md5(body))::text from ${saga} where ${isSelected}`,
     `select row(s.id, s.name, s.position)::text from ${step} s join ${inbox.message} m on m.id = s.id where ${isSelectedMessage}`,
+    `select row(o.id, o.position)::text from ${output} o join ${inbox.message} m on m.id = o.id where ${isSelectedMessage}`,
   ]
   return `select count(*)::text, sum(('x' || left(md5(r.text), 16))::bit(64)::bigint)::text from (${rows.join(' union all ')}) r (text)`
 }

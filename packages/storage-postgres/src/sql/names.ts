@@ -101,6 +101,8 @@ export interface Names {
   readonly sagaReportTrigger: string
   /** The steps and signals of workflows. */
   readonly step: string
+  /** The output of jobs. */
+  readonly output: string
   /** Wake-ups: notes that a waiting workflow may be able to continue. */
   readonly wakeUp: string
   /** The table that records which service owns this store. */
@@ -252,6 +254,7 @@ export function namesOf(schemaName: string, prefix: string, relocations?: Reloca
     sagaJob: qualify('saga_job'),
     sagaReportTrigger: relocations?.get('saga_report_plain') ?? `${schema}.saga_report_plain`,
     step: qualify('inbox_step'),
+    output: qualify('inbox_output'),
     wakeUp: qualify('inbox_wake_up'),
     service: qualify('service'),
     partition: qualify('partition'),

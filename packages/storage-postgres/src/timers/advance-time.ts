@@ -14,7 +14,8 @@ export async function advanceTime(database: Database, names: Names, ms: number):
       [ms],
     )
     await run(
-      `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond'`,
+      `update ${names.groupLimit} set counted_at = counted_at - $1::float8 * interval '1 millisecond',
+        next_turn_at = next_turn_at - $1::float8 * interval '1 millisecond', held_until = held_until - $1::float8 * interval '1 millisecond'`,
       [ms],
     )
     await run(

@@ -31,6 +31,16 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
         'For the row with the empty name: the contract version of the accepted payload, which is its value',
     },
   ],
+  inbox_output: [
+    'The output of jobs',
+    {
+      id: 'Id of the message',
+      position: 'Numbers the entries of a job',
+      size: 'The bytes of its values before their encryption',
+      step: 'The name of its step; empty in a plain job',
+      value: 'Its values as a JSON array, which may be encrypted. Null for the reset of its step',
+    },
+  ],
   inbox_wake_up: [
     'Jobs that got a signal, or whose child has ended. The next lease of their group checks if they can continue',
     {
@@ -50,4 +60,5 @@ export const stepColumns: Record<string, string> = {
   step_until: 'When that wait ends at the latest',
   step_writer: 'The writer of its last step. Once a workflow has opened it, workflow for good',
   closed_signals: 'The names of the signals that it refuses, by the step that has closed them',
+  has_output: 'Whether it may have rows in inbox_output',
 }

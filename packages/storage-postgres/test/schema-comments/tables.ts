@@ -147,7 +147,15 @@ export const tableComments: Record<string, [table: string, columns: Record<strin
     'Counters for tenantLimits. A tenant without a row has all its slots and tokens',
     { ...bucket, tenant: 'Tenant id', refill_seconds: 'Time in which an empty bucket fills' },
   ],
-  group_limit: ['Counters for globalConcurrency and rateLimit', { axis, ...bucket }],
+  group_limit: [
+    'Counters for globalConcurrency and rateLimit',
+    {
+      axis,
+      ...bucket,
+      next_turn_at: 'The earliest time that the next waiting step can be given',
+      held_until: 'When the last hold ends',
+    },
+  ],
   owner: [
     'Lease owners with a connection of their own, whose end shows that they have died',
     {

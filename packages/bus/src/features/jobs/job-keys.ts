@@ -4,7 +4,8 @@ import { isStorableText, optionFaults, type JobStore } from '@litebus/core/adapt
 import { defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
 import { missingTenant, withoutEmptyTenant } from '../../send/missing-tenant.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
-import type { JobKey } from './job.ts'
+import type { JobKey, TenantJobId } from './job.ts'
+import { checkTenant } from './list-jobs.ts'
 
 /** The idempotency keys of the jobs in one store. */
 export interface JobKeys {
@@ -39,14 +40,18 @@ export function createJobKeys(store: JobStore, { groupsOf, lineageOf, refresh }:
   }
 }
 
-/** @throws ArgumentError unless the value is a {@link JobKey}. */
+/** @throws ArgumentError unless the value is a {@link JobKey} or a {@link TenantJobId}. */
 export function checkJobKey(given: unknown): void {
-  if (typeof given !== 'object' || given === null || !('idempotencyKey' in given))
+  if (typeof given !== 'object' || given === null || !('idempotencyKey' in given || 'id' in given))
     throw new ArgumentError(
-      `expected the id from the receipt of send, or { idempotencyKey }, found ${typeof given}`,
+      `expected the id from the receipt of send, { id, tenantId } or { idempotencyKey }, found ${typeof given}`,
     )
-  const faults = optionFaults('', withoutEmptyTenant(given as JobKey), {
-    shape: { idempotencyKey: 'text', tenantId: 'text?' },
-  })
+  if ('id' in given) checkTenant((given as TenantJobId).tenantId)
+  const faults =
+    'id' in given
+      ? optionFaults('', given as TenantJobId, { shape: { id: 'text', tenantId: 'any?' } })
+      : optionFaults('', withoutEmptyTenant(given as JobKey), {
+          shape: { idempotencyKey: 'text', tenantId: 'text?' },
+        })
   if (faults.length > 0) throw new ArgumentError(faults.join('; '))
 }

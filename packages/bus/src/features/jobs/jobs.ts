@@ -20,19 +20,25 @@ import type { Feature } from '../../background/feature.ts'
 import type { MessageBus } from '../../bus-types.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
+import { createFollowers } from './followers.ts'
 import { createForeignSends, createOwnGroupWarning, type ForeignSends } from './futile-waits.ts'
 import { asJobHandler, jobTuning } from './job-handler.ts'
 import { checkJobKey, createJobKeys, type JobKeys } from './job-keys.ts'
-import type { Job, JobKey, JobOutcome, JobStatus } from './job.ts'
+import type { Job, JobEvent, JobKey, JobOutcome, JobStatus, TenantJobId } from './job.ts'
+import { listJobs } from './list-jobs.ts'
+import { createOutputWriter } from './output-writer.ts'
 import { statusOf, withKeptJobs, withTimerCopies } from './records.ts'
+import { checkRetryOptions, retryJob } from './retry.ts'
 import { untilKey, type WaitOptions } from './wait-for-progress.ts'
 import { createWaiters } from './waiters.ts'
+import { watchJob } from './watch.ts'
 
 const longestWaitMs = 2 ** 31 - 1
 
 /** The jobs of one bus. */
 export interface Jobs<TTransaction> extends Feature<TTransaction> {
   readonly jobOf: MessageBus['jobOf']
+  readonly listJobs: MessageBus['listJobs']
   /** Makes the handler of a job store its result and progress. Other handlers are returned unchanged. */
   withResult(handler: AnyMessageHandler<TTransaction>): AnyMessageHandler<TTransaction>
   /** Lets a wait tell a job that is not committed yet from an unknown one. Undefined in a service without jobs. */
@@ -46,6 +52,8 @@ export interface Jobs<TTransaction> extends Feature<TTransaction> {
   statusOf(contract: MessageContract<unknown>, record: JobRecord | undefined): Promise<JobStatus<unknown>>
   /** Answers the callers whose jobs have ended. */
   poll(): Promise<void>
+  /** Ends all watches. This comes first in a stop, since an open stream of events keeps an HTTP server from closing. */
+  endWatches(): void
   /** Answers the callers that still wait. */
   stop(limitMs: number): Promise<void>
 }
@@ -68,6 +76,20 @@ export function createJobs<TTransaction>(
   const { jobs } = storage.inbox
   const store = withTimerCopies(withKeptJobs(jobs, storage.inbox.sagas), local, subscriptions)
   const waiters = createWaiters(store, options.clock)
+  const followers = createFollowers(store, storage.inbox, options.clock)
+  const writes = {
+    store: { ...store, summarize: (id: string) => storage.inbox.output.summarize(id) },
+    writeOutput: createOutputWriter(storage.inbox.output, options),
+  }
+  let isStopped = false
+  const expectOpen = (method: string): void => {
+    if (isStopped) throw new InvalidOperationError(`expected a running bus for ${method}, found it stopped`)
+  }
+  const stop = async (limitMs: number): Promise<void> => {
+    isStopped = true
+    followers.stop()
+    await waiters.stop(limitMs)
+  }
   const cipher = cipherOf(options.encryption)
   const foreignSends = createForeignSends(options.clock, transactions.current)
   const keys = createJobKeys(jobs, subscriptions)
@@ -97,20 +119,44 @@ export function createJobs<TTransaction>(
         `expected a job of this service, found ${contractName}; add its handler, or list it in sends. Results do not cross a broker`,
       )
   }
-  const jobOf = <TResult>(contract: MessageContract<unknown>, given: string | JobKey): Job<TResult> => {
+  const jobOf = <TResult>(
+    contract: MessageContract<unknown>,
+    given: string | JobKey | TenantJobId,
+  ): Job<TResult> => {
     const { name: contractName } = contract
     expectJob(contract)
     if (typeof given !== 'string') checkJobKey(given)
     /** Each call looks a key up anew, since its job may be sent later. No row has the empty id. */
-    const findId = async (key: JobKey): Promise<string> => (await keys.find(contractName, key)) ?? ''
+    const findId = async (): Promise<string> => {
+      if (typeof given === 'string') return given.toLowerCase()
+      return 'id' in given ? given.id.toLowerCase() : ((await keys.find(contractName, given)) ?? '')
+    }
+    const tenantId = typeof given !== 'string' && 'id' in given ? given.tenantId : undefined
+    const matches = ({ contractName: name, tenantId: own = '' }: JobRecord): boolean =>
+      name === contractName && own === (tenantId ?? own)
     const read = async (): Promise<JobRecord | undefined> => {
-      const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
-      return (await readJobs(store, [id])).get(id)
+      const id = await findId()
+      const record = (await readJobs(store, [id])).get(id)
+      return record && matches(record) ? record : undefined
+    }
+    const expectNoTransaction = (): void => {
+      if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
+      warnOfOwnGroup(contractName)
+    }
+    const committedStatusOf = (id: string, record: JobRecord | undefined): Promise<JobStatus<unknown>> => {
+      if (record === undefined && foreignSends.has(id) && tenantId === undefined)
+        throw beforeCommit('that the transaction which sent it is open or has rolled back')
+      return statusOf(contract, record, cipher)
+    }
+    const beginWatch = (fail: (error: unknown) => void): Promise<string> => {
+      expectNoTransaction()
+      run?.().catch(fail)
+      return findId()
     }
     /** The row can begin, end or move between the read and the cancellation. */
     const cancel = async (tried?: string): ReturnType<Job<unknown>['cancel']> => {
       const record = await read()
-      if (record?.contractName !== contractName) return 'notFound'
+      if (record === undefined) return 'notFound'
       if (record.wasRerun === true) return 'alreadyEnded'
       if (record.state === 'cancelled') {
         // This may be the work of an earlier call, which a failover could still undo.
@@ -129,35 +175,49 @@ export function createJobs<TTransaction>(
       cancel: () => cancel().finally(onCancelled),
       async wait(limits: WaitOptions) {
         checkLimits(limits)
-        if (transactions.current() !== undefined) throw beforeCommit('one inside a transaction')
-        warnOfOwnGroup(contractName)
+        expectNoTransaction()
         const { [untilKey]: until } = limits
         const accepts =
           until && (async (text: string) => until(parseJobValue(await cipher.decryptText('progress', text))))
-        const id = typeof given === 'string' ? given.toLowerCase() : await findId(given)
-        const waiting = waiters.wait({ id, contractName, accepts }, limits)
+        const id = typeof given === 'string' ? given.toLowerCase() : await findId()
+        const waiting = waiters.wait({ id, matches, accepts }, limits)
         const running = run?.()
         const answer = await Promise.race([waiting, running?.then(() => waiting) ?? waiting])
         if (typeof answer === 'string') return { state: answer }
         await running
-        if (answer === undefined && foreignSends.has(id))
-          throw beforeCommit('that the transaction which sent it is open or has rolled back')
-        return (await statusOf(contract, answer, cipher)) as JobOutcome<TResult>
+        return (await committedStatusOf(id, answer)) as JobOutcome<TResult>
+      },
+      watch: (more) =>
+        watchJob(
+          { followers, cipher, matches, begin: beginWatch, statusOf: committedStatusOf },
+          more,
+        ) as AsyncIterable<JobEvent<TResult>>,
+      async retry(more) {
+        checkRetryOptions(more)
+        expectOpen('retry')
+        const record = await read()
+        return record === undefined ? 'notFound' : retryJob(storage.given.operations, record, more.actor)
       },
     }
   }
   return {
     noteSend: local.some(isJob) ? foreignSends.record : undefined,
-    withResult: (handler) => asJobHandler(handler, store, options),
+    withResult: (handler) => asJobHandler(handler, writes, options),
     workerOptions: jobTuning,
-    flush: async (budgetMs) => waiters.stop(Math.min(1000, budgetMs / 6)),
+    flush: (budgetMs) => stop(Math.min(1000, budgetMs / 6)),
     jobOf,
+    async listJobs(contract, more) {
+      expectJob(contract)
+      expectOpen('listJobs')
+      return listJobs(storage.given, cipher, contract, more)
+    },
     expectJob,
     keys,
     read: (ids) => readJobs(store, ids),
     statusOf: (contract, record) => statusOf(contract, record, cipher),
     poll: async () => waiters.poll(),
-    stop: async (limitMs) => waiters.stop(limitMs),
+    endWatches: followers.stop,
+    stop,
   }
 }
 

@@ -70,7 +70,7 @@ export function withKeptJobs(store: JobRows, sagas: Pick<SagaStore, 'findKept'>)
       const kept = new Set(await sagas.findKept(early.map(({ id }) => id)))
       return records.map((record) =>
         kept.has(record.id)
-          ? { id: record.id, contractName: record.contractName, state: 'awaiting' }
+          ? { id: record.id, contractName: record.contractName, tenantId: record.tenantId, state: 'awaiting' }
           : record,
       )
     },

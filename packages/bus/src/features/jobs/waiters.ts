@@ -1,7 +1,8 @@
 import { isLiteBusError, type Clock } from '@litebus/core'
-import { untilAborted, type JobRecord, type JobStore, type Timer } from '@litebus/core/adapter'
-import { inFreshContext, isUnfinished, readJobs, withTimeoutOr } from '@litebus/core/internal'
+import { untilAborted, type JobRecord, type JobStore } from '@litebus/core/adapter'
+import { isUnfinished, readJobs, withTimeoutOr } from '@litebus/core/internal'
 import type { Job } from './job.ts'
+import { createPoller } from './poller.ts'
 
 const shortestPauseMs = 10
 const longestPauseMs = 250
@@ -12,7 +13,8 @@ type Answer = JobRecord | undefined | 'timedOut' | 'stopped'
 
 interface Waiter extends PromiseWithResolvers<Answer> {
   readonly id: string
-  readonly contractName: string
+  /** Whether a row is the job that the caller means. */
+  readonly matches: (record: JobRecord) => boolean
   /** Whether a stored progress ends the wait. */
   readonly accepts?: ((progress: string) => Promise<boolean>) | undefined
   /** The error of its latest read. */
@@ -23,7 +25,7 @@ interface Waiter extends PromiseWithResolvers<Answer> {
 export interface Waiters {
   /** Resolves with the row once it has ended or is accepted, or with undefined if there is none. */
   wait(
-    job: Pick<Waiter, 'id' | 'contractName' | 'accepts'>,
+    job: Pick<Waiter, 'id' | 'matches' | 'accepts'>,
     options: Parameters<Job<unknown>['wait']>[0],
   ): Promise<Answer>
   /** Reads all awaited jobs now. Never rejects. */
@@ -38,11 +40,8 @@ export interface Waiters {
  */
 export function createWaiters(store: Pick<JobStore, 'read'>, clock: Clock): Waiters {
   const waiters = new Set<Waiter>()
-  let timer: Timer | undefined
-  let isReading = false
   let isStopped = false
   let joinedAt = 0
-  let readAt = Number.NEGATIVE_INFINITY
 
   const poll = async (): Promise<void> => {
     // A caller that joins during the read may have committed its job after the snapshot.
@@ -55,7 +54,8 @@ export function createWaiters(store: Pick<JobStore, 'read'>, clock: Clock): Wait
       for (const waiter of asking) {
         const record = records.get(waiter.id)
         waiter.outage = undefined
-        if (record?.contractName !== waiter.contractName || !isUnfinished(record)) waiter.resolve(record)
+        if (record === undefined || !waiter.matches(record)) waiter.resolve(undefined)
+        else if (!isUnfinished(record)) waiter.resolve(record)
         else if (record.progress !== undefined)
           waiter.accepts?.(record.progress).then((isAccepted) => {
             if (isAccepted) waiter.resolve(record)
@@ -67,23 +67,11 @@ export function createWaiters(store: Pick<JobStore, 'read'>, clock: Clock): Wait
         else waiter.reject(error)
     }
   }
-  const read = async (): Promise<void> => {
-    isReading = true
-    await poll()
-    isReading = false
-    readAt = clock.monotonic()
-    plan()
-  }
-  const plan = (): void => {
-    timer?.cancel()
-    if (isReading || waiters.size === 0) return
-    const now = clock.monotonic()
-    const byAge = Math.min(longestPauseMs, (now - joinedAt) / 4)
-    const pauseMs = Math.max(shortestPauseMs, byAge, waiters.size * pauseMsPerWaiter)
-    const delayMs = readAt + pauseMs - now
-    if (delayMs <= 0) void inFreshContext(read)
-    else timer = clock.schedule(delayMs, () => void inFreshContext(read))
-  }
+  const plan = createPoller(clock, poll, () => {
+    if (waiters.size === 0) return undefined
+    const byAge = Math.min(longestPauseMs, (clock.monotonic() - joinedAt) / 4)
+    return Math.max(shortestPauseMs, byAge, waiters.size * pauseMsPerWaiter)
+  })
   return {
     poll,
     async wait(job, { timeoutMs, signal }) {
@@ -102,7 +90,7 @@ export function createWaiters(store: Pick<JobStore, 'read'>, clock: Clock): Wait
       } finally {
         timeout.cancel()
         waiters.delete(waiter)
-        if (waiters.size === 0) timer?.cancel()
+        if (waiters.size === 0) plan()
       }
     },
     async stop(limitMs) {

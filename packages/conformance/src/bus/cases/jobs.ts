@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { defineContract, failureOf, type InboxStore } from '@litebus/core'
-import { createContractRegistry, type JobRecord, type Lease } from '@litebus/core/adapter'
+import { createContractRegistry, type JobRecord, type JobState, type Lease } from '@litebus/core/adapter'
 import { aMessage, at, deadLettered, idsOf, leaseAll, messages, only, retried } from '../../store/support.ts'
 import { aLease, allOf, hourMs, type BusCase } from '../support.ts'
 
@@ -61,6 +61,39 @@ export const jobCases: readonly BusCase[] = [
         leases.map(async (lease) => (await read(inbox, lease)).resultVersion),
       )
       if (versions.some((version) => version !== undefined)) deepStrictEqual(versions, [7, 3])
+    },
+  },
+  {
+    concern,
+    title: 'a list has the rows of one contract and tenant in the wanted states, newest first',
+    async run({ storage: { inbox } }) {
+      const own = { contractName: 'export', tenantId: 'acme' }
+      await inbox.append(messages(5, () => own))
+      const envelopes = await leaseAll(inbox)
+      const [succeeded, dead, cancelled, running, moved] = idsOf(envelopes)
+      await inbox.settle([
+        { kind: 'succeeded', lease: at(envelopes, 0).lease },
+        deadLettered(at(envelopes, 1)),
+      ])
+      await inbox.jobs.cancel(cancelled ?? '')
+      const waiting = aMessage(own)
+      await inbox.forward(at(envelopes, 4).lease, [waiting])
+      const unscoped = aMessage({ contractName: 'export' })
+      await inbox.append([
+        unscoped,
+        aMessage({ ...own, tenantId: 'acme ' }),
+        aMessage({ ...own, contractName: 'other' }),
+      ])
+
+      const byState = { waiting: waiting.id, running, cancelled, failed: dead, succeeded }
+      const states = Object.keys(byState) as JobState[]
+      const list = (more: object) => inbox.jobs.list({ ...own, states, limit: 100, ...more })
+      const idsIn = async (more: object): Promise<string[]> => (await list(more)).map(({ id }) => id)
+      for (const state of states) deepStrictEqual(await idsIn({ states: [state] }), [byState[state]])
+      deepStrictEqual(await idsIn({}), Object.values(byState))
+      deepStrictEqual(await idsIn({ before: at(await list({}), 1).sequence, limit: 2 }), [cancelled, dead])
+      deepStrictEqual([await idsIn({ tenantId: '' }), await idsIn({ states: [] })], [[unscoped.id], []])
+      deepStrictEqual((await read(inbox, { id: moved ?? '' })).tenantId, 'acme')
     },
   },
   {

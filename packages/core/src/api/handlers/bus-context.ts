@@ -81,6 +81,14 @@ export interface MessageBusContext<TTransaction = any>
    * @throws InvalidOperationError outside the handler of a job.
    */
   readonly reportProgress: (progress: unknown) => void
+  /**
+   * Appends a JSON value of up to 64 KiB to the output of the running job or step, which callers of `watch` receive. It is
+   * written in the background, and outside any transaction. The next attempt discards it.
+   *
+   * @throws PayloadError for an invalid value, or if the output of the job would exceed its limit.
+   * @throws InvalidOperationError outside the handler of a job.
+   */
+  readonly reportOutput: (value: unknown) => void
   /** With a partitioned storage: the name of the partition that has the message. */
   readonly partition?: string
 }

@@ -16,6 +16,8 @@ export interface RetryResult {
   readonly afterMs?: number
   /** Set by `postpone`: this run does not count as an attempt. */
   readonly isPostponed?: boolean
+  /** Set by `postpone`: nothing that uses the same rate limit starts before `afterMs` has passed. */
+  readonly holdGroup?: boolean
   /** Set by a saga or workflow that postpones the message. */
   readonly hold?: Hold
 }
@@ -66,9 +68,24 @@ export function retry({ code = '', afterMs }: Partial<RetryResult> = {}): RetryR
 /**
  * Runs the message again after `afterMs` without counting an attempt, for example after HTTP 429. A handler's transaction
  * is rolled back, and later messages of the ordering key wait. If `afterMs` is `NaN`, the backoff decides.
+ *
+ * In a bus, `holdGroup` also keeps all handlers and steps that use the same `rateLimit` from starting for that time, up to an
+ * hour.
  */
-export function postpone({ afterMs }: { readonly afterMs: number }): RetryResult {
-  return { kind: 'retry', code: 'POSTPONED', afterMs, isPostponed: true }
+export function postpone({
+  afterMs,
+  holdGroup,
+}: {
+  readonly afterMs: number
+  readonly holdGroup?: boolean
+}): RetryResult {
+  return {
+    kind: 'retry',
+    code: 'POSTPONED',
+    afterMs,
+    isPostponed: true,
+    ...(holdGroup === true && { holdGroup }),
+  }
 }
 
 /** Whether a handler returned `postpone`. */

@@ -22,3 +22,8 @@ export function runWork<T>(
     (error: unknown) => runWork(work, work.throw(error)),
   )
 }
+
+/** Avoids `instanceof Promise`, because handlers may return the promises of other libraries. */
+export function isPromiseLike(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
+}

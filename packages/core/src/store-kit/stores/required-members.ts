@@ -57,7 +57,9 @@ export const inboxStoreMembers: Members<InboxStore> = {
   ...messageStoreMembers,
   startTimers: true,
   forgetTimerCalls: true,
-  jobs: { read: true, findByKey: true, isKeyOfTenant: true, setProgress: true, cancel: true },
+  jobs: { read: true, findByKey: true, isKeyOfTenant: true, list: true, setProgress: true, cancel: true },
+  output: { append: true, read: true, summarize: true, countChildren: true },
+  rates: { change: true },
   steps: {
     read: true,
     save: true,

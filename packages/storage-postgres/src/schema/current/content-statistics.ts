@@ -4,7 +4,7 @@ import { literal, type Names } from '../../sql/names.ts'
 type Columns = readonly (readonly [table: string, column: string])[]
 
 /** The columns that must not be sampled. */
-export function contentColumns({ inbox, outbox, timer, saga, step }: Names): Columns {
+export function contentColumns({ inbox, outbox, timer, saga, step, output }: Names): Columns {
   const of = (table: string, ...columns: string[]): [string, string][] =>
     columns.map((column) => [table, column])
   return [
@@ -17,6 +17,7 @@ export function contentColumns({ inbox, outbox, timer, saga, step }: Names): Col
     ...of(timer, 'message', 'body'),
     ...of(saga, 'body'),
     ...of(step, 'value'),
+    ...of(output, 'value'),
   ]
 }
 

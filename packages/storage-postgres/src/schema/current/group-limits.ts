@@ -10,6 +10,11 @@ const parameters = 'p_group text, p_concurrency integer, p_rate double precision
 /** The tokens of a row `t` now; all of them without a row. `abs` keeps a clock that is set back from stopping the group. */
 export const tokens = `least(p_burst, t.tokens + p_rate * abs(date_part('epoch', v_now - t.counted_at)))`
 
+/** The key of the advisory lock on the counters of a group. */
+export function limitLock({ lockSeed }: AxisNames, group: string): string {
+  return `hashtextextended('limit ' || ${group}, ${literal(lockSeed)}::bigint)`
+}
+
 /**
  * The functions that apply `globalConcurrency` and `rateLimit`. One statement calls `admit`, a lease function and `charge`,
  * so no crash can separate a lease from its charge. A slot is a live lease: settling needs no further write.
@@ -35,7 +40,7 @@ language plpgsql volatile
 as $litebus$
 begin
   ${isolationGuard}
-  if not pg_try_advisory_xact_lock(hashtextextended('limit ' || p_group, ${literal(names.lockSeed)}::bigint)) then
+  if not pg_try_advisory_xact_lock(${limitLock(names, 'p_group')}) then
     return false;
   end if;
   return (select least(a.o_slots, a.o_tokens) >= p_count

@@ -2,6 +2,7 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type Names } from '../../sql/names.ts'
 import { cancelAsOperator, leasingSettings, onePlan } from './function-parts.ts'
+import { passOutputOn } from './job-output.ts'
 import {
   cleansUp,
   isStopping,
@@ -51,6 +52,7 @@ export function stepFunctions(names: Names): readonly string[] {
   return null;`,
     move_steps: `-- Waits for the senders of signals.
   perform from ${message} m where m.seq = new.seq for share;
+  ${passOutputOn(names)}
   ${idOf('new')}
   update ${message} m set has_steps = true,
     (step_writer, closed_signals) = (select o.step_writer, o.closed_signals from ${message} o where o.seq = new.seq and new.rerun_id is null)

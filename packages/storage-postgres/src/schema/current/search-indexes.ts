@@ -5,7 +5,8 @@ import { literal, type AxisNames } from '../../sql/names.ts'
 export type MetadataId = 'sourceId' | 'correlationId' | 'causationId'
 
 /** Matches the name of a search index. They are optional: without them, a search reads the whole table. */
-export const searchIndexName: RegExp = /(?:inbox|outbox)_by_(?:key|correlation|causation|source|failure)$/u
+export const searchIndexName: RegExp =
+  /(?:inbox|outbox)_by_(?:key|correlation|causation|source|failure|tenant)$/u
 
 /** Whether metadata may have an id. The indexes are on the metadata, so that one serves the rows and searches of all releases. */
 export function mentions(metadata: string, field: MetadataId): string {
@@ -29,9 +30,16 @@ export function searchIndexes(axis: AxisNames): readonly (readonly [name: string
     [axis.index('by_key'), `on ${axis.message} (ordering_key, seq) where ordering_key is not null`],
     [axis.index('by_correlation'), byId('correlationId')],
     [axis.index('by_causation'), byId('causationId')],
-    ...(axis.axis === 'inbox' ? [[axis.index('by_source'), byId('sourceId')] as const] : []),
+    ...(axis.axis === 'inbox'
+      ? [[axis.index('by_source'), byId('sourceId')] as const, tenantIndex(axis)]
+      : []),
     failureIndex(axis),
   ]
+}
+
+/** Serves `listJobs`. */
+export function tenantIndex(axis: AxisNames): readonly [name: string, definition: string] {
+  return [axis.index('by_tenant'), `on ${axis.message} (tenant, contract_name, seq) where tenant <> ''`]
 }
 
 /** Lets the gauges pass cancelled messages without reading them. */

@@ -1,5 +1,6 @@
 import type { Names } from '../../sql/names.ts'
 import { contentColumns } from './content-statistics.ts'
+import { outputTable } from './job-output.ts'
 import { familyIndexes } from './job-steps.ts'
 import { messageTables } from './message-tables.ts'
 import { isFirable, isMergeable, isPending, isTrigger, share } from './timer-tables.ts'
@@ -17,6 +18,7 @@ export function currentTables(names: Names): readonly string[] {
     ...timerTables(names),
     ...sagaTables(names),
     stepTable(names),
+    outputTable(names),
     ...wakeUpTable(names),
     ...familyIndexes(names),
     ...operationTables(names),
@@ -122,6 +124,8 @@ function workerTables(names: Names): readonly string[] {
   tokens double precision,
   counted_at timestamptz,
   leased bigint[] not null,
+  next_turn_at timestamptz,
+  held_until timestamptz,
   primary key (axis, group_name)
 ) with (fillfactor = 10)`,
   ]

@@ -1,5 +1,6 @@
 import { cancelledByOperator } from '@litebus/core/internal'
 import { literal, type AxisNames, type Names } from '../../sql/names.ts'
+import { outputTrigger } from './job-output.ts'
 import { stepTriggers } from './job-steps.ts'
 import { recurring } from './timer-tables.ts'
 
@@ -75,6 +76,7 @@ function jobTriggers(names: Names): readonly Trigger[] {
       `create or replace trigger keep_signals after delete on ${inbox.queue} for each row
   when (old.lifetime -> 'hasSignals' is not null) execute function ${inbox.fn('keep_signals')}()`,
     ],
+    [9, outputTrigger(names)],
   ]
 }
 

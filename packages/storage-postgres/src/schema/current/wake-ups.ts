@@ -83,7 +83,7 @@ declare
   v_seqs bigint[] := array(select m.seq from ${message} m where m.id = any (p_children));
 begin
   update ${queue} set parent_id = p_id where seq = any (array(
-    select q.seq from ${queue} q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for update skip locked));
+    select q.seq from ${queue} q where q.seq = any (v_seqs) and q.parent_id is distinct from p_id for no key update skip locked));
   if (select count(*) from ${queue} q where q.seq = any (v_seqs) and q.parent_id = p_id) = cardinality(p_children) then return true; end if;
   if not exists (select from ${message} m where m.id = p_id and m.step_writer = 'workflow') then return false; end if;
   update ${dead} set parent_id = p_id where seq = any (array(select x.seq from ${dead} x

@@ -9,6 +9,8 @@ import {
   type OptionShape,
 } from '@litebus/core/adapter'
 import {
+  executionOf,
+  isRetryOrReject,
   reasonOfResult,
   timerCallsOf,
   type AttemptDecision,
@@ -21,6 +23,7 @@ import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { StepCall, RunParts } from '../run/run-parts.ts'
 import { identifyingFieldsOf, type StoredFailure } from '../definition/step-error.ts'
 import type { NewStep } from '../log/step-log.ts'
+import type { StepLimit } from './step-limits.ts'
 import { tryWork } from './step-work.ts'
 import type { StepOptions } from '../definition/workflow-types.ts'
 
@@ -31,6 +34,8 @@ const shape: OptionShape<StepOptions> = {
   backoff: backoffRule(),
   timeoutMs: optional.duration(undefined, { min: 1 }),
   storeAttemptFirst: 'boolean?',
+  rateLimitOf: 'any?',
+  cost: 'any?',
 }
 
 type NoValue = Pick<FailedAttempt, 'result' | 'error'>
@@ -48,20 +53,22 @@ export async function runAttempts<TTransaction>(
   given: StepCall<TTransaction>,
   call: Call,
 ): Promise<StepOutcome<unknown> | FinalFailure> {
-  const { log, clock } = parts
+  const { log, clock, limits } = parts
   const {
     timeoutMs = parts.attempts.timeoutMs,
     storeAttemptFirst = false,
     maxAttempts,
     backoff,
+    ...others
   } = checkOptions(first.name, given.options, shape)
+  const limit = limits.limitOf(first.name, others)
   const policy = { ...(maxAttempts !== undefined && { maxAttempts }), ...(backoff && { backoff }) }
   for (let step = first; ;) {
     if (step.dueAt !== undefined) {
       await call.waitFor({
         dueAt: step.dueAt,
         yields: step !== first,
-        isRetry: step.failureCode !== undefined,
+        isRetry: step.failureCode !== undefined || limit !== undefined,
       })
       await parts.checkCancellation()
     }
@@ -70,6 +77,14 @@ export async function runAttempts<TTransaction>(
     // last entry of `attemptLog` has no end time, that attempt was cut short by a crash, a stop or a lost lease.
     const last = step.attemptLog?.at(-1)
     const lost = last?.endedAt === undefined ? last : undefined
+    if (limit !== undefined && lost === undefined) {
+      const turnInMs = await limits.take(limit, step.dueAt !== undefined, call)
+      if (isAborted(call)) await rejectionOf(call)
+      if (turnInMs !== undefined) {
+        step = await log.save({ ...step, dueAt: clock.now() + turnInMs })
+        continue
+      }
+    }
     const attempt = (step.attempts ?? 0) + (lost ? 0 : 1)
     const { startedAt = clock.now() } = lost ?? {}
     const earlier = (lost ? step.attemptLog?.slice(0, -1) : step.attemptLog)?.slice(1 - loggedAttempts)
@@ -79,7 +94,7 @@ export async function runAttempts<TTransaction>(
       ? { ...begun, attemptLog: [...(earlier ?? []), { startedAt, isCommitted: true }] }
       : begun
     const tryOnce = (onStart?: () => void) =>
-      tryAttempt(parts, finished, { ...given, call, timeoutMs, onStart })
+      tryAttempt(parts, finished, { ...given, call, timeoutMs, limit, onStart })
     const outcome = await judge(parts, { ...policy, step: step.name, attempt }, call, async () => {
       if (lost) return { error: interruption(step.name) }
       if (!storeAttemptFirst) return tryOnce()
@@ -180,10 +195,12 @@ async function tryAttempt<TTransaction>(
     isTransactional,
     call,
     timeoutMs,
+    limit,
     onStart,
   }: StepCall<TTransaction> & {
     readonly call: Call
     readonly timeoutMs: number
+    readonly limit: StepLimit | undefined
     readonly onStart: (() => void) | undefined
   },
 ): Promise<StepOutcome<unknown> | NoValue> {
@@ -199,7 +216,13 @@ async function tryAttempt<TTransaction>(
     // In these two cases, the attempt still waits for the work until the timeout, and stores any value that it
     // returns.
     const asked = AbortSignal.any([signal, run.signal, ...call.abortedBy])
-    const own = { ...contextOf(step.name, transaction), attempt: step.attempts, signal: asked }
+    const output = executionOf(context).beginOutput?.(step.name)
+    const own = {
+      ...contextOf(step.name, transaction),
+      attempt: step.attempts,
+      signal: asked,
+      ...(output && { reportOutput: output.report }),
+    }
     onStart?.()
     entered.push(own)
     const timer = clock.schedule(clampTimerMs(timeoutMs), () => {
@@ -211,7 +234,21 @@ async function tryAttempt<TTransaction>(
       signal.removeEventListener('abort', cancel)
     }
     signal.addEventListener('abort', cancel)
-    return untilAborted(enter('step', own, work), timeout.signal).finally(cancel)
+    try {
+      const value = await untilAborted(enter('step', own, work), timeout.signal).finally(cancel)
+      return isRetryOrReject(value) && value.kind === 'retry' && value.holdGroup === true
+        ? await parts.limits.hold(limit, value)
+        : value
+    } catch (error) {
+      const rejection = output?.rejectionFor(error)
+      if (rejection === undefined) throw error
+      return rejection
+    } finally {
+      parts.limits.afterAttempt()
+      // The output has to be stored before the outcome of the step.
+      const storing = output?.end()
+      if (storing !== undefined) await parts.reach(storing)
+    }
   }
   try {
     return await tryWork(parts, step, isTransactional ? { signal, failsWithCommit: true } : undefined, timed)

@@ -73,6 +73,7 @@ export async function dryRun<TTransaction>(
     },
     {
       jobs: { expectJob: refuse, read: refuse, statusOf: refuse },
+      rates: { find: refuse, isLimited: () => false, take: refuse, hold: refuse },
       holdsTimeout: refuse,
       recordSender: refuse,
     },

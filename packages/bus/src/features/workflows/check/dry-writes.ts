@@ -151,10 +151,14 @@ export function heldInDryRuns<TMethod extends (...given: never[]) => Promise<unk
   }) as TMethod
 }
 
-/** Returns a `jobOf` whose jobs cannot be cancelled within a dry run. */
+/** Returns a `jobOf` whose jobs cannot be cancelled or retried within a dry run. */
 export function jobsOutsideDryRuns(real: MessageBus['jobOf']): MessageBus['jobOf'] {
   return (contract, id) => {
     const job = real(contract, id)
-    return { ...job, cancel: heldInDryRuns(() => job.cancel()) }
+    return {
+      ...job,
+      cancel: heldInDryRuns(() => job.cancel()),
+      retry: heldInDryRuns<typeof job.retry>((options) => job.retry(options)),
+    }
   }
 }

@@ -93,6 +93,7 @@ export function contextOf<TTransaction>(
     stopping: signal,
     now: () => new Date(clock.now()),
     reportProgress: ignore,
+    reportOutput: ignore,
     completeIn: refuse,
   }
   const host: StepHost = {

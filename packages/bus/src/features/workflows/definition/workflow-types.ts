@@ -75,6 +75,15 @@ export interface StepOptions extends Pick<CallOptions, 'signal'> {
    */
   readonly storeAttemptFirst?: boolean
   /**
+   * The group from whose `rateLimit` each attempt takes its `cost`, or `false` for none. Until its turn, the step waits
+   * without a slot, and uses no attempt.
+   *
+   * @defaultValue the workflow's own group, if that has a `rateLimit`
+   */
+  readonly rateLimitOf?: string | false
+  /** The tokens that each attempt takes, such as the expected units of a provider's quota. @defaultValue 1 */
+  readonly cost?: number
+  /**
    * Decides what happens to this step if the workflow's function ends without waiting for it, for example because
    * another promise in `Promise.all` has rejected.
    * - `true`: the step continues. It also continues after the job is cancelled.
@@ -151,7 +160,7 @@ declare const madeByLiteBus: unique symbol
  */
 export interface WorkflowContext<TTransaction = unknown> extends Omit<
   MessageBusContext<TTransaction>,
-  keyof MessageSender<TTransaction> | 'transaction'
+  keyof MessageSender<TTransaction> | 'transaction' | 'reportOutput'
 > {
   /** Keeps applications from implementing this interface. The property does not exist at run time. */
   readonly [madeByLiteBus]: true
