@@ -29,10 +29,17 @@ export function holdsGroup(result: unknown): result is RetryResult {
   return (result as Partial<RetryResult> | null | undefined)?.holdGroup === true
 }
 
-/** `processorOf` returns the processor of a group, which follows the limits of operators. */
+interface Surroundings {
+  /** The processor of a group, which follows the limits of operators. */
+  readonly processorOf: (group: string) => { readonly rateLimit?: RateLimit | undefined } | undefined
+  /** False in a test bus, whose waits take no real time. A step with a turn then borrows at once. */
+  readonly mayLinger: boolean
+}
+
+/** Creates the rate limits of one store. */
 export function createRates<TTransaction>(
   { options, storage, groups }: BusPlan<TTransaction>,
-  processorOf: (group: string) => { readonly rateLimit?: RateLimit | undefined } | undefined,
+  { processorOf, mayLinger }: Surroundings,
 ): Rates {
   const { clock } = options
   const storedNameOf = (label: string): string =>
@@ -99,7 +106,10 @@ export function createRates<TTransaction>(
     describe: () => (stepGroups.length > 0 ? { stepGroups } : {}),
     find: (label) => [storedNameOf(label)].find((group) => configured.get(group) !== undefined),
     isLimited,
-    take: (group, claim) => apply(group, (rate) => take(rate, claim)),
+    take(group, { cost, standing: given }) {
+      const standing = given === 'hasTurn' && !mayLinger ? 'hasLingered' : given
+      return apply(group, (rate) => take(rate, { cost, standing }))
+    },
     async hold(group, result) {
       if (group === undefined || !isLimited(group)) return withoutRateLimit(result)
       const forMs = failureOfResult(result)?.retryAfterMs ?? defaultHoldMs
