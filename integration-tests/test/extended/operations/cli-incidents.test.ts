@@ -149,7 +149,7 @@ it('skips a poison message only with a reason and the right count', async () => 
   await bus.drain()
   expect(handled).toEqual(['Bergen'])
   expect((await cli('show', id)).out).toMatch(/dead letter\n.*skip by on-call/)
-  expect(await cli('skip', id, ...yes())).toMatchObject({ code: 0, err: expect.stringContaining('Warning') })
+  expect(await cli('skip', id, ...yes())).toMatchObject({ code: 3, err: expect.stringContaining(id) })
   expect(await json('audit')).toMatchObject({ items: [{ action: 'skip', messageIds: [id], count: 1 }] })
 })
 
@@ -305,15 +305,16 @@ it('finds dead letters by code, sender and pasted key, but does not widen a scri
     ['--message', 'sent-1'],
     ['--key', 'order-123 '],
   ]) {
-    expect(await cli('dead-letters', 'purge', ...filter, ...yes())).toMatchObject({
-      code: 0,
+    const all = filter[0] === '--error' ? ['--all'] : []
+    expect(await cli('dead-letters', 'purge', ...filter, ...all, ...yes())).toMatchObject({
+      code: filter[0] === '--message' ? 3 : 0,
       err: expect.stringContaining('instead, pass --'),
     })
     expect(await json('dead-letters', 'list', ...filter)).toHaveLength(1)
   }
   expect(await cli('status', '--service', 'a', '--service', 'billing')).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('--service takes one value'),
+    code: 2,
+    err: expect.stringContaining('--service'),
   })
 })
 

@@ -129,7 +129,7 @@ describe('litebus send, as the operator role', () => {
       outcome: 'alreadySent',
     })
     expect((await shop.send('notify', '"other"', '--idempotency-key', 'k')).err).toContain(
-      'keeps its payload',
+      'has another payload',
     )
     expect(await messagesIn(shop)).toHaveLength(count)
   })
@@ -150,10 +150,10 @@ describe('litebus send, as the operator role', () => {
       { count: 1 },
     ])
     const corrected = await send('{"a":1,"cents":700}', '--tenant', 'acme')
-    expect([corrected.code, corrected.out]).toEqual([3, id])
+    expect([corrected.code, corrected.out]).toEqual([2, ''])
     await send('1', '--wait')
-    expect((await send('2')).err).toMatch(/NOT stored. Use a new --idempotency-key\.$/u)
-    expect(corrected.err).toMatch(/No job would be stored[^]*differs, and was NOT stored.*litebus correct /u)
+    expect((await send('2')).err).toMatch(/use a new key, since that job has run.*Nothing was changed$/u)
+    expect(corrected.err).toMatch(/has another payload: use a new key.*litebus correct /u)
   })
 
   test('shows the tenant and the keys, and warns of white space around them', async () => {

@@ -175,10 +175,9 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
     await using bus = await operatedBus(kind, {
       handlers: [defineHandler({ contract: task, handle: (_, { rerunId }) => Boolean(rerunId) })],
     })
-    const job = bus.jobOf(task, (await bus.deliver(task, 1)).id)
-    await (sends
-      ? bus.reruns.act({ contract: 'task', sends }, by)
-      : rerunWithoutChoice(bus.storage, [job.id]))
+    const { id } = await bus.deliver(task, 1)
+    const job = bus.jobOf(task, id)
+    await (sends ? bus.reruns.act({ contract: 'task', sends }, by) : rerunWithoutChoice(bus.storage, [id]))
     expect([await job.cancel(), (await job.status()).state]).toEqual(['alreadyEnded', state])
     await bus.runUntilIdle()
     expect(await job.status()).toEqual({ state: 'succeeded', result: true })
@@ -210,8 +209,10 @@ describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
       if (skips) await bus.operations.act({ action: 'skip', contract: 'task' }, by)
       await bus.runUntilIdle()
       refused = 0
-      const letters = await bus.deadLetters()
-      const { notes } = await bus.operations.deadLetters.plan({ messageIds: letters.map(({ id }) => id) })
+      const { items } = await bus.operations.messages({ state: 'parked' })
+      const { notes } = await bus.operations.deadLetters.plan({
+        messageIds: items.map(({ message }) => message.id),
+      })
       await bus.storage.inbox.requeue({ failureCode: 'NO' })
       await bus.runUntilIdle()
       expect([writes.slice(3), notes.join().includes('after a newer message')]).toEqual([order, skips])

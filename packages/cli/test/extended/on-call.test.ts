@@ -178,6 +178,7 @@ it('reaches the total of --up-to across places', async () => {
   const { code, out } = await letters(
     'purge',
     ...act,
+    '--all',
     '--json',
     '--limit',
     '3',

@@ -26,7 +26,9 @@ async function open() {
       defineWorkflow({
         contract: checkout,
         onCancel: 'stop',
-        handle: (order, { run }) => run('ship', ship, order).then(() => undefined),
+        async handle(order, { run }) {
+          await run('ship', ship, order)
+        },
       }),
     ],
   })

@@ -24,7 +24,7 @@ it('plans, starts, stops and resumes a replay', async () => {
   await using site = openConsole({ storage })
   const plan = '?page=replay&to=billing&key=&from=2020-01-01T00:00'
   expect(await site.text(plan)).toMatch(/1 message would be replayed.*charge bank Not selected 1 /u)
-  await site.post(await site.action(plan), { reason: 'lost' })
+  await site.post(await site.action(plan), { reason: 'lost', count: '1' })
   await site.shows('?page=replays', 'Running 0 1')
   const stop = await site.action('?page=replays')
   expect([(await site.post(stop, {})).status, (await site.post(stop, {})).status]).toEqual([303, 409])

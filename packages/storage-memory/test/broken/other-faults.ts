@@ -139,13 +139,15 @@ export const otherFaults: readonly BrokenStore[] = [
     ],
   },
   {
-    name: 'takes an undefined filter value for a restriction',
+    name: 'takes an undefined filter value as omitted',
     damage: (store) => ({
-      purge: (filter, options) => store.purge(filter, { all: Object.keys(filter).length > 0, ...options }),
+      purge: (filter, options) =>
+        store.purge(
+          Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== undefined)),
+          options,
+        ),
     }),
-    foundBy: [
-      'administration: treats an undefined filter value as omitted, and does not purge everything for it',
-    ],
+    foundBy: ['administration: refuses an undefined filter value, and changes nothing for it'],
   },
   {
     name: 'finds only lower-case ids',

@@ -42,16 +42,18 @@ export const administrationInputCases: readonly StoreCase[] = [
   },
   {
     concern: 'administration',
-    title: 'treats an undefined filter value as omitted, and does not purge everything for it',
+    title: 'refuses an undefined filter value, and changes nothing for it',
     async run({ inbox }) {
       await inbox.append(messages(2))
       await inbox.settle([deadLettered(at((await inbox.lease(aRequest({ limit: 1 }))).envelopes, 0))])
       const missing = { tenants: undefined } as never as MessageFilter
       const limit = { limit: undefined } as never
-      await rejects(inbox.purge(missing), 'INVALID_OPERATION')
-      deepStrictEqual((await inbox.query(missing)).records.length, 2)
-      deepStrictEqual(await inbox.purge({ ...missing, states: ['awaiting'] }, limit), 1)
-      await inbox.requeue(missing, limit)
+      await rejects(inbox.query(missing), 'ARGUMENT_INVALID')
+      await rejects(inbox.requeue(missing), 'ARGUMENT_INVALID')
+      await rejects(inbox.purge(missing), 'ARGUMENT_INVALID')
+      await rejects(inbox.purge({ ...missing, states: ['awaiting'] }), 'ARGUMENT_INVALID')
+      deepStrictEqual(await inbox.purge({ states: ['awaiting'] }, limit), 1)
+      await inbox.requeue({}, limit)
       const { awaiting, parked } = await inbox.statusCounts()
       deepStrictEqual([awaiting, parked], [1, 0])
     },
