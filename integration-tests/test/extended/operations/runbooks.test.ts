@@ -158,7 +158,7 @@ test("the runbook for a provider's outage charges each wanted order once, also i
   await shop.withdraw('trying-cancelled', 'lost-cancelled')
   await eventually(
     async () => {
-      await run(`litebus run-now --service shop ${cancelled} --all --reason 'time passes'`, '1')
+      await run(`litebus run-now --service shop ${cancelled} --reason 'time passes'`, '1')
       expect(await run(`litebus messages --service shop ${cancelled}`)).toContain('failed after cancel')
     },
     { expectation: 'the last attempt of the cancelled order' },

@@ -186,7 +186,7 @@ it(
     isAllowed = true
     const place = `--service billing --transport-database ${url} --queue billing.from.orders.dead`
     const { code, err } = await cli(
-      `dead-letters redrive ${place} --application app --approver ops --reason fixed --confirm 3 --no-stages`,
+      `dead-letters redrive ${place} --all --application app --approver ops --reason fixed --confirm 3 --no-stages`,
     )
     expect(code === 0 ? '' : err).toBe('')
     await until(() => handled.length === 3)
