@@ -32,7 +32,7 @@ export interface RunOnceOptions {
 
 /** The work that remains after {@link MessageBus.runOnce}. */
 export interface RunOnceReport extends Backlog {
-  /** The messages that were still running when the time was up. They will run again. */
+  /** The messages that were still running when the time was up. They run again if they have attempts left. */
   readonly unfinished: readonly { readonly messageId: string; readonly contractName: string }[]
 }
 

@@ -166,7 +166,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     })
   })
 
-  it('runOnce releases and reports a job that does not fit, whatever the graceMs', async () => {
+  it('runOnce reports a job that does not fit, and uses its attempt, whatever the graceMs', async () => {
     await using service = await openService()
     const clock = manualClock(Date.now())
     let [isRunning, hasEnded] = [false, false]
@@ -190,7 +190,8 @@ describe.each(storageKinds)('in %s', (kind) => {
       unpublished: 0,
       unfinished: [{ messageId, contractName: 'job' }],
     })
-    await until(async () => (await bus.storage.inbox.statusCounts()).awaiting === 1)
+    const { records } = await bus.storage.inbox.query({ ids: [messageId] })
+    expect(records).toMatchObject([{ attempts: 1, failures: [{ code: 'ATTEMPT_INTERRUPTED' }] }])
   })
 
   it('a job that stops keep aborting is logged, and uses neither an attempt nor its own backoff', async () => {

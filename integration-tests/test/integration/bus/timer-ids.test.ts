@@ -52,15 +52,15 @@ describe.each(storageKinds)('in %s', (kind) => {
     ]
     await using bus = await createTestBus({ ...data.forTestBus(), handlers })
     const messageId = uuidV7()
-    for (const text of ['cancelled', 'kept', 'joins']) {
+    for (const text of ['cancelled', 'first', 'joins']) {
       await bus.deliver(moved, text, { messageId })
       await bus.storage.inbox.purge({ contracts: [moved.name] })
     }
     await bus.advance(3_700_000)
     expect(await Promise.all(ids.map((id) => bus.jobOf(job, id).status()))).toMatchObject([
       { state: 'cancelled' },
-      { result: 'kept' },
-      { result: 'kept' },
+      { result: 'joins' },
+      { result: 'joins' },
     ])
   })
 })

@@ -95,7 +95,7 @@ describe.each(storageKinds)('in %s', (kind) => {
     ]
     expect(receipts.map(({ outcome }) => outcome).join()).toBe('sent,sent,alreadySent,alreadySent,sent')
     expect(await Promise.all(receipts.map(({ id }) => bus.jobOf(job, id).wait(patiently)))).toMatchObject(
-      ['a', 'b', 'a', 'b', 'c'].map((result) => ({ result })),
+      ['a', 'joins', 'a', 'joins', 'c'].map((result) => ({ result })),
     )
     expect([bus.seen.length, (await bus.sent(job)).length]).toEqual([3, 3])
     expect(await bus.send(job, 'again', { uniqueKey: 'a' })).toMatchObject({ outcome: 'sent' })

@@ -18,6 +18,7 @@ const handlers = [
   defineHandler({ contract: pack, handle: (n) => n || reject({ code: 'EMPTY' }) }),
   defineWorkflow({
     contract: order,
+    onCancel: 'stop',
     async handle(way, { step, sleep, receive, run, runAll }) {
       await Promise.race([sleep('lost race', hour), step('load', () => 'secret')])
       if (way === 'sleep') return sleep(way, 9 * hour)

@@ -77,7 +77,8 @@ describe.each(storageKinds)('checkWorkflows in %s', (kind) => {
       findings: [
         {
           ...{ severity: 'conflict', contract: 'parent', group: 'default', count: 3, deadLetters: 1, ids },
-          problem: 'They have stored "charge", but would now run "bill card" in its place or before it.',
+          problem:
+            'They have stored "charge", but the function now calls "bill card" there, so they would wait.',
           remedy: expect.stringContaining('Raise revision'),
         },
       ],

@@ -113,7 +113,7 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     await service.bus.advance(2 * hour)
     service.hangs.add(7)
     await service.bus.deliver(child, 7, { orderingKey: 'account' })
-    await operatorOf(service.bus.storage).stepReruns.act({ ids: [id], fromStep: 'book' }, by)
+    await operatorOf(service.bus.storage).stepReruns.act({ ids: [id], fromStep: 'book', overtaken: true }, by)
     await service.bus.runUntilIdle()
     expect(books).toBe(1)
     service.hangs.clear()
@@ -307,7 +307,7 @@ describe.each(storageKinds)('a repair in %s', (kind) => {
     )
     const messageId = crypto.randomUUID()
     for (let round = 0; round < 2; round++) {
-      await service.start(1, { messageId })
+      await (await service.start(1, { messageId })).cancel()
       expect((await service.act({ action: 'purge', ids: [messageId] })).count).toBe(1)
     }
     service.hangs.clear()

@@ -40,8 +40,8 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
     await bus.runUntilIdle()
     expect(await sent.status()).toEqual(got('kept'))
     expect(warn).toHaveBeenCalledWith(
-      expect.stringContaining('without receiving'),
-      expect.objectContaining({ messageId: id }),
+      'messages became dead letters',
+      expect.objectContaining({ code: 'SIGNAL_NOT_RECEIVED' }),
     )
     expect(
       await Promise.all(
@@ -223,7 +223,7 @@ describe.each(storageKinds)('a signal in %s', (kind) => {
       storage: bus.storage,
       logger,
       encryption,
-    }).act({ ids: [id] }, by)
+    }).act({ ids: [id], sends: [] }, by)
     await bus.advance(2 * hour)
     expect([count, await sent.status()]).toEqual([0, got('secret')])
     await bus.storage.inbox.runRetention({ retentionMs: 0 })

@@ -100,8 +100,8 @@ describe.each(storageKinds)('a waiting workflow in %s', (kind) => {
     await sent.cancel()
     await service.bus.runUntilIdle()
     expect(warn).toHaveBeenCalledWith(
-      expect.stringContaining('without receiving one of its signals'),
-      expect.objectContaining({ signal: note.name }),
+      'messages became dead letters',
+      expect.objectContaining({ code: 'SIGNAL_NOT_RECEIVED', contractName: 'litebus.signal:note' }),
     )
   })
 

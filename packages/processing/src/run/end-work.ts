@@ -15,7 +15,7 @@ export interface ProcessorStopReport {
   readonly elapsedMs: number
   /** Messages whose handler did not end, or that could not be settled or released. Their leases will expire. */
   readonly unresolved: readonly { readonly messageId: string; readonly contractName: string }[]
-  /** Messages whose handler was aborted, and that were released. Absent if there are none. */
+  /** Messages whose handler was aborted, and that were released or have outlasted a short run. Absent if there are none. */
   readonly aborted?: ProcessorStopReport['unresolved']
 }
 
@@ -94,7 +94,9 @@ export async function endWork(
     work.giveUp()
   }
   const unresolved = [...unpersisted, ...left]
-  const aborted = running.filter(({ result }) => result === 'released')
+  const aborted = running.filter(
+    (work) => work.result === 'released' || (work.hasOutlastedRun && !unresolved.includes(work)),
+  )
   return {
     graceful: graceful && unresolved.length === 0,
     elapsedMs: clock.monotonic() - startedAt,
