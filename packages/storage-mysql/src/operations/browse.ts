@@ -23,7 +23,6 @@ import {
   groupName,
   hasJson,
   isDone,
-  joined,
   stateName,
   unfinishedLines,
   sourceOf,
@@ -261,9 +260,14 @@ async function readFront(context: Context): Promise<(WorkItem & { count: number 
 
 async function behindWorkflows(context: Context): Promise<WorkItem[]> {
   const { t } = context
+  const delayed = (await rangesOfLines(operatorsReader(context), t, Line.low)).map(
+    ({ where }) => `SELECT seq FROM ${firstRows(t, `${where} AND place > ${now}`, 10 * examined)}`,
+  )
+  if (delayed.length === 0) return []
   const jobs = await readFound(
     context,
-    `SELECT seq FROM ${joined(t, 'line')} WHERE ${isUnfinished} AND lane IS NOT NULL AND due_at > ${now}
+    `SELECT seq FROM (${unionOf(delayed)}) d STRAIGHT_JOIN ${t.queue} q FORCE INDEX (PRIMARY) USING (seq)
+      STRAIGHT_JOIN ${t.side} s USING (seq) WHERE lane IS NOT NULL AND due_at > ${now}
       AND ${hasJson('job', '"workflow":')} AND NOT ${hasJson('job', '"onWait":')} AND ${isWaitingWorkflow}
       AND EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.waiting)}
         AND o.seq > q.seq AND o.due_at <= ${now}) LIMIT 500`,

@@ -161,7 +161,7 @@ export function createBrowsing(
     },
     async behindWorkflows() {
       const chosen = behindWorkflowsSql(names.inbox)
-      return (await readItems(read, names.inbox, { chosen, values: [], order: 'c.seq' })).map(
+      return (await readItems(byIndex, names.inbox, { chosen, values: [], order: 'c.seq' })).map(
         ({ item }) => item,
       )
     },

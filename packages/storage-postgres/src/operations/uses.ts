@@ -68,7 +68,7 @@ function sourcesOf(names: AxisNames): Source[] {
       uses: errorKeys('m.failures') + (axis === 'inbox' ? ` union all ${text('m.progress')}` : ''),
     },
     { table: dead, key, uses: errorKeys('m.failures') },
-    { table: done, key, uses: text('m.result') },
+    { table: done, key, uses: `${text('m.result')} union all ${errorKeys('m.failures')}` },
     { table: failure, key: { removed_at: 'timestamptz', ...key }, uses: errorKeys('m.failures') },
   ]
 }
