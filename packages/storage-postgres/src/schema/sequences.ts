@@ -23,9 +23,13 @@ function positions({ sequence, message, lane }: AxisNames): Counter {
   return { sequence, highest, table: message, repair }
 }
 
+/** How much of a queue is examined. No index has the generations, and leased rows are near the head. */
+type Extent = 'head' | 'all'
+
 /** The sequence of lease generations. */
-function generations({ generation, queue, lane }: AxisNames): Counter {
-  const highest = `greatest((select max(generation) from ${queue}), (select max(generation) from ${lane}))`
+function generations({ generation, queue, lane }: AxisNames, extent: Extent): Counter {
+  const rows = extent === 'all' ? queue : `(select generation from ${queue} order by seq limit 10000) q`
+  const highest = `greatest((select max(generation) from ${rows}), (select max(generation) from ${lane}))`
   return { sequence: generation, highest, table: queue }
 }
 
@@ -41,13 +45,13 @@ async function auditLines(run: Run, { redrive }: Names): Promise<readonly Counte
   return rows.map(([sequence]) => ({ sequence: String(sequence), highest, table: redrive }))
 }
 
-async function allCounters(run: Run, names: Names): Promise<readonly Counter[]> {
+async function allCounters(run: Run, names: Names, extent: Extent): Promise<readonly Counter[]> {
   const { inbox, outbox, dedup, dedupGeneration } = names
   return [
     positions(inbox),
     positions(outbox),
-    generations(inbox),
-    generations(outbox),
+    generations(inbox, extent),
+    generations(outbox, extent),
     { sequence: dedupGeneration, highest: `(select max(generation) from ${dedup})`, table: dedup },
     ...(await auditLines(run, names)),
   ]
@@ -55,7 +59,7 @@ async function allCounters(run: Run, names: Names): Promise<readonly Counter[]> 
 
 /** Lists each sequence that would reissue a number. */
 export async function sequenceFaults(run: Run, names: Names): Promise<readonly string[]> {
-  return faultsOf(run, await allCounters(run, names))
+  return faultsOf(run, await allCounters(run, names, 'head'))
 }
 
 /**
@@ -78,7 +82,7 @@ export function isSequenceBehind(axes: readonly AxisNames[]): string {
 
 /** Advances sequences that are behind, blocking concurrent writers meanwhile. Must run in a transaction. */
 export async function repairSequences(run: Run, names: Names): Promise<void> {
-  for (const counter of await allCounters(run, names)) {
+  for (const counter of await allCounters(run, names, 'all')) {
     if ((await faultsOf(run, [counter])).length === 0) continue
     const { table, sequence, highest, repair } = counter
     await run(`lock table ${table} in share row exclusive mode`, [])
