@@ -2,7 +2,7 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { defineWorkflow } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject, uuidV7 } from '@litebus/core'
 import { actionPermissions, createSignals } from '@litebus/operations'
@@ -140,11 +140,11 @@ async function openService() {
       const code = await run(args, { out: print, err: print, isInteractive: true, ask, env })
       return { code, said: said.join('\n') }
     },
-    /** All rows of all tables. */
+    /** All rows of all tables, except the records of erasures and replays, which also exist for one that has found nothing. */
     async content() {
       const { rows } =
-        await billing.sql(`select tablename, query_to_xml(format('select t::text from %I t order by 1', tablename), false, true, '')::text
-        from pg_tables where schemaname = current_schema() order by 1`)
+        await billing.sql(`select tablename, query_to_xml(format('select t::text from %I t where t::text !~ '',(erase|replay),'' order by 1', tablename), false, true, '')::text
+        from pg_tables where schemaname = current_schema() and tablename <> 'replay' order by 1`)
       return rows as unknown[]
     },
   }
@@ -154,6 +154,8 @@ let service: Awaited<ReturnType<typeof openService>>
 let content: unknown[]
 beforeAll(async () => {
   service = await openService()
+})
+beforeEach(async () => {
   content = await service.content()
 })
 afterAll(() => service[Symbol.asyncDispose]())

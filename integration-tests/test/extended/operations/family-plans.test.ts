@@ -93,7 +93,8 @@ async function perform(
   if (action === 'redrive') return redrive({ messageIds: ids, alone: choice && fromStep === 'last' })
   if (action === 'erase') {
     const erasure = { ids, cancelUnfinished: choice, followUps: fromStep === 'last' }
-    const { erased, relatives = 0 } = await operations.previewErasure(erasure)
+    const { erased, relatives = 0, refusal } = await operations.previewErasure(erasure)
+    if (refusal !== undefined) return refused(operations.erase(erasure, by))
     expect((await operations.erase(erasure, by)).erased).toEqual(erased)
     const { copiedResults = 0, ...messages } = erased
     return { count: Object.values(messages).reduce((a, b) => a + b, 0), relatives, copiedResults }
@@ -102,7 +103,7 @@ async function perform(
   if (action === 'rerun') {
     const children = choice
       ? { sends: ['leaf', 'branch'] }
-      : { keepSteps: ['leaves', 'branches'].filter((name) => name !== fromStep) }
+      : { sends: [], keepSteps: ['leaves', 'branches'].filter((name) => name !== fromStep) }
     const request = { ...selection, ...children, fromStep, again: true }
     const plan = await stepReruns.preview(request)
     if (plan.refusal !== undefined) return { count: 0 }
@@ -112,8 +113,14 @@ async function perform(
   const request =
     action === 'correct' ? { action, id: rows[0].id, body: `${rows[0].body} ` } : { action, ...selection }
   const plan = await operations.preview(request)
+  if (plan.refusal !== undefined) return refused(operations.act(request, by))
   await operations.act(request, by)
   return plan
+}
+
+async function refused(action: Promise<unknown>): Promise<{ count: number }> {
+  await expect(action).rejects.toMatchObject({ code: 'INVALID_OPERATION' })
+  return { count: 0 }
 }
 
 const resultsIn = (rows: readonly Row[]): number =>

@@ -57,7 +57,7 @@ describe('plans and refusals, which change no order', () => {
     },
   )
 
-  test('a held job gets no advice to rerun it, and the plan of its rerun warns of a second charge, also during a pause', async () => {
+  test('a held job gets no advice to rerun it, and its rerun leaves it out, also during a pause', async () => {
     for (const command of ['show $ID', 'messages $ID'])
       expect(await shop.run(`litebus ${command}`, 'held')).not.toContain('rerun')
     const plan = 'litebus rerun $ID --from-step charge --dry-run'
@@ -65,7 +65,7 @@ describe('plans and refusals, which change no order', () => {
     // A held job is tried again from time to time, and a pause does not end a run that has begun.
     await shop.settle()
     expect(await shop.run(plan, 'held')).toMatch(
-      /workflow has changed.*gets a new stepId.*charged again.*roll the release back/u,
+      /left out: their workflow has changed.*could act again.*roll the release back/u,
     )
     expect(await shop.run(plan, 'sleeping')).not.toContain('workflow has changed')
     await shop.run('litebus resume --contract checkout --reason repaired')
@@ -148,6 +148,7 @@ test('a rerun says to repeat it if a workflow has moved on while the operator re
         id,
         '--from-step',
         'charge',
+        '--send-nothing',
         '--reason',
         'repair',
         '--application',
@@ -160,7 +161,14 @@ test('a rerun says to repeat it if a workflow has moved on while the operator re
         err: (text) => said.push(text),
         isInteractive: true,
         env: { USER: 'on-call' },
-        ask: () => shop.run('litebus purge $ID --reason meanwhile', order).then(() => '1'),
+        async ask() {
+          await shop.operations.act(
+            { action: 'cancel', ids: [id], cleanup: false },
+            { actor: 'other', reason: 'meanwhile' },
+          )
+          await shop.run('litebus purge $ID --reason meanwhile', order)
+          return '1'
+        },
       },
     )
     return said.at(-1)

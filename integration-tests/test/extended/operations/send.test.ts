@@ -153,7 +153,7 @@ describe('litebus send, as the operator role', () => {
     expect([corrected.code, corrected.out]).toEqual([2, ''])
     await send('1', '--wait')
     expect((await send('2')).err).toMatch(/use a new key, since that job has run.*Nothing was changed$/u)
-    expect(corrected.err).toMatch(/has another payload: use a new key.*litebus correct /u)
+    expect(corrected.err).toMatch(/has another payload: use a new key, or correct the payload/u)
   })
 
   test('shows the tenant and the keys, and warns of white space around them', async () => {

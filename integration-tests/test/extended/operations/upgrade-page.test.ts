@@ -92,7 +92,7 @@ test('the commands of the upgrade start no delayed job and end no backoff', asyn
   expect(await shop.run(migrate)).toMatchObject({ code: 0 })
 
   await shop.deploy({ onCancel: 'throw' })
-  expect((await shop.run(doctor)).code).toBe(0)
+  expect(await shop.run(doctor)).toMatchObject({ code: 0, out: 'No problems found.' })
   expect(shop.effects).toEqual(before)
 }, 240_000)
 
@@ -100,7 +100,7 @@ test('the plan of run-now counts each delay and backoff, also one beside the sel
   await using shop = await openShop(['today', 'next month', 'declined', 'declined in a race', 'failing'])
   const before = [...shop.effects]
   const { err: ofAll } = await shop.run('litebus run-now --contract checkout --dry-run')
-  expect(ofAll).toContain('Delayed messages that start early: 1.')
+  expect(ofAll).toContain('1 left out: they are only delayed')
   expect(ofAll).toContain('Backoffs that end early: 3.')
   expect(ofAll).toContain('Workflows that go on waiting: 1.')
 
@@ -108,6 +108,6 @@ test('the plan of run-now counts each delay and backoff, also one beside the sel
   const { err } = await shop.run(runNow, 'no')
   expect(err).toContain('Backoffs that end early: 1.')
   expect(err).toContain(`Their ids are ${String(shop.ids.get('declined in a race'))}.`)
-  expect((await shop.run(`${runNow} ${String(shop.ids.get('today'))}`, '1')).code).toBe(0)
+  expect((await shop.run(runNow.replace('--all', String(shop.ids.get('today'))), '1')).code).toBe(0)
   expect(shop.effects).toEqual(before)
 }, 240_000)

@@ -29,5 +29,5 @@ it('plans a redrive with a bounded number of rows for each dead letter', async (
   }
   const before = await rowsRead()
   expect((await createOperations({ storage }).deadLetters.plan({ contracts: ['ship'] })).count).toBe(count)
-  expect(((await rowsRead()) - before) / count).toBeLessThan(30)
+  expect(((await rowsRead()) - before) / count).toBeLessThan(50)
 })

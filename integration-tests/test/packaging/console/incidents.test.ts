@@ -243,6 +243,7 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
 
   it('removes the subscription of a release that was rolled back', async () => {
     await page.goto(`${url}?page=runNow&contract=refund`)
+    await open('Start early')
     await confirm()
     await open('All services')
     await navigate(() =>

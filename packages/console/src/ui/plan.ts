@@ -35,7 +35,7 @@ export function planCard(
   )
   const row = (subject: string, content: Content): Content =>
     tag(
-      subject === 'Warning' ? 'tr.warning' : 'tr',
+      subject === 'Warning' || subject === 'It would be refused' ? 'tr.warning' : 'tr',
       element('th', { scope: 'row' }, subject),
       tag('td', content),
     )
