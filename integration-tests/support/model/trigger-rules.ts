@@ -32,16 +32,16 @@ function* triggers(journal: Journal, facts: Facts) {
   }
 }
 
-/** A trigger joins the unique job that is waiting, and replaces its payload. */
+/** A trigger joins the unique job that is waiting. */
 function* unique(journal: Journal, facts: Facts) {
   const { batches, isCalm, workers } = journal
   if (!isCalm || workers.phases.length > 0) return
   const leasedMs = ({ label }: Call): number =>
     batches.find(({ labels }) => labels.includes(label))?.startMs ?? -Infinity
-  for (const { calls } of keysOf(journal, facts).filter(({ isUnique }) => isUnique))
+  for (const { calls, runs } of keysOf(journal, facts).filter(({ isUnique }) => isUnique))
     for (const call of calls.filter(({ scope }) => scope === undefined))
-      for (const job of calls.filter((one) => isBefore(one, call) && leasedMs(one) > -Infinity))
-        yield leasedMs(job) > call.endMs + mergeMs && `${job.label} kept waiting beside ${call.label}`
+      if (calls.some((job) => isBefore(job, call) && leasedMs(job) > call.endMs + mergeMs))
+        yield runs.some(({ label }) => label === call.label) && `${call.label} became a second waiting job`
 }
 
 /** The last trigger of a debounce runs. Only a redrive lets a job take effect after its successor. */

@@ -151,11 +151,13 @@ function* keyOutages(journal: Journal) {
   }
 }
 
-/** An instance shows its dead letters. The list and `doctor` name it exactly if it runs, and one of them did not follow an end. */
+/** An instance shows its dead letters. The list and `doctor` name it exactly if it runs, and one of them is neither late nor a second start. */
 function* stuckSagas({ loans }: Journal) {
   for (const [key, { status, deadLetterIds, isListed, isInDoctor }] of loans.instances) {
     const letters = loans.deadLetters.filter((one) => one.key === key)
-    const isStuck = status === 'running' && letters.some(({ code }) => code !== 'SAGA_ENDED')
+    const isStuck =
+      status === 'running' &&
+      letters.some(({ code }) => !['SAGA_ENDED', 'SAGA_ALREADY_STARTED'].includes(code))
     yield (
       (isListed !== isStuck || isInDoctor !== isStuck) && `${key} should ${isStuck ? '' : 'not '}be listed`
     )

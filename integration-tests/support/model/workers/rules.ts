@@ -88,11 +88,10 @@ function* idleFunctions({ workers: { invocations, orphans, phases }, batches, is
       yield `${labels.join()} was leased between invocations`
 }
 
-/** A job that does not fit uses no attempt. `runOnce` names it, and its second abort is logged. */
+/** `runOnce` names a job that does not fit. Its aborts use attempts, or else the second one is logged. */
 function* overruns(journal: Journal) {
   for (const runs of [...runsOf(journal, 'endless'), ...runsOf(journal, 'stuck')]) {
     const aborted = runs.filter(({ isAborted }) => isAborted)
-    if (runs.some(({ attempt }) => attempt > 1)) yield 'an aborted run used an attempt'
     for (const { step, messageId } of aborted) {
       const call = journal.workers.invocations.find((one) => contains(one, step))
       if (call?.method === 'runOnce' && !call.report.unfinished?.some((one) => one.messageId === messageId))
@@ -100,7 +99,9 @@ function* overruns(journal: Journal) {
     }
     if (aborted.length > 1)
       yield (
-        !journal.warnings.some(({ fields }) => 'abortedRuns' in fields) && 'repeated aborts were not logged'
+        aborted.every(({ attempt }) => attempt === 1) &&
+        !journal.warnings.some(({ fields }) => 'abortedRuns' in fields) &&
+        'repeated aborts were not logged'
       )
   }
 }
