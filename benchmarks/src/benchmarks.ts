@@ -27,6 +27,7 @@ const benchmarks = new Map<string, Benchmark | OnDemand>([
     async () => (await import('./postgres/backlog-benchmark.ts')).backlogBenchmark,
   ],
   ['sustained', async () => (await import('./bus/sustained-benchmark.ts')).sustainedBenchmark],
+  ['output', async () => (await import('./bus/output-benchmark.ts')).outputBenchmark],
   ['bad-day', async () => (await import('./bad-day/bad-day-benchmark.ts')).badDayBenchmark],
   ['saga', async () => (await import('./saga/saga-benchmark.ts')).sagaBenchmark],
   ['store', storeBenchmark],

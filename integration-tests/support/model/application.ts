@@ -15,7 +15,7 @@ import { SimulatedProcess } from './process.ts'
 import type { Release } from './releases.ts'
 import { sagaPartsOf } from './sagas.ts'
 import { scriptOf, setTimer } from './timers.ts'
-import { tripHandlersOf } from './trips/handlers.ts'
+import { tripGroupsOf, tripHandlersOf } from './trips/handlers.ts'
 import { errandPartsOf } from './workers/errands.ts'
 import type { World } from './worlds.ts'
 import { encryptionOf } from './encryption.ts'
@@ -119,7 +119,12 @@ export class Instance {
         ...visits.handlers,
         ...tripHandlersOf(release, environment),
       ],
-      groups: { ...groupsOf(release), ...loans.groups, ...errands.groups },
+      groups: {
+        ...groupsOf(release),
+        ...loans.groups,
+        ...errands.groups,
+        ...tripGroupsOf(release, environment),
+      },
       schedules: cronSeconds ? [schedule] : [],
       ...(release.ignoreAll && { ignore: () => true }),
       ...middlewareOf(release),

@@ -3,6 +3,7 @@ import { brokerInMemory } from './brokers.ts'
 import { createCommands } from './commands.ts'
 import type { History } from './history.ts'
 import { readFinalStates } from './jobs.ts'
+import { readFinalOutput } from './trips/handlers.ts'
 import { readLoans } from './loans/commands.ts'
 import { judge, type Verdict } from './model.ts'
 import { readSagaStates } from './sagas.ts'
@@ -25,6 +26,7 @@ export async function runHistory(history: History, world: World): Promise<Verdic
     for (const { name, storage } of services)
       if (await storage.hasTimer('tick')) journal.remainingSeries.add(name)
     await readFinalStates([...instances], journal)
+    await system.complete('a watch', readFinalOutput([...instances], journal))
     await readSagaStates(instances, journal)
     await system.complete('a query', readLoans(system))
   } catch (error) {

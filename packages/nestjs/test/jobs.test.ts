@@ -17,6 +17,7 @@ class Shop {
   quote(items: number, context: MessageBusContext) {
     if (items < 0) throw new Error('negative')
     context.reportProgress('asking')
+    context.reportOutput(items)
     return items === 0 ? postpone({ afterMs: 10 * minute }) : items * 250
   }
   @OnMessage(failureOf(quote))
@@ -62,6 +63,18 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     expect(await bad.status()).toMatchObject({ state: 'failed' })
     expect(await slow.status()).toEqual({ state: 'waiting', progress: 'asking' })
     expect(await slow.cancel()).toBe('cancelled')
+  })
+
+  it('the jobs of a tenant are listed, watched and retried', async () => {
+    await using shop = await open()
+    const { id } = await shop.bus.send(quote, 2, { tenantId: 'a' })
+    const bad = await shop.bus.send(quote, -1, { tenantId: 'b' })
+    const events = Array.fromAsync(shop.bus.jobOf(quote, { id, tenantId: 'a' }).watch())
+    await shop.after(1)
+    expect(await events).toContainEqual(expect.objectContaining({ type: 'output', values: [2] }))
+    const { items } = await shop.bus.listJobs(quote, { tenantId: 'b' })
+    expect(items).toMatchObject([{ id: bad.id, state: 'failed', payload: -1 }])
+    expect(await shop.bus.jobOf(quote, { id: bad.id, tenantId: 'b' }).retry({ actor: 'ada' })).toBe('retried')
   })
 
   it('batches are stored, and the function jobOf takes the service', async () => {

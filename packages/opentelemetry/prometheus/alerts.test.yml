@@ -5,15 +5,18 @@ tests:
   - name: a stall fires, and a pause does not
     interval: 1m
     input_series:
-      - { series: 'litebus_stalled{job="billing",litebus_stall_cause="noHandler"}', values: '1x10' }
+      - {
+          series: 'litebus_stalled{job="billing",litebus_group="pdf",litebus_stall_cause="noHandler"}',
+          values: '1x10',
+        }
       - { series: 'litebus_stalled{job="billing",litebus_stall_cause="paused"}', values: '1x10' }
     alert_rule_test:
       - eval_time: 6m
         alertname: LiteBusStalled
         exp_alerts:
-          - exp_labels: { severity: page, job: billing, litebus_stall_cause: noHandler }
+          - exp_labels: { severity: page, job: billing, litebus_group: pdf, litebus_stall_cause: noHandler }
             exp_annotations:
-              summary: 'Work of billing is stalled: noHandler'
+              summary: 'Work of billing (group pdf) is stalled: noHandler'
               runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
   - name: problems fire, unless only one run has found them
     interval: 1m

@@ -4,11 +4,11 @@ groups:
   - name: litebus
     rules:
       - alert: LiteBusInboxBehind
-        expr: max by (job) (litebus_inbox_queue_oldest_age or litebus_inbox_queue_oldest_age_milliseconds) > 300000
+        expr: max by (job, litebus_group) (litebus_inbox_queue_oldest_age or litebus_inbox_queue_oldest_age_milliseconds) > 300000
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: 'The oldest due message of the inbox of {{ $labels.job }} waits for {{ $value | humanize }} ms'
+          summary: 'The oldest due message of the inbox of {{ $labels.job }}{{ with $labels.litebus_group }} (group {{ . }}){{ end }} waits for {{ $value | humanize }} ms'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alert: LiteBusOutboxBehind
         expr: max by (job) (litebus_outbox_queue_oldest_age or litebus_outbox_queue_oldest_age_milliseconds) > 300000
@@ -18,11 +18,11 @@ groups:
           summary: 'The oldest due message of the outbox of {{ $labels.job }} waits for {{ $value | humanize }} ms'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#messages-wait-too-long'
       - alert: LiteBusStalled
-        expr: max by (job, litebus_stall_cause) (litebus_stalled{litebus_stall_cause!="paused"}) > 0
+        expr: max by (job, litebus_group, litebus_stall_cause) (litebus_stalled{litebus_stall_cause!="paused"}) > 0
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: 'Work of {{ $labels.job }} is stalled: {{ $labels.litebus_stall_cause }}'
+          summary: 'Work of {{ $labels.job }}{{ with $labels.litebus_group }} (group {{ . }}){{ end }} is stalled: {{ $labels.litebus_stall_cause }}'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#work-is-stalled'
       - alert: LiteBusQueueProblems
         expr: max by (job, litebus_problem_severity) (litebus_problems{litebus_problem_check="queues"}) > 0
@@ -41,10 +41,10 @@ groups:
           summary: '{{ $labels.job }} has problems with its {{ $labels.litebus_problem_check }}: run litebus doctor'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#doctor-finds-problems'
       - alert: LiteBusInboxDeadLetters
-        expr: max by (job) (litebus_inbox_queue_depth{litebus_inbox_status="DeadLettered"}) > 0
+        expr: max by (job, litebus_group) (litebus_inbox_queue_depth{litebus_inbox_status="DeadLettered"}) > 0
         labels: { severity: ticket }
         annotations:
-          summary: '{{ $value }} messages of the inbox of {{ $labels.job }} are dead letters'
+          summary: '{{ $value }} messages of the inbox of {{ $labels.job }}{{ with $labels.litebus_group }} (group {{ . }}){{ end }} are dead letters'
           runbook: 'node_modules/@litebus/opentelemetry/prometheus/RUNBOOK.md#dead-letters'
       - alert: LiteBusOutboxDeadLetters
         expr: max by (job) (litebus_outbox_queue_depth{litebus_outbox_status="DeadLettered"}) > 0

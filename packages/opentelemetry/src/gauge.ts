@@ -8,12 +8,17 @@ export interface Gauge {
   /** Reports the series to the SDK. */
   readonly callback: ObservableCallback
   /** Adds a series, and returns a function that removes it. */
-  add(read: () => number | undefined, attributes: TelemetryAttributes | undefined): () => void
+  add(
+    read: () => number | undefined,
+    attributes: TelemetryAttributes | undefined,
+    refresh?: () => Promise<void>,
+  ): () => void
 }
 
 interface Series {
   readonly read: () => number | undefined
   readonly attributes: TelemetryAttributes | undefined
+  readonly refresh: (() => Promise<void>) | undefined
   /** Equal for series with the same attributes, which the SDK treats as one. */
   readonly key: string
   wasShown: boolean
@@ -35,7 +40,9 @@ export function createGauge(instrument: InstrumentId): Gauge {
   const endValue = states.has(instrument.name) ? 3 : 0
   return {
     instrument,
-    callback(result) {
+    async callback(result) {
+      const refreshes = new Set([...live].flatMap(({ refresh }) => refresh ?? []))
+      if (refreshes.size > 0) await Promise.allSettled([...refreshes].map((refresh) => refresh()))
       // A live series with the same attributes is observed later and overrides this value.
       for (const { attributes } of ended.splice(0)) result.observe(endValue, attributes)
       // Reports the highest value of live series with the same attributes. Otherwise the last would win, and a healthy
@@ -50,9 +57,9 @@ export function createGauge(instrument: InstrumentId): Gauge {
         result.observe(value, series.attributes)
       }
     },
-    add(read, attributes) {
+    add(read, attributes, refresh) {
       const key = JSON.stringify(attributes ?? {}, Object.keys(attributes ?? {}).sort())
-      const series: Series = { read, attributes, key, wasShown: false }
+      const series: Series = { read, attributes, refresh, key, wasShown: false }
       live.add(series)
       return () => {
         if (live.delete(series) && series.wasShown) ended.push(series)

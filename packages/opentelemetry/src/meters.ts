@@ -58,9 +58,9 @@ export function createMeters(
     record(instrument, value, attributes) {
       current().histogramOf(instrument).record(value, attributes)
     },
-    observe(instrument, read, attributes) {
+    observe(instrument, read, attributes, refresh) {
       current()
-      return gaugeOf(instrument).add(read, attributes)
+      return gaugeOf(instrument).add(read, attributes, refresh)
     },
   }
 }

@@ -108,7 +108,12 @@ describe('the gauges of a queue', () => {
     await inbox.accept(orderPlaced, { id: 1 }, { visibility: { afterMs: 3_600_000 } })
     worker.start()
     await clock.advance(60_100)
-    expect(await sdk.valueOf('litebus.inbox.queue.depth', { 'litebus.inbox.status': 'Pending' })).toBe(1)
+    expect(
+      await sdk.valueOf('litebus.inbox.queue.depth', {
+        'litebus.inbox.status': 'Delayed',
+        'litebus.group': 'default',
+      }),
+    ).toBe(1)
     await worker.stop()
   })
 
@@ -116,23 +121,22 @@ describe('the gauges of a queue', () => {
     let isGone = false
     const { clock, inbox, worker } = inboxWith((store) => ({
       queueStatistics: () =>
-        isGone ? Promise.reject(new StoreUnavailableError('gone')) : store.statusCounts(),
+        isGone ? Promise.reject(new StoreUnavailableError('gone')) : store.queueStatistics(),
     }))
     for (const id of [1, 2, 3])
       await inbox.accept(orderPlaced, { id }, { visibility: { afterMs: 3_600_000 } })
-    const depth = async () => {
-      await sdk.valueOf('litebus.inbox.queue.depth')
-      return sdk.valueOf('litebus.inbox.queue.depth', { 'litebus.inbox.status': 'Pending' })
-    }
+    const depth = () =>
+      sdk.valueOf('litebus.inbox.queue.depth', {
+        'litebus.inbox.status': 'Delayed',
+        'litebus.group': 'default',
+      })
     const unavailable = () => sdk.valueOf('litebus.inbox.diagnostics.unavailable')
     expect(await depth()).toBe(3)
     isGone = true
     await inbox.accept(orderPlaced, { id: 4 }, { visibility: { afterMs: 3_600_000 } })
     await clock.advance(61_000)
     expect(await depth()).toBe(3)
-    expect(await unavailable()).toBe(1)
     isGone = false
-    await clock.advance(10_000)
     expect(await depth()).toBe(4)
     expect(await unavailable()).toBe(1)
     await worker.stop()

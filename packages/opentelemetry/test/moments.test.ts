@@ -283,8 +283,6 @@ describe('of an outbox', () => {
       isWorkSignalDegraded: () => isGone,
     }))
     const shown = async () => {
-      // The first question to the store answers the next collection.
-      await valuesOf('queue.depth')
       return valuesOf(
         'processor.state',
         'queue.depth',
@@ -330,8 +328,6 @@ describe('of the gauges', () => {
       maxAttempts: 1,
     })
     const shown = async () => {
-      // The first question to the store answers the next collection.
-      await sdk.valueOf('litebus.inbox.keys.blocked')
       const names = ['processor.state', 'keys.blocked', 'work_signal.degraded', 'queue.oldest_age']
       return Promise.all(names.map((name) => sdk.valueOf(`litebus.inbox.${name}`)))
     }

@@ -2,13 +2,14 @@ import type {
   MessageFilter,
   MessagePage,
   MessageRecord,
+  QueueStatistics,
   RequeueResult,
   RetentionRequest,
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
 import { leaseExpired, type ResolvedMessageQuery, type RetentionScope } from '@litebus/core/adapter'
-import { cancelledByOperator, selectionOfFilter } from '@litebus/core/internal'
+import { cancelledByOperator, defaultGroup, selectionOfFilter, statisticsOf } from '@litebus/core/internal'
 import { isActiveAfter } from './senders.ts'
 import type { AxisState } from './axis-state.ts'
 import { sentDigestOf, dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'
@@ -83,11 +84,16 @@ export function purge(
 }
 
 /** Counts by state. */
-export function statusCounts(state: AxisState, now: number, includeBlocked = false): StatusCounts {
+export function statusCounts(
+  state: AxisState,
+  now: number,
+  includeBlocked = false,
+  rows: Iterable<Row> = state.byId.values(),
+): StatusCounts {
   const counts = { awaiting: 0, leased: 0, retryScheduled: 0, parked: 0 }
   let oldest = Infinity
   let cancelled = 0
-  for (const row of state.byId.values()) {
+  for (const row of rows) {
     const at = stateOf(row, now)
     if (at === 'succeeded') continue
     counts[at] += 1
@@ -107,6 +113,33 @@ export function statusCounts(state: AxisState, now: number, includeBlocked = fal
     ...(cancelled > 0 && { cancelled }),
     ...(oldest <= now ? { oldestDueAgeMs: now - oldest } : {}),
   }
+}
+
+/** Counts by group and state. */
+export function queueStatistics(state: AxisState, now: number, includeBlocked = false): QueueStatistics {
+  const unfinished = [...state.byId.values()].filter((row) => stateOf(row, now) !== 'succeeded')
+  const groups = [...Map.groupBy(unfinished, ({ message }) => message.group ?? defaultGroup)].map(
+    ([group, rows]) => {
+      const {
+        awaiting,
+        parked,
+        cancelled = 0,
+        leased,
+        retryScheduled,
+        oldestDueAgeMs,
+      } = statusCounts(state, now, includeBlocked, rows)
+      const delayed = rows.filter((row) => stateOf(row, now) === 'awaiting' && !isDue(row, now)).length
+      const counts = {
+        awaiting: awaiting - delayed,
+        delayed,
+        leased,
+        retryScheduled,
+        parked: parked - cancelled,
+      }
+      return { group, ...counts, ...(oldestDueAgeMs !== undefined && { oldestDueAgeMs }) }
+    },
+  )
+  return statisticsOf(groups, statusCounts(state, now, includeBlocked, []).keysBlocked)
 }
 
 /** Deletes payloads, later identities, of succeeded messages. */

@@ -108,7 +108,8 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
         return purged
       }),
     statusCounts,
-    queueStatistics: statusCounts,
+    queueStatistics: (counting) =>
+      attempt(() => administration.queueStatistics(state, clock.now(), counting?.includeBlocked)),
     runRetention: (request) =>
       attempt(() => administration.runRetention(parts, readRetention(request), clock.now())),
     runGroupRetention: (request, scope) =>

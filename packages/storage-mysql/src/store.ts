@@ -3,7 +3,7 @@ import { gateSuspects, type Axis } from '@litebus/core/adapter'
 import { shareCounts } from '@litebus/core/internal'
 import { createChanges } from './admin/change-messages.ts'
 import { createDeadLetterReader } from './admin/dead-letters.ts'
-import { createQueries } from './admin/query.ts'
+import { createQueries, queueStatistics } from './admin/query.ts'
 import { createRetention } from './admin/retention.ts'
 import { createAppender } from './append/append.ts'
 import { explainError } from './errors/server-errors.ts'
@@ -52,8 +52,7 @@ export function createStore<TTransaction>(
     ...settling,
     ...leaser,
     ...queries,
-    queueStatistics: ({ includeBlocked = false } = {}) =>
-      shareCounts(chores, includeBlocked, () => queries.statusCounts({ includeBlocked, mayEstimate: true })),
+    queueStatistics: shareCounts(chores, (includeBlocked) => queueStatistics(context, includeBlocked)),
     ...createChanges(context),
     ...createRetention(context),
     deadLetters: createDeadLetterReader(context),

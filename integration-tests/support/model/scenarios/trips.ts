@@ -4,7 +4,7 @@ import { drain, on, scenario, variantsOfFirst, wait } from './scenario.ts'
 const all = (['smooth', 'bumpy', 'stranded'] as const).map((trip): Command => ({ on, trip }))
 const deploy = { on, deploy: { dropMovedFrom: true } } as const
 const finish = { on, rollout: 'finish' } as const
-const judges = ['stepsOnce', 'stepWaits'] as const
+const judges = ['stepsOnce', 'stepWaits', 'stepOutput'] as const
 const service = { trips: true } as const
 
 export const trips = [
@@ -29,6 +29,10 @@ export const trips = [
     wait(1500),
     { on, freezeMs: 70_000 },
     wait(80_000),
+  ]),
+  scenario('the steps of many jobs keep to their rate', ['stepRates', 'stepOutput'], service, [
+    ...all,
+    ...all,
   ]),
   scenario('a step under a catch outlasts a stop and a lost storage', ['interruptedSteps'], service, [
     { on, trip: 'abroad' },

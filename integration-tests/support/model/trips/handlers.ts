@@ -6,7 +6,7 @@ import type { Environment, Instance } from '../application.ts'
 import type { TripAction } from '../history.ts'
 import type { Journal } from '../journal.ts'
 import type { Release } from '../releases.ts'
-import { bookings, legs, napMs } from './journal.ts'
+import { bookings, fareLimit, legs, napMs } from './journal.ts'
 
 export const tripGroup = 'trips'
 const trip = defineJob<{ label: string; failures: number; isAbroad: boolean }>({ name: 'trip', version: 1 })
@@ -22,9 +22,16 @@ const plans = [
 ]
 const failuresOf = { smooth: 0, bumpy: 1, stranded: 2, abroad: 0 }
 
-export function tripHandlersOf({ service, trips, revision = 0 }: Release, { journal, world }: Environment) {
+/** Partitions have no rate limits. */
+export function tripGroupsOf({ trips }: Release, { world }: Environment) {
+  return trips && !world.isPartitioned ? { fares: { rateLimit: fareLimit, stepsOnly: true } } : {}
+}
+
+export function tripHandlersOf(release: Release, environment: Environment) {
+  const [{ service, trips, revision = 0 }, { journal, world }] = [release, environment]
+  const isLimited = 'fares' in tripGroupsOf(release, environment)
   if (!trips) return []
-  const { writes, values, naps, visas, finished } = journal.trips
+  const { writes, values, naps, visas, finished, quotes } = journal.trips
   if (revision > 0) journal.trips.hasChanged = true
   const write = async (transaction: unknown, label: string, name: string): Promise<number> => {
     const step = journal.step()
@@ -41,13 +48,25 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
     context: WorkflowContext,
   ): Promise<unknown> => {
     if (bookings.includes(name))
-      return context.transactionalStep(name, async ({ transaction, send }) => {
+      return context.transactionalStep(name, async ({ transaction, send, reportOutput }) => {
         const step = await write(transaction, label, name)
+        reportOutput(step)
         await send(receipt, label)
         if (countOf(label, name) <= failures) throw Object.assign(new Error('scripted'), { code: 'SCRIPTED' })
+        reportOutput('end')
         return step
       })
-    if (name === 'quote') return context.step(name, () => journal.step())
+    if (name === 'quote')
+      return context.step(
+        name,
+        ({ reportOutput }) => {
+          const step = journal.step()
+          if (isLimited) quotes.push({ service, atMs: world.clock.now() })
+          for (const value of [step, 'end']) reportOutput(value)
+          return step
+        },
+        isLimited ? { rateLimitOf: 'fares' } : {},
+      )
     if (name === 'legs') {
       const ends = await context.runAll(
         name,
@@ -109,14 +128,40 @@ export function tripHandlersOf({ service, trips, revision = 0 }: Release, { jour
   ]
 }
 
-/** Sends a trip, or cancels the last one. */
+/** Assembles the output of a trip as a page would, and records it if the trip succeeds. */
+async function watchTrip({ bus }: Instance, id: string, label: string, journal: Journal): Promise<void> {
+  const steps = new Map<string, unknown[]>()
+  for await (const event of bus.jobOf(trip, id).watch()) {
+    if (event.type === 'reset') steps.delete(event.step)
+    if (event.type === 'output') steps.set(event.step, [...(steps.get(event.step) ?? []), ...event.values])
+    if (event.type === 'status' && event.status.state === 'succeeded')
+      journal.trips.outputs.push({ label, steps })
+  }
+}
+
+/** Reads the output of each finished trip, after all work has ended. */
+export async function readFinalOutput(instances: readonly Instance[], journal: Journal): Promise<void> {
+  for (const { id, label, service } of journal.trips.sent) {
+    const instance = instances.find(({ release }) => release.service === service) as Instance
+    if ((await instance.bus.jobOf(trip, id).status()).state === 'succeeded')
+      await watchTrip(instance, id, label, journal)
+  }
+}
+
+/** Sends and watches a trip, or cancels the last one. */
 export async function useTrip(
-  { bus, release: { service } }: Instance,
+  instance: Instance,
   action: TripAction,
   label: string,
   journal: Journal,
 ): Promise<void> {
-  const { sent } = journal.trips
+  const [
+    {
+      bus,
+      release: { service },
+    },
+    { sent },
+  ] = [instance, journal.trips]
   if (action !== 'cancel') {
     const { id } = await bus.send(
       trip,
@@ -124,6 +169,7 @@ export async function useTrip(
       { orderingKey: label },
     )
     sent.push({ id, label, service })
+    watchTrip(instance, id, label, journal).catch(instance.report.bind(instance))
     return
   }
   const last = sent.findLast((one) => one.service === service)

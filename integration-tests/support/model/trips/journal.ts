@@ -9,11 +9,16 @@ export class TripJournal {
   readonly naps = new Map<string, { fromMs: number; untilMs?: number }>()
   /** How each call of the slow step has ended, and each `catch` of it. */
   readonly visas: { label: string; attempt: number; end: 'lost' | 'stopped' | 'granted' | 'caught' }[] = []
+  /** When each attempt of the step with a rate limit began. */
+  readonly quotes: { service: string; atMs: number }[] = []
+  /** What live and late readers have assembled for each step of a trip that has succeeded. */
+  readonly outputs: { label: string; steps: ReadonlyMap<string, readonly unknown[]> }[] = []
   readonly finished = new Set<string>()
   /** Whether a deployment has changed the steps. */
   hasChanged = false
 }
 
+export const fareLimit = { max: 1, perMs: 300, burst: 1 }
 export const napMs = 20_000
 /** The steps that write a row, and send an equal receipt. */
 export const bookings = ['book', 'insure', 'pay']

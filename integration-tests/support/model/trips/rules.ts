@@ -1,6 +1,6 @@
 /* What the manual promises for the steps of workflows. This file must import nothing from the packages. */
 import type { Journal } from '../journal.ts'
-import { bookings, legs, napMs } from './journal.ts'
+import { bookings, fareLimit, legs, napMs } from './journal.ts'
 
 const effectsOf = ({ trips, committed }: Journal, label: string, names: readonly string[]) =>
   trips.writes.filter((one) => one.label === label && names.includes(one.name) && committed.has(one.step))
@@ -55,4 +55,27 @@ function* interruptedSteps({ trips: { visas } }: Journal) {
   }
 }
 
-export const tripRules = { interruptedSteps, stepsOnce, stepWaits, cancelledParents }
+/** Each reader ends with the whole output of the attempt whose value the step has, and with nothing else. */
+function* stepOutput({ trips: { outputs, values } }: Journal) {
+  for (const { label, steps } of outputs)
+    for (const { name, value } of values.filter((one) => one.label === label))
+      if (name === 'quote' || bookings.includes(name))
+        yield (
+          steps.get(name)?.join() !== `${String(value)},end` &&
+          `${name} of ${label} has the output ${String(steps.get(name))}`
+        )
+}
+
+/** No period has more than `max + burst` attempts. A fault can delay an attempt that already has its token. */
+function* stepRates({ trips: { quotes }, isCalm }: Journal) {
+  if (!isCalm) return
+  const { max, perMs, burst } = fareLimit
+  for (const { service, atMs } of quotes) {
+    const { length } = quotes.filter(
+      (one) => one.service === service && one.atMs >= atMs && one.atMs < atMs + perMs,
+    )
+    yield length > max + burst && `${String(length)} quotes of ${service} began in one period`
+  }
+}
+
+export const tripRules = { stepOutput, stepRates, interruptedSteps, stepsOnce, stepWaits, cancelledParents }

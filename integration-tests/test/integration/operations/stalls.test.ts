@@ -22,7 +22,7 @@ import { until } from '../../../support/services/eventually.ts'
 it('reports work that nobody takes in doctor, health and the gauge, and stays ready', async () => {
   const gauges = new Map<unknown, () => number | undefined>()
   const observe: Telemetry['observe'] = (_, read, attributes) => {
-    gauges.set(attributes?.['litebus.stall.cause'], read)
+    gauges.set([attributes?.['litebus.stall.cause'], attributes?.['litebus.group']].join(), read)
     return () => undefined
   }
   await using service = await inMemory({ worker: { tenants: ['a'] }, telemetry: { ...noTelemetry, observe } })
@@ -38,10 +38,10 @@ it('reports work that nobody takes in doctor, health and the gauge, and stays re
     status: 'up',
     parts: expect.arrayContaining([{ name: 'service', status: 'up', degraded: true }]),
   })
-  expect(gauges.get('unclaimed')?.()).toBe(1)
+  expect(gauges.get('unclaimed,default')?.()).toBe(1)
   await operations.act({ action: 'cancel', tenant: 'b' }, by)
   await clock.advance(minute)
-  expect(gauges.get('unclaimed')?.()).toBe(0)
+  expect(gauges.get('unclaimed,default')?.()).toBe(0)
 })
 
 it('reports a message that the relay keeps putting back, while the broker is up', async () => {

@@ -51,6 +51,10 @@ type Tally = Partial<Record<`${Finding['check']} ${Finding['severity']}`, number
 
 interface Survey {
   readonly causes: readonly Stall['cause'][]
+  /** The stalls of the messages of the inbox. Absent in the survey of an instance of version 1.7. */
+  readonly ofGroups?: readonly { readonly cause: Stall['cause']; readonly group: string }[]
+  /** The causes of all other stalls. */
+  readonly withoutGroup?: readonly Stall['cause'][]
   readonly problems?: Tally
   readonly timings?: readonly TimingSum[]
 }
@@ -95,6 +99,7 @@ export function createMonitor<TTransaction>(
   let latest: Survey = { causes: [] }
   let inspected: Tally = {}
   let gauges: (() => void)[] = []
+  const stalledSeries = new Set<string>()
   const holdingContracts = new Set<string>()
 
   const checkHealth = async (): Promise<void> => {
@@ -128,16 +133,31 @@ export function createMonitor<TTransaction>(
     return {
       causes: [...new Set(stalls.map(({ cause }) => cause))],
       ...(hasGauges && {
+        ofGroups: stalls.flatMap(({ cause, message }) =>
+          message?.axis === 'inbox' ? [{ cause, group: message.group }] : [],
+        ),
+        withoutGroup: stalls.filter(({ message }) => message?.axis !== 'inbox').map(({ cause }) => cause),
         problems: tallyOf(await liveProblems(source, situation, stalls)),
         timings: await work.timings('inbox', timingWindowMs),
       }),
     }
   }
+  const isStalled = (cause: Stall['cause'], group: string): boolean =>
+    latest.ofGroups?.some((stall) => stall.cause === cause && stall.group === group) === true
+  const observeStalledGroups = (): void => {
+    for (const { cause, group } of latest.ofGroups ?? []) {
+      if (gauges.length === 0 || stalledSeries.has(`${cause} ${group}`)) continue
+      stalledSeries.add(`${cause} ${group}`)
+      const labels = { 'litebus.stall.cause': cause, 'litebus.group': group }
+      gauges.push(telemetry.observe(stalledInstrument, () => Number(isStalled(cause, group)), labels))
+    }
+  }
   const survey: Task['run'] = async (once) => {
     try {
       latest = (await once(hasGauges ? 'survey with gauges' : 'survey', readSurvey))?.value ?? { causes: [] }
+      observeStalledGroups()
     } catch (error) {
-      latest = { causes: latest.causes, problems: { ...latest.problems, ...unavailable } }
+      latest = { ...latest, timings: [], problems: { ...latest.problems, ...unavailable } }
       throw error
     }
   }
@@ -171,9 +191,13 @@ export function createMonitor<TTransaction>(
   }
   const observe = (): (() => void)[] => [
     ...stallCauses.map((cause) =>
-      telemetry.observe(stalledInstrument, () => Number(latest.causes.includes(cause)), {
-        'litebus.stall.cause': cause,
-      }),
+      telemetry.observe(
+        stalledInstrument,
+        () => Number(latest.withoutGroup?.includes(cause) ?? latest.causes.includes(cause)),
+        {
+          'litebus.stall.cause': cause,
+        },
+      ),
     ),
     ...checks.flatMap((check) =>
       (['error', 'warning'] as const).map((severity) =>
@@ -218,7 +242,8 @@ export function createMonitor<TTransaction>(
         return part.start?.(...values)
       },
       stop(budget) {
-        for (const unregister of gauges) unregister()
+        for (const unregister of gauges.splice(0)) unregister()
+        stalledSeries.clear()
         return part.stop?.(budget)
       },
     }),

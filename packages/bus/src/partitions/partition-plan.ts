@@ -113,7 +113,7 @@ function telemetryOf(partition: string, given: Telemetry): Telemetry {
   const telemetry = isolateTelemetry(given)
   return {
     ...telemetry,
-    observe: (instrument, read, attributes) =>
-      telemetry.observe(instrument, read, { ...attributes, 'litebus.partition': partition }),
+    observe: (instrument, read, attributes, refresh) =>
+      telemetry.observe(instrument, read, { ...attributes, 'litebus.partition': partition }, refresh),
   }
 }

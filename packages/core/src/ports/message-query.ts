@@ -94,6 +94,25 @@ export interface StatusCounts {
   readonly isEstimate?: true
 }
 
+/** The messages of one group that have not succeeded. Each is in one of the counts, unless it was cancelled. */
+export interface GroupCounts extends Omit<
+  StatusCounts,
+  'awaiting' | 'cancelled' | 'keysBlocked' | 'isEstimate'
+> {
+  /** The name of the group, or `default`. */
+  readonly group: string
+  /** Due, and waiting for the first attempt. */
+  readonly awaiting: number
+  /** Not due yet, and not failed: sent with a delay, or waiting for a time, a signal, a child or a rate limit. */
+  readonly delayed: number
+}
+
+/** The counts for gauges. */
+export interface QueueStatistics extends StatusCounts {
+  /** The groups that have messages. Without it, the gauges show the totals as the default group. */
+  readonly groups?: readonly GroupCounts[]
+}
+
 /** What one retention run may delete. */
 export interface RetentionRequest {
   /** Succeeded messages older than this lose their payload, in milliseconds. @defaultValue 7 days */

@@ -56,11 +56,15 @@ export interface Telemetry {
   count(instrument: InstrumentId, value: number, attributes?: TelemetryAttributes): void
   /** Records one value of a histogram. */
   record(instrument: InstrumentId, value: number, attributes?: TelemetryAttributes): void
-  /** Registers a gauge that is read when the backend collects; returns a function that unregisters it. */
+  /**
+   * Registers a gauge that is read when the backend collects; returns a function that unregisters it. A backend that can
+   * wait should await `refresh` before it reads, or else it gets the value of its previous collection.
+   */
   observe(
     instrument: InstrumentId,
     read: () => number | undefined,
     attributes?: TelemetryAttributes,
+    refresh?: () => Promise<void>,
   ): () => void
   /** Starts a span. */
   startSpan(name: string, options: SpanOptions): Span

@@ -1,12 +1,14 @@
 /* Reads messages and counts them. */
-import type { MessageFilter, MessageRecord } from '@litebus/core'
+import type { MessageFilter, MessageRecord, QueueStatistics, StatusCounts } from '@litebus/core'
 import {
   readMessageFilter,
   readMessageQuery,
   selectionOfFilter,
+  type CountOptions,
   type MessageAdministration,
   type MessageState,
 } from '@litebus/core/adapter'
+import { statisticsOf } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
@@ -53,36 +55,68 @@ export function createQueries(context: Context): Queries {
         ...(rows.length > limit && { next: text(rows[limit - 1]?.seq) }),
       }
     },
-    async statusCounts({ includeBlocked = false, mayEstimate = false } = {}) {
-      const readCounts = readerOf(context, `count the messages of the ${axis}`, maintenance)
-      const { from, estimated } = mayEstimate ? await weightedQueue(readCounts, t, Line.dead) : wholeQueue(t)
-      const dueAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at)`
-      const isBlocked = `EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.dead)})`
-      const held = `SELECT DISTINCT lane AS held FROM ${from}
-        WHERE line <= ${literal(Line.low)} AND place > ${now} AND lane IS NOT NULL AND ${hasJson('job', '"onWait":"holdKey"')} AND ${isWaitingWorkflow}`
-      const isDue = `held IS NULL AND line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
-      const rows = await readCounts(
-        `SELECT ${stateName} AS named, ${weightOf()} AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
-          COUNT(DISTINCT IF(state = ${literal(State.dead)}, lane, NULL)) AS blocked,
-          ${weightOf(isSetAside)} AS cancelled
-        FROM ${from} LEFT JOIN (${held}) h ON held = q.lane
-        WHERE line <= ${literal(Line.dead)} AND state <> ${literal(State.done)} GROUP BY named`,
-      )
-      const of = (state: MessageState): Row => rows.find(({ named }) => text(named) === state) ?? {}
-      const ages = rows.flatMap(({ age }) => integerOrNull(age) ?? [])
-      const cancelled = integer(of('parked').cancelled)
+    async statusCounts(options): Promise<StatusCounts> {
+      const { rows, isEstimate } = await countRows(context, options)
+      const cancelled = sumOf(rows, 'parked', 'cancelled')
       return {
-        awaiting: integer(of('awaiting').count),
-        leased: integer(of('leased').count),
-        retryScheduled: integer(of('retryScheduled').count),
-        parked: integer(of('parked').count),
-        keysBlocked: integer(of('parked').blocked),
+        awaiting: sumOf(rows, 'awaiting'),
+        leased: sumOf(rows, 'leased'),
+        retryScheduled: sumOf(rows, 'retryScheduled'),
+        parked: sumOf(rows, 'parked'),
+        keysBlocked: sumOf(rows, 'parked', 'blocked'),
         ...(cancelled > 0 && { cancelled }),
-        ...(ages.length > 0 && { oldestDueAgeMs: Math.max(...ages) / 1000 }),
-        ...(estimated.size > 0 && { isEstimate: true }),
+        ...ageOf(rows),
+        ...(isEstimate && { isEstimate }),
       }
     },
   }
+}
+
+/** Counts by group for gauges, in bounded time however long the queue is. */
+export async function queueStatistics(context: Context, includeBlocked: boolean): Promise<QueueStatistics> {
+  const { rows } = await countRows(context, { includeBlocked, mayEstimate: true })
+  const groups = [...Map.groupBy(rows, ({ grp }) => text(grp))].map(([group, own]) => ({
+    group,
+    awaiting: sumOf(own, 'awaiting') - sumOf(own, 'awaiting', 'later'),
+    delayed: sumOf(own, 'awaiting', 'later'),
+    leased: sumOf(own, 'leased'),
+    retryScheduled: sumOf(own, 'retryScheduled'),
+    parked: sumOf(own, 'parked') - sumOf(own, 'parked', 'cancelled'),
+    ...ageOf(own),
+  }))
+  return statisticsOf(groups, sumOf(rows, 'parked', 'blocked'))
+}
+
+/** Returns a row for each group and state. */
+async function countRows(
+  context: Context,
+  { includeBlocked = false, mayEstimate = false }: CountOptions = {},
+): Promise<{ readonly rows: readonly Row[]; readonly isEstimate: boolean }> {
+  const { axis, t, maintenance } = context
+  const read = readerOf(context, `count the messages of the ${axis}`, maintenance)
+  const { from, estimated } = mayEstimate ? await weightedQueue(read, t, Line.dead) : wholeQueue(t)
+  const dueAt = `IF(state = ${literal(State.leased)}, COALESCE(renewed_until, place), due_at)`
+  const isBlocked = `EXISTS (SELECT 1 FROM ${t.queue} o FORCE INDEX (lane) WHERE o.lane = q.lane AND o.turn = ${literal(State.dead)})`
+  const held = `SELECT DISTINCT lane AS held FROM ${from}
+    WHERE line <= ${literal(Line.low)} AND place > ${now} AND lane IS NOT NULL AND ${hasJson('job', '"onWait":"holdKey"')} AND ${isWaitingWorkflow}`
+  const isDue = `held IS NULL AND line <= ${literal(Line.leased)} AND ${dueAt} <= ${now}${includeBlocked ? '' : ` AND (lane IS NULL OR NOT ${isBlocked})`}`
+  const rows = await read(
+    `SELECT grp, ${stateName} AS named, ${weightOf()} AS count, ${now} - MIN(IF(${isDue}, ${dueAt}, NULL)) AS age,
+      COUNT(DISTINCT IF(state = ${literal(State.dead)}, lane, NULL)) AS blocked,
+      ${weightOf(isSetAside)} AS cancelled, ${weightOf(`due_at > ${now}`)} AS later
+    FROM ${from} LEFT JOIN (${held}) h ON held = q.lane
+    WHERE line <= ${literal(Line.dead)} AND state <> ${literal(State.done)} GROUP BY grp, named`,
+  )
+  return { rows, isEstimate: estimated.size > 0 }
+}
+
+function sumOf(rows: readonly Row[], state: MessageState, column = 'count'): number {
+  return rows.reduce((sum, row) => sum + (text(row.named) === state ? integer(row[column]) : 0), 0)
+}
+
+function ageOf(rows: readonly Row[]): Pick<StatusCounts, 'oldestDueAgeMs'> {
+  const ages = rows.flatMap(({ age }) => integerOrNull(age) ?? [])
+  return ages.length > 0 ? { oldestDueAgeMs: Math.max(...ages) / 1000 } : {}
 }
 
 /** Reads the columns of all three tables of a message, and its `stateName` as `named`. */

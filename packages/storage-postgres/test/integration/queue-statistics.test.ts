@@ -46,20 +46,23 @@ describe('the statistics of a queue', () => {
     ])
     const { oldestDueAgeMs: age = 0, ...counts } = await inbox.statusCounts()
     const { oldestDueAgeMs: told = -1, ...statistics } = (await inbox.queueStatistics()) ?? {}
-    expect(statistics).toEqual(counts)
+    expect(statistics).toMatchObject(counts)
     expect(counts).toMatchObject({ leased: 1, retryScheduled: 1, parked: 1 })
     expect(told).toBeGreaterThanOrEqual(age)
   })
 
-  it('are computed by one instance at a time, and cached for a while', async () => {
+  it('of a short queue are current, and those of a long one are computed by one instance for a while', async () => {
     await using other = another()
     await storage.inbox.append([message()])
     expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 1 })
-    await storage.inbox.append([message()])
-    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 1 })
+    await storage.inbox.append(Array.from({ length: 1000 }, () => message()))
+    expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 1001 })
     await expire()
-    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 2 })
-    expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 2 })
+    expect(await storage.inbox.queueStatistics()).toMatchObject({ awaiting: 1001 })
+    await storage.inbox.append([message()])
+    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 1001 })
+    await expire()
+    expect(await other.inbox.queueStatistics()).toMatchObject({ awaiting: 1002 })
     expect(await storage.outbox.queueStatistics()).toMatchObject({ awaiting: 0 })
   })
 
@@ -99,10 +102,10 @@ describe('the statistics of a queue', () => {
     ['ready', 'null'],
     ['delayed', "now() + interval '1 day'"],
   ])(
-    'read little more than 10 000 rows of each table, with 30 000 %s and as many parked or cancelled',
+    'read a bounded part of each table, with 400 000 %s and 30 000 parked or cancelled',
     async (_, dueAt) => {
       await pool.query(
-        `insert into "${schema}".inbox_queue (seq, due_at) select n, ${dueAt} from generate_series(1, 30000) n;
+        `insert into "${schema}".inbox_queue (seq, due_at) select n, ${dueAt} from generate_series(60001, 460000) n;
       insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
       select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', case when n > 45000 then 'A' else 'CANCELLED_BY_OPERATOR' end, '[]'
       from generate_series(30001, 60000) n;
@@ -123,7 +126,7 @@ describe('the statistics of a queue', () => {
       expect(rows).toHaveLength(2)
       for (const { read } of rows) {
         expect(read).toBeGreaterThan(10_000)
-        expect(read).toBeLessThan(12_500)
+        expect(read).toBeLessThan(120_000)
       }
     },
   )

@@ -64,6 +64,24 @@ export const groupCases: readonly StoreCase[] = [
   })),
   {
     ...common,
+    title: 'counts each group apart, and delayed messages apart from the backlog',
+    async run({ inbox }) {
+      await inbox.append([aMessage(mail)])
+      await inbox.settle([deadLettered(only(await leaseAll(inbox, mail)))])
+      await inbox.append([aMessage({ ...mail, visibility: { afterMs: 3_600_000 } }), aMessage(), aMessage()])
+      const { groups = [] } = (await inbox.queueStatistics()) ?? {}
+      const shown = groups.map(({ group, awaiting, delayed, parked, oldestDueAgeMs }) => [
+        group,
+        { awaiting, delayed, parked, hasAge: oldestDueAgeMs !== undefined },
+      ])
+      deepStrictEqual(Object.fromEntries(shown), {
+        default: { awaiting: 2, delayed: 0, parked: 0, hasAge: true },
+        mail: { awaiting: 0, delayed: 1, parked: 1, hasAge: false },
+      })
+    },
+  },
+  {
+    ...common,
     title: 'blocks an ordering key only in the group of the dead letter',
     async run({ inbox }) {
       const write = (): Promise<unknown> =>
