@@ -88,6 +88,13 @@ export async function measureHistory(url: string, count: number): Promise<Record
     'list by a common contract': succeeded({ contract: 'contract1' }),
     'list by a rare contract': succeeded({ contract: 'rare' }),
     'list by tenant': succeeded({ tenant: 'tenant 1' }),
+    'jobs of a tenant': () =>
+      storage.inbox.jobs.list({
+        contractName: 'contract1',
+        tenantId: 'tenant 1',
+        states: ['waiting', 'running', 'succeeded', 'failed', 'cancelled'],
+        limit: 50,
+      }),
     'list by a hot key': succeeded({ orderingKey: 'hot' }),
     'list by a rare key': succeeded({ orderingKey: 'old' }),
     'list by id': succeeded({ ids: [idOf(7)] }),

@@ -3,6 +3,7 @@ import { jobOf } from '@litebus/bus'
 import { manualClock } from '@litebus/conformance'
 import { defineJob, failureOf, postpone, silentLogger, type MessageBusContext } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
+import { follow, valuesOf } from '../../../integration-tests/support/workflows/watching.ts'
 import { HandlerGroup, MessageBusService, OnMessage } from '../src/index.ts'
 import { getTestBus, withTestBus } from '../src/testing.ts'
 import { builderOf, placed, start, startWithTestBus, type Order } from './fixture.ts'
@@ -69,9 +70,9 @@ describe.each(['real', 'test'])('on a %s bus', (kind) => {
     await using shop = await open()
     const { id } = await shop.bus.send(quote, 2, { tenantId: 'a' })
     const bad = await shop.bus.send(quote, -1, { tenantId: 'b' })
-    const events = Array.fromAsync(shop.bus.jobOf(quote, { id, tenantId: 'a' }).watch())
+    const live = follow(shop.bus.jobOf(quote, { id, tenantId: 'a' }).watch())
     await shop.after(1)
-    expect(await events).toContainEqual(expect.objectContaining({ type: 'output', values: [2] }))
+    expect(valuesOf(await live.ended)).toEqual([2])
     const { items } = await shop.bus.listJobs(quote, { tenantId: 'b' })
     expect(items).toMatchObject([{ id: bad.id, state: 'failed', payload: -1 }])
     expect(await shop.bus.jobOf(quote, { id: bad.id, tenantId: 'b' }).retry({ actor: 'ada' })).toBe('retried')

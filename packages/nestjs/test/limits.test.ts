@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { HandlerGroup, LiteBusService, OnMessage } from '../src/index.ts'
+import type { WorkflowContext } from '@litebus/bus'
+import { HandlerGroup, LiteBusService, OnMessage, OnWorkflow } from '../src/index.ts'
 import { placed, startWithTestBus, type Order } from './fixture.ts'
 
 it('applies priorities, and the tenant limits of a handler group', async () => {
@@ -16,4 +17,20 @@ it('applies priorities, and the tenant limits of a handler group', async () => {
     await app.get(LiteBusService).send(placed, { id: priority }, { tenantId: 'a', priority })
   await app.bus.runUntilIdle()
   expect(seen).toEqual(['high'])
+})
+
+it('applies the rate of a group to the steps of a workflow', async () => {
+  const seen: string[] = []
+  class Summaries {
+    @OnWorkflow(placed)
+    async write(_: Order, { step }: WorkflowContext) {
+      for (const name of ['a', 'b']) await step(name, () => seen.push(name), { rateLimitOf: 'ai' })
+    }
+  }
+  const groups = { ai: { rateLimit: { max: 1, perMs: 60_000 }, stepsOnly: true } }
+  await using app = await startWithTestBus({ providers: [Summaries] }, { groups })
+  await app.bus.deliver(placed, { id: '1' })
+  expect(seen).toEqual(['a'])
+  await app.bus.advance(61_000)
+  expect(seen).toEqual(['a', 'b'])
 })

@@ -14,7 +14,10 @@ import {
   defaultGroup,
   describeDeadLetter,
   isAbortedStep,
+  isFinalFailure,
+  isWorkflow,
   keyOfGroupCopy,
+  laterSteps,
   readSituation,
   reasonOf,
   repairOf,
@@ -28,8 +31,6 @@ import { inEachStore } from './partitions/each-store.ts'
 import { readRerunTerms, withheldBy } from './rerun-sends.ts'
 import { stepsOf } from './steps.ts'
 import type { FindRequest, FoundMessages, MessageDetails } from './types.ts'
-import { isWorkflow } from './families/family.ts'
-import { isFinalFailure, laterSteps } from './families/later-steps.ts'
 import { isDenial } from './families/notes.ts'
 import { withStepIds } from './workflows/step-ids.ts'
 import { readJobRecord, readStepRecords } from './inbox-reads.ts'
@@ -138,9 +139,11 @@ export async function explainMessage(
 }
 
 async function courseOf(context: Context, { axis, id }: MessageSummary): Promise<MessageDetails['job']> {
-  const { state, movedTo, progress, result } = (await readJobRecord(context, axis, id)) ?? {}
+  const { state, movedTo, progress, result, hasOutput } = (await readJobRecord(context, axis, id)) ?? {}
   const isCancelled = state === 'cancelled'
-  return [isCancelled, movedTo, progress, result].some(Boolean) ? { isCancelled, movedTo } : undefined
+  return [isCancelled, movedTo, progress, result, hasOutput].some(Boolean)
+    ? { isCancelled, movedTo }
+    : undefined
 }
 
 async function itemOf({ store }: Context, message: MessageSummary): Promise<WorkItem> {

@@ -15,7 +15,7 @@ import type { Operations, MessagePayload, Overview } from './types.ts'
 import { listWorkers, setState } from './workers.ts'
 import { addStatusCounts } from './partitions/merge.ts'
 import { onlyStoreOf } from './partitions/each-store.ts'
-import { readJobRecord } from './inbox-reads.ts'
+import { readJobRecord, readOutput } from './inbox-reads.ts'
 
 /**
  * Creates the operations API of one service. It opens no connections of its own, and does not close the storage.
@@ -42,14 +42,15 @@ export function operationsOf(context: Context): Operations {
       const record = isUuid(id) ? await storage[axis].get(id) : undefined
       if (record?.payload !== 'stored') return undefined
       const originalBody = await store.work.originalBody(axis, id)
-      const { progress, result } = (await readJobRecord(context, axis, id)) ?? {}
-      return decryptPayload(context.cipher, record.message, {
+      const { progress, result, hasOutput } = (await readJobRecord(context, axis, id)) ?? {}
+      const payload = await decryptPayload(context.cipher, record.message, {
         body: record.message.body,
         headers: record.message.headers ?? {},
         ...(originalBody && { originalBody }),
         ...(progress && { progress }),
         ...(result && { result }),
       })
+      return hasOutput === true ? { ...payload, ...(await readOutput(context, id)) } : payload
     },
     async blockedKeys(page = {}) {
       const lists = axes.map(

@@ -2,6 +2,7 @@ import type { MessageStore, InboxStore } from '@litebus/core'
 import type {
   ControlLog,
   OperationsStore,
+  OutputStore,
   Partitions,
   RedriveAudit,
   SubscriptionStore,
@@ -19,6 +20,7 @@ export interface OperationsStorage {
   readonly inbox: OperationsStorage['outbox'] &
     Pick<InboxStore, 'partition'> & {
       readonly jobs: Pick<JobStore, 'read'>
+      readonly output: Pick<OutputStore, 'read'>
       readonly steps: Pick<StepStore, 'read'>
       readonly sagas: Pick<SagaStore, 'read' | 'list' | 'listStuck' | 'jobIdsOf'>
     }

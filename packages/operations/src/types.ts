@@ -128,7 +128,7 @@ export interface MessageDetails {
   readonly actions?: readonly ActionRecord[]
   /** The last 100 times that it was a dead letter before a redrive, newest first. */
   readonly pastFailures?: readonly PastFailure[]
-  /** Present if it has moved, the application has cancelled it, or its payload has a progress or result. */
+  /** Present if it has moved, the application has cancelled it, or its payload has a progress, output or result. */
   readonly job?: { readonly isCancelled: boolean; readonly movedTo?: string | undefined }
   /** For the copy of a rerun with `sends`: those contracts, and how many of the others it has withheld. */
   readonly rerun?: {
@@ -191,6 +191,11 @@ export interface MessagePayload {
   readonly progress?: string
   /** The result of a job, as JSON. */
   readonly result?: string
+  /** The output of a job, as one JSON array for each step. Of a long output, only about the first 256 KiB. */
+  readonly output?: {
+    readonly steps: readonly { readonly step: string; readonly values: string }[]
+    readonly hasMore: boolean
+  }
   /** Why a part is still encrypted. */
   readonly decryptionError?: string
   /** The application's headers. */

@@ -19,6 +19,7 @@ await describeWithServices('a long history', ['startMysqlNode'], ({ startMysqlNo
         (question) => Number(long[question]?.rowsRead) - Number(short[question]?.rowsRead) > 1500,
       )
       expect(growing).toEqual([])
+      expect(long['jobs of a tenant']?.rowsRead).toBeLessThan(1000)
       expect(
         Object.fromEntries(Object.entries(long).map(([question, { items }]) => [question, items])),
       ).toMatchObject({
@@ -26,6 +27,7 @@ await describeWithServices('a long history', ['startMysqlNode'], ({ startMysqlNo
         'list by a rare group': 20,
         'list by a rare contract': 20,
         'list by tenant': 50,
+        'jobs of a tenant': 12,
         'list by a hot key': 50,
         'list by a rare key': 20,
         'list of cancelled messages': 3,

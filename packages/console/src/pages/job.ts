@@ -4,7 +4,7 @@ import { tag, type Content } from '../ui/elements.ts'
 import { formatPayload } from '../ui/payload.ts'
 import type { Visit } from '../visit.ts'
 
-/** The part of the message page that shows the course of a job. Progress and result count as payload. */
+/** The part of the message page that shows the course of a job. Progress, output and result count as payload. */
 export async function jobSection(
   { message: { axis, id }, job, actions = [] }: MessageDetails,
   visit: Visit,
@@ -22,9 +22,14 @@ export async function jobSection(
       ),
     )
   if (!visit.access.permissions.includes('payloads'))
-    return notice('info', 'Its progress and result need the permission for payloads.')
-  const { progress, result } = (await visit.read(visit.operations.payload(axis, id))) ?? {}
-  return Object.entries({ Progress: progress, Result: result }).map(
-    ([heading, text]) => text && card(heading, tag('pre', formatPayload(Buffer.from(text)))),
-  )
+    return notice('info', 'Its progress, output and result need the permission for payloads.')
+  const { progress, result, output } = (await visit.read(visit.operations.payload(axis, id))) ?? {}
+  const shown = (heading: string, text: string | undefined): Content =>
+    text && card(heading, tag('pre', formatPayload(Buffer.from(text))))
+  return [
+    shown('Progress', progress),
+    output?.steps.map(({ step, values }) => shown(step === '' ? 'Output' : `Output of ${step}`, values)),
+    output?.hasMore === true ? notice('info', 'Only the start of the output is shown.') : undefined,
+    shown('Result', result),
+  ]
 }

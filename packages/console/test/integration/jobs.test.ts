@@ -1,18 +1,19 @@
 import { expect, it } from '@jest/globals'
 import { defineWorkflow, jobOf, reportProgress } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineHandler, defineJob, postpone } from '@litebus/core'
+import { defineHandler, defineJob, postpone, type MessageBusContext } from '@litebus/core'
 import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole } from '../arrange.ts'
 
-it('the message page shows progress and result only with the permission for payloads', async () => {
+it('the message page shows progress, output and result only with the permission for payloads', async () => {
   await using data = await testStorage(storageKind)
   const storage = data.open()
   const contract = defineJob<string, string>({ name: 'report', version: 1 })
   const handler = defineHandler({
     contract,
-    handle(heading, context) {
+    handle(heading, context: MessageBusContext) {
       reportProgress(context, 'secret')
+      context.reportOutput('secret')
       return heading === 'Result' ? 'secret' : postpone({ afterMs: 3_600_000 })
     },
   })
@@ -23,6 +24,7 @@ it('the message page shows progress and result only with the permission for payl
     const { id } = await bus.deliver(contract, heading)
     const page = `?page=message&axis=inbox&id=${id}`
     expect(await operator.text(page)).toMatch(new RegExp(`${heading} \\S*secret`, 'u'))
+    expect(await operator.text(page)).toMatch(/Output \[\s*\S*secret/u)
     expect(await viewer.html(page)).not.toContain('secret')
     await jobOf(bus, contract, id).cancel()
     expect(await viewer.text(page)).toContain(heading === 'Result' ? 'report Succeeded' : 'report Cancelled')

@@ -3,11 +3,10 @@
  * steps that a later repair would need. An order that was charged would then get neither its goods nor a refund.
  */
 import type { Erasure, FamilyMember } from '@litebus/core/adapter'
-import { isSelected } from '@litebus/core/internal'
+import { isDead, isQueued, isSelected, isWorkflow, portionsOf, type Family } from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { select } from '../selection/select-messages.ts'
 import { noteOnLostSteps } from './fallout.ts'
-import { isDead, isQueued, isWorkflow, portionsOf, type Family } from './family.ts'
 import { noteOn } from './notes.ts'
 
 /** The jobs that an erasure selects, and that may have begun work without completing it. */

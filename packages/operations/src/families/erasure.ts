@@ -1,10 +1,20 @@
 /* An erasure takes the children of a workflow along, and the copies of their results in parents. */
 import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
-import { isSelected, type ChildEnd, type ChildEnds } from '@litebus/core/internal'
+import {
+  endsWithParent,
+  idsOf,
+  isDead,
+  isQueued,
+  isSelected,
+  isWorkflow,
+  type ChildEnd,
+  type ChildEnds,
+  type Family,
+} from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'
-import { endsWithParent, idsOf, askFamilies, isDead, isQueued, isWorkflow, type Family } from './family.ts'
+import { askFamilies } from './family.ts'
 import { noteOn } from './notes.ts'
 
 /** The results of erased children in one step. */

@@ -2,17 +2,6 @@ import { Family } from '@litebus/core/internal'
 import type { Context, StoreContext } from '../options.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
 
-export {
-  endsWithParent,
-  Family,
-  idsOf,
-  isDead,
-  isQueued,
-  isWorkflow,
-  portionsOf,
-  type Link,
-} from '@litebus/core/internal'
-
 /** A family is within one store. This asks each store of a service that knows of families, and fails unless all answer. */
 export async function askFamilies<T>(
   context: Context,

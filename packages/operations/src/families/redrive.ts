@@ -1,9 +1,17 @@
 import type { FamilyMember } from '@litebus/core/adapter'
-import { refusalsOf, reopenedParents, revivalOf } from '@litebus/core/internal'
+import {
+  isDead,
+  isQueued,
+  portionsOf,
+  refusalsOf,
+  reopenedParents,
+  revivalOf,
+  type Family,
+} from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
 import { falloutOf, relativesOf } from './fallout.ts'
-import { askFamilies, isDead, isQueued, portionsOf, type Family } from './family.ts'
+import { askFamilies } from './family.ts'
 import { noteOn, noteOnDenial } from './notes.ts'
 import { describeRefusal, revivalNotes } from './revival.ts'
 import { inEachStore } from '../partitions/each-store.ts'

@@ -14,8 +14,6 @@ import {
 } from '@litebus/core/internal'
 import { noteOn, noteOnSteps } from './notes.ts'
 
-export { returnsWithParent } from '@litebus/core/internal'
-
 /** Why a dead letter may not run, and what to do instead. */
 export function describeRefusal(refusal: Refusal): string {
   const { parent, step } = refusal.link

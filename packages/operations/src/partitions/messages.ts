@@ -22,6 +22,18 @@ export function combineInboxes(inboxes: FanOut<Inbox>): Inbox {
   return {
     ...combineStores(inboxes, 'inbox'),
     jobs: { read: async (ids) => (await inboxes.read(({ jobs }) => jobs.read(ids))).flat() },
+    output: {
+      async read(cursors, limits) {
+        const pages = await inboxes.read(({ output }) => output.read(cursors, limits))
+        return cursors.map(
+          (_, n) =>
+            pages.map((ofOne) => ofOne[n]).find((page) => page?.entries.length) ?? {
+              entries: [],
+              hasMore: false,
+            },
+        )
+      },
+    },
     steps: { read: async (id) => (await inboxes.read(({ steps }) => steps.read(id))).flat() },
     sagas: combineSagas(inboxes.to(({ sagas }) => sagas)),
   }

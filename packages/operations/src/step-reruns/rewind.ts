@@ -1,9 +1,16 @@
 /* Decides what a rerun from a step changes in one workflow. */
 import type { FamilyMember, RepeatedStep, Rewind, StepOutline } from '@litebus/core/adapter'
-import { isAbortedStep } from '@litebus/core/internal'
-import { endsWithParent, isDead, isWorkflow, type Family } from '../families/family.ts'
-import { hasFailed, isFinalFailure, laterSteps } from '../families/later-steps.ts'
-import { returnsWithParent } from '../families/revival.ts'
+import {
+  endsWithParent,
+  hasFailed,
+  isAbortedStep,
+  isDead,
+  isFinalFailure,
+  isWorkflow,
+  laterSteps,
+  returnsWithParent,
+  type Family,
+} from '@litebus/core/internal'
 import type { PlannedStep, StepRerunRequest } from './types.ts'
 
 /** A selected workflow. */

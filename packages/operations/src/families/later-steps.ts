@@ -1,1 +1,0 @@
-export { hasFailed, isFinalFailure, laterSteps } from '@litebus/core/internal'
