@@ -187,7 +187,7 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
     for (const run of [2, 3]) {
       await service.client.storage.operations.reruns.queue(
         [job.id],
-        { rerunId: uuidV7(), again: true },
+        { rerunId: uuidV7(), asNew: false, again: true },
         { ...by, subject: 'test' },
       )
       events.push(...(await follow(job.watch({ after: events.at(-1)?.id })).ended))
@@ -285,16 +285,17 @@ describe(`the output of jobs in the tables of ${databaseKind}`, () => {
 
     const ended = await follow(bus.jobOf(write, (await bus.send(write, 0)).id).watch()).ended
     expect(valuesOf(ended)).toEqual([secret])
-    const uses = await Array.fromAsync(tables.operations.work.keyUses())
+    let uses = 0
+    for await (const { keyId, count } of tables.operations.work.keyUses()) if (keyId === 'k1') uses += count
     // The payload, the result and the output.
-    expect(uses.filter(({ keyId }) => keyId === 'k1').reduce((sum, { count }) => sum + count, 0)).toBe(3)
+    expect(uses).toBe(3)
     expect(await stored()).toEqual([expect.not.stringContaining(secret)])
     await tables.inbox.runRetention({ retentionMs: 0, dedupRetentionMs: 3_600_000 })
     expect(await stored()).toEqual([])
 
     const live = follow(bus.jobOf(write, (await bus.send(write, 1, { tenantId: 'acme' })).id).watch())
     await until(() => live.values().length > 1)
-    const operations = createServiceOperations({ storage: tables, credentials: { application: 'another' } })
+    const operations = createServiceOperations({ storage: tables })
     await operations.erase({ tenant: 'acme', cancelUnfinished: true }, by)
     expect(statesOf(await live.ended).at(-1)).toBe('cancelled')
     await bus.stop()
