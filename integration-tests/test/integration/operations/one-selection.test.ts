@@ -34,6 +34,7 @@ async function open(kind: StorageKind, more = {}) {
     defineWorkflow({
       contract: order,
       backoff,
+      onCancel: 'stop',
       async handle(fate, { step, sleep, receive }) {
         await step('reserve', () => 1)
         await step('charge', () => call(fate))

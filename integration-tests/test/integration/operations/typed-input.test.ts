@@ -55,13 +55,13 @@ describe.each(storageKinds)('in %s', (kind) => {
   const paid = defineContract<unknown>({ name: 'paid', version: 1 })
 
   /** A workflow that waits for a signal, and a message behind it. */
-  async function open(onWait?: 'holdKey') {
+  async function open() {
     const scope = new AsyncDisposableStack()
     const data = scope.use(await testStorage(kind))
     const workflow = defineWorkflow({
       contract: trial,
       onCancel: 'stop',
-      ...(onWait && { onWait }),
+      onWait: 'holdKey',
       handle: (_, { receive }) => receive('payment', paid, { timeoutMs: 24 * hour }),
     })
     const handlers = [workflow, defineHandler({ contract: note, handle: () => undefined })]
@@ -84,23 +84,20 @@ describe.each(storageKinds)('in %s', (kind) => {
     return { bus, id, behind, options, operations, [Symbol.asyncDispose]: () => scope.disposeAsync() }
   }
 
-  it.each([
-    ['does not raise', 'holdKey', false],
-    ['raises', undefined, true],
-  ] as const)('a message behind a waiting workflow %s the age with onWait %s', async (_, onWait, hasAge) => {
-    await using service = await open(onWait)
+  it('a message behind a waiting workflow does not raise the age', async () => {
+    await using service = await open()
     const { inbox } = service.bus.storage
     await eventually(
       async () => {
         const all = [await inbox.statusCounts(), await inbox.queueStatistics()]
-        expect(all.map((counts) => counts && counts.oldestDueAgeMs !== undefined)).toEqual([hasAge, hasAge])
+        expect(all.map((counts) => counts && counts.oldestDueAgeMs !== undefined)).toEqual([false, false])
       },
       { expectation: 'the counts', timeoutMs: 30_000 },
     )
   })
 
   it('a correction and a signal refuse a repeated field, UTF-16 and a rounded integer, and warn of rounded decimals', async () => {
-    await using service = await open('holdKey')
+    await using service = await open()
     const { operations, id, behind } = service
     const signals = createSignals(service.options)
     const plans = [

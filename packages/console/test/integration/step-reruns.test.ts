@@ -68,7 +68,7 @@ it.each([
 it('redrives a compensated child only after that choice', async () => {
   await using service = await open(
     storageKind,
-    workflow(({ run, step }) => run('ship', child, -1).then(() => step('refund', () => 1))),
+    workflow(({ run, step }) => run('ship', child, -1).catch(() => step('refund', () => 1))),
   )
   await service.start()
   const { html, action, post, shows } = openConsole({ storage: service.bus.storage })

@@ -9,6 +9,7 @@ const job = defineJob<number, unknown>({ name: 'import', version: 1 })
 const approved = defineContract({ name: 'approved', version: 1 })
 const workflow = defineWorkflow({
   contract: job,
+  onCancel: 'stop',
   async handle(pages, { step, receive }) {
     for (let page = 0; page < pages; page++)
       await step(`page ${String(page)}`, () =>
@@ -155,6 +156,7 @@ it('shows the backoff of a step as retrying, ends it, and widens a rerun only to
   let isDown = true
   const charging = defineWorkflow({
     contract: job,
+    onCancel: 'stop',
     async handle(number, { step, sleep }) {
       await step('reserve', () => 1)
       await step('charge', () => {

@@ -47,13 +47,12 @@ export const administrationInputCases: readonly StoreCase[] = [
       await inbox.append(messages(2))
       await inbox.settle([deadLettered(at((await inbox.lease(aRequest({ limit: 1 }))).envelopes, 0))])
       const missing = { tenants: undefined } as never as MessageFilter
-      const limit = { limit: undefined } as never
       await rejects(inbox.query(missing), 'ARGUMENT_INVALID')
       await rejects(inbox.requeue(missing), 'ARGUMENT_INVALID')
       await rejects(inbox.purge(missing), 'ARGUMENT_INVALID')
       await rejects(inbox.purge({ ...missing, states: ['awaiting'] }), 'ARGUMENT_INVALID')
-      deepStrictEqual(await inbox.purge({ states: ['awaiting'] }, limit), 1)
-      await inbox.requeue({}, limit)
+      deepStrictEqual(await inbox.purge({ states: ['awaiting'] }), 1)
+      await inbox.requeue({})
       const { awaiting, parked } = await inbox.statusCounts()
       deepStrictEqual([awaiting, parked], [1, 0])
     },
