@@ -59,9 +59,9 @@ describe('a schedule', () => {
     ['skip', ['05']],
   ] as const)('with missed: %s catches up accordingly', async (missed, hours) => {
     const { clock, seen, run } = cluster('2027-01-01T00:30Z')
-    await run(1000, [ticking('0 * * * *', { missed })])
+    await run(1000, [ticking('0 * * * *', missed && { missed })])
     await clock.advance(4 * hour)
-    await run(hour, [ticking('0 * * * *', { missed })])
+    await run(hour, [ticking('0 * * * *', missed && { missed })])
     expect(seen.map((time) => time.slice(11, 13))).toEqual(hours)
   })
 

@@ -260,7 +260,7 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     expect((await rerun('rest', { contract: 'parent' })).notes).toEqual([
       expect.stringContaining('has cancelled'),
     ])
-    await operations.erase({ ids: (await job.steps())[0]?.children, cancelUnfinished: true }, by)
+    await operations.erase({ ids: (await job.steps())[0]?.children ?? [], cancelUnfinished: true }, by)
     expect((await rerun('rest')).notes).toEqual([expect.stringContaining('an erasure')])
   })
 })
