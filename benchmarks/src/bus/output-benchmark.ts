@@ -25,7 +25,8 @@ export const outputBenchmark: Benchmark = {
     const [own, single] = [new Array<Figures>(), new Array<Figures>()]
     for (let round = 0; round < rounds; round += 1) {
       own.push(await measure(openOutput, 20))
-      single.push(await measure(openSingleInserts, 3))
+      single.push(await measure(openSingleInserts, 2))
+      say(`round ${String(round + 1)} of ${String(rounds)} is done`)
     }
     const [product, floor] = [medianOf(own), medianOf(single)]
     say(
@@ -60,7 +61,7 @@ function medianOf(rounds: readonly Figures[]): Figures {
   return { cpuMs: median('cpuMs'), statements: median('statements'), delayMs: median('delayMs') }
 }
 
-/** Runs one side on a server of its own, after a second of warm-up. */
+/** Runs one side on a server of its own, after a warm-up. */
 async function measure(open: typeof openOutput, seconds: number): Promise<Figures> {
   await using scope = new AsyncDisposableStack()
   const { url, pids } = await startDatabase(scope)
@@ -76,7 +77,7 @@ async function measure(open: typeof openOutput, seconds: number): Promise<Figure
     }
     while (delays.length < writes * jobs * 2) await sleep(10)
   }
-  await load(valuesPerSecond)
+  await load(10)
   const before = { cpuMs: cpuMsOf(pids), statements: statements() }
   await load(seconds * valuesPerSecond)
   return {

@@ -1,5 +1,5 @@
 /* Two ways to bring the values of running jobs to their readers. A value is the time at which it was written. */
-import { createBus } from '@litebus/bus'
+import { createBus, type JobEvent } from '@litebus/bus'
 import { defineHandler, defineJob, silentLogger } from '@litebus/core'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
@@ -21,33 +21,38 @@ export async function openOutput(
   scope: AsyncDisposableStack,
   { url, jobs, onRead }: OutputLoad,
 ): Promise<OutputSide> {
-  const job = defineJob<number, number>({ name: 'write', version: 1 })
+  const contracts = ['first', 'second'].map((name) => defineJob<number, number>({ name, version: 1 }))
   const [started, ended] = [Promise.withResolvers<number>(), Promise.withResolvers<number>()]
   const writers: ((value: number) => void)[] = []
-  const handler = defineHandler({
-    contract: job,
-    handle(_, { reportOutput }) {
-      if (writers.push(reportOutput) === jobs) started.resolve(jobs)
-      return ended.promise
-    },
-  })
+  const handlers = contracts.map((contract) =>
+    defineHandler({
+      contract,
+      handle(_, { reportOutput }) {
+        if (writers.push(reportOutput) === jobs) started.resolve(jobs)
+        return ended.promise
+      },
+    }),
+  )
   const common = () => ({ storage: scope.use(postgresStorage({ connection: url })), logger: silentLogger })
-  const worker = { concurrency: jobs / 2, prefetch: 0 }
-  const workers = [1, 2].map(() => scope.use(createBus({ ...common(), handlers: [handler], worker })))
-  const readers = [1, 2].map(() => scope.use(createBus({ ...common(), sends: [job] })))
+  const workers = contracts.map(({ name }) =>
+    scope.use(createBus({ ...common(), handlers, worker: { concurrency: jobs / 2, contracts: [name] } })),
+  )
+  const readers = [1, 2].map(() => scope.use(createBus({ ...common(), sends: contracts })))
   scope.defer(() => {
     ended.resolve(0)
   })
   for (const bus of [...workers, ...readers]) await bus.start()
-  const follow = async (bus: (typeof readers)[number], id: string): Promise<void> => {
-    for await (const event of bus.jobOf(job, id).watch())
+  const follow = async (events: AsyncIterable<JobEvent<number>>): Promise<void> => {
+    for await (const event of events)
       if (event.type === 'output') for (const value of event.values) onRead(Number(value))
   }
-  for (const sender of readers)
+  const sender = scope.use(createBus({ ...common(), sends: contracts }))
+  for (const contract of contracts)
     for (let n = 0; n < jobs / 2; n += 1) {
-      const { id } = await sender.send(job, n)
-      for (const bus of readers) void follow(bus, id)
+      const { id } = await sender.send(contract, n)
+      for (const bus of readers) void follow(bus.jobOf(contract, id).watch())
     }
+  await sender.stop()
   await started.promise
   return {
     write() {

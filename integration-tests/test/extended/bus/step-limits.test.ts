@@ -132,7 +132,9 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     let [calls, bills] = [0, 0]
     const billing = defineWorkflow({
       contract: bill,
-      handle: async (_, { step }) => void (await step('bill', () => ++bills)),
+      async handle(_, { step }) {
+        await step('bill', () => ++bills)
+      },
     })
     await using bus = await open({
       groups: { ai: { stepsOnly: true, rateLimit: hourly } },
@@ -171,6 +173,7 @@ describe.each(storageKinds)('the rate limits of steps in %s', (kind) => {
     await bus.sendBatch(summarize, entries(4, 100))
     // Neither backlog ends, so each has to overtake the other.
     await until(() => order.join().split('step,handler').length > 3)
+    expect(new Set(order)).toEqual(new Set(['handler', 'step']))
   })
 
   it('charge the cost of each attempt, nothing for a replay, and nothing with rateLimitOf: false', async () => {
@@ -208,8 +211,9 @@ describe('the rate limits of steps', () => {
       actor: 'ann',
       reason: 'new plan',
     })
-    await bus.send(summarize, 3)
-    await until(() => calls === 3)
+    const { id } = await bus.send(summarize, 3)
+    await bus.jobOf(summarize, id).wait({ timeoutMs: 30_000 })
+    expect(calls).toBe(3)
   })
 
   it.each<[StepOptions, string]>([

@@ -199,7 +199,7 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
     await using service = await open()
     const storage = service.data.open()
     const released = Promise.withResolvers<undefined>()
-    const { append } = storage.inbox.output
+    const append = storage.inbox.output.append.bind(storage.inbox.output)
     const sizes: number[] = []
     jest.spyOn(storage.inbox.output, 'append').mockImplementation(async (batches) => {
       sizes.push(batches.length)
@@ -230,7 +230,7 @@ describe.each(storageKinds)('the output of jobs in %s', (kind) => {
   it('survives lost responses and outages of writer and reader, also beyond one page', async () => {
     await using service = await open()
     const storage = service.data.open()
-    const { append } = storage.inbox.output
+    const append = storage.inbox.output.append.bind(storage.inbox.output)
     const outage = new StoreUnavailableError('down')
     jest
       .spyOn(storage.inbox.output, 'append')
@@ -295,7 +295,7 @@ describe(`the output of jobs in the tables of ${databaseKind}`, () => {
 
     const live = follow(bus.jobOf(write, (await bus.send(write, 1, { tenantId: 'acme' })).id).watch())
     await until(() => live.values().length > 1)
-    const operations = createServiceOperations({ storage: tables })
+    const operations = createServiceOperations({ storage: tables, credentials: { application: ['another'] } })
     await operations.erase({ tenant: 'acme', cancelUnfinished: true }, by)
     expect(statesOf(await live.ended).at(-1)).toBe('cancelled')
     await bus.stop()

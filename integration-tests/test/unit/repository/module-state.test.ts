@@ -27,7 +27,7 @@ const ofOneCopy = [
   // Another copy repeats a warning, query, listener or connection.
   'core/src/util/logging/missing-internal.ts',
   'operations/src/partitions/availability.ts',
-  'processing/src/observe/metrics.ts',
+  'processing/src/observe/queue-gauges.ts',
   'storage-postgres/src/transaction/abandoned-transactions.ts',
   'storage-postgres/src/pool/{client-state,own-connection}.ts',
   'storage-postgres/src/libraries/{knex,sequelize}.ts',

@@ -35,7 +35,7 @@ it('a wake-up survives a lease that is still applying an earlier one', async () 
   const end = (leases: typeof first) => inbox.settle(leases.map((one) => ({ kind: 'succeeded', lease: one })))
   await end(first)
   await storage.transaction(async (transaction) => {
-    await transaction.query("select litebus.inbox_apply_wake_ups('')")
+    await transaction.query("select litebus.inbox_apply_wake_ups('', 0, 100)")
     await end(last)
     expect(await lease()).toEqual([])
   })
