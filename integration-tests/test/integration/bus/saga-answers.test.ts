@@ -20,12 +20,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
   /** Each month asks once. */
   async function arrange(
     way: keyof typeof questions,
-    {
-      hasLate = true,
-      isChained = false,
-      choice = 'asking' as 'asking' | 'current',
-      clock = systemClock,
-    } = {},
+    { hasLate = true, isChained = false, isCurrent = false, clock = systemClock } = {},
   ) {
     const scope = new AsyncDisposableStack()
     const broker = memoryBroker()
@@ -48,7 +43,12 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
           handle: (text, month, context) => ask(text, context).then(() => month),
         }),
         on(expired, { key, instance: 'current', handle: (_, month, { complete }) => (complete(), month) }),
-        on(answered, { key, handle: note, instance: choice, ...(hasLate && { late: note }) }),
+        on(answered, {
+          key,
+          handle: note,
+          instance: isCurrent ? 'current' : 'asking',
+          ...(hasLate && { late: note }),
+        }),
         onJob(job, { handle: noteEnd, ...(hasLate && { late: noteEnd }) }),
       ],
     })
@@ -104,7 +104,7 @@ describe.each(storageKinds)('answers for a recurring key, in %s', (kind) => {
     ['current', false, 'June got May'],
     ['asking', false, 'SAGA_ENDED'],
   ] as const)('follow the choice %s of their step, with late: %s', async (choice, hasLate, expected) => {
-    await using f = await arrange('remote', { choice, hasLate })
+    await using f = await arrange('remote', { isCurrent: choice === 'current', hasLate })
     expect(await f.run('May', 'expired', 'June')).toEqual(['June got June', expected])
   })
 

@@ -139,7 +139,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     await job.cancel()
     await service.bus.advance(hour)
     const { steps = [] } = (await service.operations.message('inbox', job.id)) ?? {}
-    expect(steps.filter(({ text }) => text?.includes('refused')).map(({ name }) => name)).toEqual(['release'])
+    expect(steps.filter(({ text }) => text.includes('refused')).map(({ name }) => name)).toEqual(['release'])
   })
 
   describe('whose child fails', () => {
@@ -169,7 +169,7 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
           : await runAll('charge', child, [-1])
         if (!isUpgraded && !hasGoneOn) throw new Error('the charge has failed')
         await sleep('rest', 2 * hour)
-        return end?.state
+        return end.state
       }
       const backoff = { initialDelayMs: hour, maxDelayMs: hour, jitter: 'none' } as const
       await using service = await open(kind, flow, { worker: { backoff } })
@@ -187,7 +187,9 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
       const { handler, deploy } = deployable(flow, parent, first)
       const forward = defineHandler({
         contract: note,
-        handle: async (id, context) => void (await sendSignal(context, note, id, { job: parent, id })),
+        async handle(id, context) {
+          await sendSignal(context, note, id, { job: parent, id })
+        },
       })
       const service = await open(kind, handler, { handlers: [handler, forward] })
       const job = await service.start(1, { orderingKey: 'order' })
@@ -283,7 +285,9 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
         sendSignal(service.bus, note, 'paid', { job: parent, id })
       const handler = defineHandler({
         contract: parent,
-        handle: async (_n, { messageId }) => void (early || (await signal(messageId))),
+        async handle(_n, { messageId }) {
+          if (!early) await signal(messageId)
+        },
       })
       await using service = await open(kind, handler)
       const { id } = await service.bus.send(parent, 1, { afterMs: hour })
