@@ -68,6 +68,8 @@ export async function openSingleInserts(
   { url, jobs, onRead }: OutputLoad,
 ): Promise<OutputSide> {
   const pool = scope.adopt(new pg.Pool({ connectionString: url, max: 10 }), (own) => own.end())
+  // The server can stop before the connections of the ended pool have closed.
+  pool.on('error', () => undefined)
   await pool.query(`create table job (id integer primary key, state text);
     create table output (id integer references job, position integer, value text, primary key (id, position));
     insert into job select n, 'running' from generate_series(0, ${String(jobs)}) n`)

@@ -1,6 +1,6 @@
-import { noTelemetry, type Telemetry, type TenantLimits } from '@litebus/core'
-import { axisInstruments, type Axis, type InstrumentId, type LeaseBatch } from '@litebus/core/adapter'
-import { defaultGroup, groupTimingInstruments, groupWaitingInstruments } from '@litebus/core/internal'
+import { noTelemetry, type Telemetry } from '@litebus/core'
+import { axisInstruments, type Axis, type InstrumentId } from '@litebus/core/adapter'
+import { defaultGroup, groupTimingInstruments } from '@litebus/core/internal'
 import type { PassSummary } from '../held-work.ts'
 
 /** The metrics of one processor. Their names depend on whether it works on an inbox or an outbox. */
@@ -86,55 +86,4 @@ export const gaugeOf: Readonly<Record<ProcessorState, ProcessorStateGauge | unde
   paused: 1,
   draining: 2,
   stopped: undefined,
-}
-
-/** Reports which option keeps a group from starting its due messages. */
-export interface BacklogGauge {
-  /** Records the result of a lease call. */
-  leased(batch: LeaseBatch): void
-  close(): void
-}
-
-interface BacklogGaugeOptions {
-  readonly axis: Axis
-  readonly group: string
-  readonly telemetry: Telemetry
-  readonly tenantLimits?: TenantLimits
-  /**
-   * Returns the state of the processor's polling loop: `polling` while it leases, `full` while it waits for local
-   * capacity, and `inactive` while the processor is neither running nor draining.
-   */
-  readonly loop: () => 'inactive' | 'polling' | 'full'
-}
-
-const reasons = ['rateLimit', 'globalConcurrency', 'concurrency', 'tenantLimits'] as const
-
-/** Registers the gauge, with one series for each option that can keep a group waiting. */
-export function createBacklogGauge({
-  axis,
-  group,
-  telemetry,
-  tenantLimits,
-  loop,
-}: BacklogGaugeOptions): BacklogGauge {
-  let last: (typeof reasons)[number] | undefined
-  const possible = reasons.filter((reason) => reason !== 'tenantLimits' || tenantLimits !== undefined)
-  const unregister = possible.map((reason) =>
-    telemetry.observe(
-      groupWaitingInstruments[axis],
-      () => Number(reason === { inactive: undefined, polling: last, full: 'concurrency' }[loop()]),
-      { 'litebus.group': group, 'litebus.waiting_for': reason },
-    ),
-  )
-  return {
-    leased({ limitedBy, more, hasLimitedTenants }) {
-      // If more rows are due but the store names no limit, keep the previous reason. A group at its limit
-      // alternates between such batches and batches that name the limit, so the gauge would otherwise flicker.
-      last = limitedBy ?? (more ? (last ?? 'concurrency') : undefined)
-      if (hasLimitedTenants === true) last ??= 'tenantLimits'
-    },
-    close() {
-      for (const stop of unregister) stop()
-    },
-  }
 }

@@ -80,7 +80,7 @@ describe('the statistics of a queue', () => {
   it('count a blocked key behind more than 10 000 other dead letters', async () => {
     await pool.query(
       `insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
-      select n, now(), 1, true, case when n = 10100 then '0|k' end, 'UNKNOWN', 'A', '[]' from generate_series(1, 10100) n`,
+      select n, now(), 1, true, case when n = 1 then '0|k' end, 'UNKNOWN', 'A', '[]' from generate_series(1, 10100) n`,
     )
     expect(await storage.inbox.queueStatistics()).toMatchObject({ keysBlocked: 1 })
   })
@@ -107,7 +107,7 @@ describe('the statistics of a queue', () => {
       await pool.query(
         `insert into "${schema}".inbox_queue (seq, due_at) select n, ${dueAt} from generate_series(60001, 460000) n;
       insert into "${schema}".inbox_dead (seq, ended_at, attempts, blocks, lane, category, code, failures)
-      select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', case when n > 45000 then 'A' else 'CANCELLED_BY_OPERATOR' end, '[]'
+      select n, now(), 1, true, '0|' || n % 100, 'UNKNOWN', case when n <= 45000 then 'A' else 'CANCELLED_BY_OPERATOR' end, '[]'
       from generate_series(30001, 60000) n;
       analyze "${schema}".inbox_queue, "${schema}".inbox_dead`,
       )
@@ -120,14 +120,13 @@ describe('the statistics of a queue', () => {
       await session.query('select pg_stat_force_next_flush()')
       const { rows } = await session.query<{ read: number }>(
         `select (seq_tup_read + (select sum(i.idx_tup_read) from pg_stat_user_indexes i where i.relid = t.relid))::integer as read
-      from pg_stat_user_tables t where schemaname = $1 and relname in ('inbox_queue', 'inbox_dead')`,
+      from pg_stat_user_tables t where schemaname = $1 and relname in ('inbox_queue', 'inbox_dead') order by relname`,
         [schema],
       )
-      expect(rows).toHaveLength(2)
-      for (const { read } of rows) {
-        expect(read).toBeGreaterThan(10_000)
-        expect(read).toBeLessThan(120_000)
-      }
+      const [dead, queue] = rows.map(({ read }) => read)
+      expect(Math.min(Number(dead), Number(queue))).toBeGreaterThan(10_000)
+      expect(dead).toBeLessThan(12_500)
+      expect(queue).toBeLessThan(120_000)
     },
   )
 })
