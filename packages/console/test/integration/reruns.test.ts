@@ -12,7 +12,7 @@ it('reruns the result of a payload search once, also if the form is submitted tw
   await bus.drain()
   const { html, text, action, post } = openConsole({ storage })
   expect(await text(search)).toContain('Searched 2 messages, to the end.')
-  const target = await action(`${urlIn(await html(search), /href="([^"]*)"[^>]*>Rerun all/u)}&again=on`)
+  const target = await action(`${urlIn(await html(search), /href="([^"]*)"[^>]*>Rerun all/u)}&again=on&send=`)
   expect(await text(target)).toContain('Nothing is sent')
   expect(await text(`${target}&send=mail`)).toContain('Only mail will be sent')
   for (const status of [303, 409]) expect((await post(target, { reason: 'wrong tax' })).status).toBe(status)
