@@ -209,7 +209,7 @@ export async function openPaidOrders(kind: DatabaseKind) {
       await sendSignal(bus, packed, null, { job: checkout, id: idOf('signal'), tenantId: 'acme' }).catch(
         () => undefined,
       )
-      await operations.act({ action: 'runNow', contract: 'checkout' }, by)
+      await operations.act({ action: 'runNow', ids: orders.map(idOf) }, by)
       await settle()
       const lists = (await run('litebus messages')) + (await run('litebus messages --state dead-letter'))
       const harm: string[] = []

@@ -104,7 +104,11 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
         }
         const listed = await bus.list(selection)
 
-        const { count, notes } = await act(bus, selection)
+        const { count, notes } = await act(bus, selection).catch((error: unknown) => {
+          if (!String(error).includes('no unfinished workflow in a purge')) throw error
+          // A refusal leaves out everything.
+          return { count: 0, notes: [`${String(listed.length)} left out: refused`] }
+        })
 
         const audited = (await bus.operations.auditTrail()).items
         const changed = audited.flatMap((entry) => ('messageIds' in entry ? entry.messageIds : []))
