@@ -164,15 +164,20 @@ it('has a line for each command that changes something', () => {
   expect(Object.keys(lines).sort()).toEqual(changes.map(([name]) => name).sort())
 })
 
+it.each(Object.entries(lines).filter(([name]) => !withoutPlan.test(name)))(
+  'the complete line of %s selects something',
+  async (name, line) => {
+    expect(await service.type(`${name} ${line} --dry-run`.split(' '))).toEqual({
+      code: 0,
+      said: expect.stringMatching(/^(?:1 |Rows to erase.*: 1)|inbox +bad/mu),
+    })
+  },
+)
+
 it.each(changes)('%s changes nothing if a part of its selection is empty', async (name, options) => {
   const command = name.split(' ')
   const words = lines[name]?.split(' ') ?? []
   const reason = ['--reason', 'test']
-  if (!withoutPlan.test(name))
-    expect(await service.type([...command, ...words, '--dry-run'])).toEqual({
-      code: 0,
-      said: expect.stringMatching(/^(?:1 |Rows to erase.*: 1)|inbox +bad/mu),
-    })
   const selecting = options.filter((option) => filters.has(option) && !words.includes(`--${option}`))
   const variants = [
     // The shell removes an empty word, unless it is quoted.
