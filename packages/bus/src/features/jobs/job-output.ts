@@ -43,6 +43,11 @@ export interface OutputParts {
 
 export class JobOutput implements OutputSource {
   readonly #parts: OutputParts
+  /**
+   * The lease under which the positions were read. A running handler can adopt a newer one, but another process may have
+   * written in between, so its attempt has to fail.
+   */
+  readonly #lease: Lease
   /** The bytes of each step since its last reset. */
   readonly #sizes = new Map<string, number>()
   #total = 0
@@ -52,12 +57,13 @@ export class JobOutput implements OutputSource {
   readonly #open = new Map<string, Draft>()
   #flushes: (PromiseWithResolvers<void> & { readonly position: number })[] = []
   #failingSince: number | undefined
-  /** Set once nothing more can be written. A lost lease has no error: the completion of the job fails by itself. */
-  #end: { readonly error?: Error } | undefined
+  /** Set once nothing more can be written. */
+  #failure: Error | undefined
 
   /** `stored` is the result of `OutputStore.summarize`. */
   constructor(parts: OutputParts, stored: readonly OutputEntry[]) {
     this.#parts = parts
+    this.#lease = { ...parts.lease }
     for (const { step, position, size } of stored) {
       this.#resize(step, size)
       this.#position = Math.max(this.#position, position)
@@ -98,7 +104,7 @@ export class JobOutput implements OutputSource {
   }
 
   nextBatch(): OutputBatch {
-    const { lease, encrypt } = this.#parts
+    const { encrypt } = this.#parts
     this.#open.clear()
     const entries: OutputEntry[] = []
     let bytes = 0
@@ -106,12 +112,12 @@ export class JobOutput implements OutputSource {
       entries.push(texts.length === 0 ? entry : { ...entry, value: encrypt(`[${texts.join()}]`) })
       if ((bytes += entry.size) >= bytesPerBatch) break
     }
-    return { lease, entries }
+    return { lease: this.#lease, entries }
   }
 
   settle({ entries }: OutputBatch, outcome: Parameters<OutputSource['settle']>[1]): boolean {
     const { clock, signal } = this.#parts
-    if (outcome === 'lost') this.#close({})
+    if (outcome === 'lost') this.#close(lostLease())
     else if (outcome === 'stored') {
       const stored = entries.at(-1)?.position ?? 0
       this.#failingSince = undefined
@@ -123,7 +129,7 @@ export class JobOutput implements OutputSource {
       clock.monotonic() - (this.#failingSince ??= clock.monotonic()) >= patienceMs
     ) {
       const text = 'expected to store the output of a job, found the store unavailable or the job locked'
-      this.#close({ error: new StoreUnavailableError(text, { cause: outcome.error }) })
+      this.#close(new StoreUnavailableError(text, { cause: outcome.error }))
     }
     return this.#drafts.length > 0
   }
@@ -150,7 +156,7 @@ export class JobOutput implements OutputSource {
   }
 
   #newDraft(step: string, first?: { readonly text: string; readonly size: number }): void {
-    if (this.#end !== undefined) return
+    if (this.#failure !== undefined) return
     const draft = {
       position: ++this.#position,
       step,
@@ -169,7 +175,9 @@ export class JobOutput implements OutputSource {
   }
 
   #flush(): Promise<void> | undefined {
-    if (this.#end?.error !== undefined) return Promise.reject(this.#end.error)
+    if (this.#position > 0 && this.#parts.lease.generation !== this.#lease.generation)
+      this.#close(lostLease())
+    if (this.#failure !== undefined) return Promise.reject(this.#failure)
     if (this.#drafts.length === 0) return undefined
     const flush: PromiseWithResolvers<void> = Promise.withResolvers()
     this.#flushes.push({ ...flush, position: this.#position })
@@ -177,12 +185,14 @@ export class JobOutput implements OutputSource {
     return flush.promise
   }
 
-  #close(end: { readonly error?: Error }): void {
-    this.#end = end
+  #close(failure: Error): void {
+    this.#failure = failure
     this.#drafts = []
     this.#open.clear()
-    for (const flush of this.#flushes.splice(0))
-      if (end.error === undefined) flush.resolve()
-      else flush.reject(end.error)
+    for (const flush of this.#flushes.splice(0)) flush.reject(failure)
   }
+}
+
+function lostLease(): Error {
+  return new StoreUnavailableError('expected to store the output of a job, found that its lease has ended')
 }

@@ -1,0 +1,36 @@
+import { expect, it } from '@jest/globals'
+import { manualClock } from '@litebus/conformance'
+import { StoreUnavailableError } from '@litebus/core'
+import { JobOutput } from '../src/features/jobs/job-output.ts'
+
+function begin() {
+  const lease = { id: 'job', sequence: '1', owner: 'worker', generation: '1' }
+  const output = new JobOutput(
+    {
+      lease,
+      signal: new AbortController().signal,
+      writer: () => undefined,
+      clock: manualClock(),
+      encrypt: (text) => text,
+      maxBytes: 1000,
+      isStrict: true,
+    },
+    [],
+  )
+  const attempt = output.begin('')
+  attempt.report('a')
+  return { lease, output, attempt }
+}
+
+it('an attempt with output fails if its handler has adopted a newer lease', async () => {
+  const { lease, output, attempt } = begin()
+  lease.generation = '3'
+  expect(output.nextBatch().lease.generation).toBe('1')
+  await expect(attempt.end()).rejects.toThrow(StoreUnavailableError)
+})
+
+it('an attempt fails if a lost lease has refused its output', async () => {
+  const { output, attempt } = begin()
+  output.settle(output.nextBatch(), 'lost')
+  await expect(attempt.end()).rejects.toThrow(StoreUnavailableError)
+})
