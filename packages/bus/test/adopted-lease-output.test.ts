@@ -22,11 +22,10 @@ function begin() {
   return { lease, output, attempt }
 }
 
-it('an attempt with output fails if its handler has adopted a newer lease', async () => {
-  const { lease, output, attempt } = begin()
+it('output is not written under a newer lease that its handler has adopted', () => {
+  const { lease, output } = begin()
   lease.generation = '3'
   expect(output.nextBatch().lease.generation).toBe('1')
-  await expect(attempt.end()).rejects.toThrow(StoreUnavailableError)
 })
 
 it('an attempt fails if a lost lease has refused its output', async () => {

@@ -44,8 +44,8 @@ export interface OutputParts {
 export class JobOutput implements OutputSource {
   readonly #parts: OutputParts
   /**
-   * The lease under which the positions were read. A running handler can adopt a newer one, but another process may have
-   * written in between, so its attempt has to fail.
+   * The lease under which the positions were read. A run without output can adopt a newer one, but another process may
+   * have written in between, so it must not write under that.
    */
   readonly #lease: Lease
   /** The bytes of each step since its last reset. */
@@ -117,7 +117,10 @@ export class JobOutput implements OutputSource {
 
   settle({ entries }: OutputBatch, outcome: Parameters<OutputSource['settle']>[1]): boolean {
     const { clock, signal } = this.#parts
-    if (outcome === 'lost') this.#close(lostLease())
+    if (outcome === 'lost')
+      this.#close(
+        new StoreUnavailableError('expected to store the output of a job, found that its lease has ended'),
+      )
     else if (outcome === 'stored') {
       const stored = entries.at(-1)?.position ?? 0
       this.#failingSince = undefined
@@ -175,8 +178,6 @@ export class JobOutput implements OutputSource {
   }
 
   #flush(): Promise<void> | undefined {
-    if (this.#position > 0 && this.#parts.lease.generation !== this.#lease.generation)
-      this.#close(lostLease())
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     if (this.#drafts.length === 0) return undefined
     const flush: PromiseWithResolvers<void> = Promise.withResolvers()
@@ -191,8 +192,4 @@ export class JobOutput implements OutputSource {
     this.#open.clear()
     for (const flush of this.#flushes.splice(0)) flush.reject(failure)
   }
-}
-
-function lostLease(): Error {
-  return new StoreUnavailableError('expected to store the output of a job, found that its lease has ended')
 }
