@@ -5,13 +5,21 @@ import { coalesce, isJob } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 import type { Outcome } from './dispatch-in-transaction.ts'
 
-/** Checks that leased messages may start, and then calls `run` with a test for the timers that were cancelled. */
+/** Checks that leased messages may start, and then calls `run` with what it has learned about them. */
 export type Admit = (
   contract: MessageContract<unknown>,
   envelopes: readonly [LeasedEnvelope, ...LeasedEnvelope[]],
   context: DispatchContext,
-  run: (isCancelled: (envelope: LeasedEnvelope) => boolean) => Outcome,
+  run: (admitted: Admitted) => Outcome,
 ) => Outcome
+
+/** What the store has said about the messages of a dispatch. */
+export interface Admitted {
+  /** Whether a message is that of a timer which was cancelled. */
+  readonly isCancelled: (envelope: LeasedEnvelope) => boolean
+  /** Whether a job may have stored output. */
+  readonly hasOutput: (envelope: LeasedEnvelope) => boolean
+}
 
 /** Both checks precede the handler's transaction. Inside it, they would need a second connection. */
 export function createAdmission(
@@ -42,14 +50,14 @@ export function createAdmission(
   return async (contract, envelopes, context, run) => {
     const timerIds = envelopes.flatMap(({ message }) => message.timerId ?? [])
     let cancelled: readonly (string | undefined)[] | undefined = []
+    let hasOutput: Admitted['hasOutput'] = () => false
     try {
       if (isJob(contract)) {
         const ids = envelopes.map(({ lease }) => lease.id)
         const leased = await readLeased(ids)
         if (!ids.every((id) => leased.has(id)) || !context.begin())
           return { kind: 'unavailable', delayMs: 0, isPostponed: true }
-        for (const { lease } of envelopes)
-          if (leased.get(lease.id)?.hasOutput === true) lease.hasOutput = true
+        hasOutput = ({ lease }) => leased.get(lease.id)?.hasOutput === true
       }
       if (timerIds.length > 0) {
         cancelled = await startTimers(timerIds)
@@ -59,6 +67,6 @@ export function createAdmission(
       onError(envelopes[0].lease, error)
       return { kind: 'unavailable', delayMs: 1000 }
     }
-    return run(({ message }) => cancelled.includes(message.timerId))
+    return run({ isCancelled: ({ message }) => cancelled.includes(message.timerId), hasOutput })
   }
 }

@@ -16,11 +16,13 @@ import {
   type LeasedEnvelope,
   type RegisteredHandler,
   type Span,
+  type Completion,
 } from '@litebus/core/adapter'
 import { inFreshContext, isTransactionEndedByHandler, type DecodedRow } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import type { Admit } from './admission.ts'
 import type { HandlerCall } from './handler-call.ts'
+import { completionOf } from './completions.ts'
 import { dispatchInTransaction, outcomeOf } from './dispatch-in-transaction.ts'
 import { handlerOf } from './handler-overrides.ts'
 import { createSharedCommitPauses } from './shared-commit-pauses.ts'
@@ -64,9 +66,11 @@ export function createBatches<TTransaction>(parts: BatchParts<TTransaction>): Ba
     )
     const leases = envelopes.map((envelope) => envelope.lease)
     const unstarted = new Set(envelopes)
-    return admit(handler.contract, envelopes, context, (isCancelled) =>
-      dispatchInTransaction<TTransaction>({
+    const contexts = new Map<LeasedEnvelope, HandlerContext<TTransaction>>()
+    return admit(handler.contract, envelopes, context, ({ isCancelled, hasOutput }) =>
+      dispatchInTransaction<TTransaction, readonly Completion[]>({
         complete: (work, options) => store.completeBatchInTransaction(leases, work, options),
+        completion: () => envelopes.map((envelope) => completionOf(contexts.get(envelope), context)),
         lease,
         context,
         async handle(transaction, beforeNext) {
@@ -75,9 +79,13 @@ export function createBatches<TTransaction>(parts: BatchParts<TTransaction>): Ba
             .map(({ envelope, row }) => ({
               envelope,
               message: row.message,
-              context: contextOf({ handler, envelope, row, dispatch: context }, transaction),
+              context: contextOf(
+                { handler, envelope, row, dispatch: context, hasOutput: hasOutput(envelope) },
+                transaction,
+              ),
               span: spans?.get(envelope),
             }))
+          for (const item of items) contexts.set(item.envelope, item.context)
           if (items.length === 0) return { kind: 'succeeded' }
           return outcomeOf(await handleTogether(handler, items, { beforeNext, unstarted }))
         },

@@ -24,6 +24,7 @@ import {
   type GivenUpLog,
   type HandlerRegistry,
   type LeasedEnvelope,
+  type Completion,
 } from '@litebus/core/adapter'
 import {
   decodeAccepted,
@@ -44,6 +45,7 @@ import {
   outcomeOf,
   type Outcome,
 } from './dispatch-in-transaction.ts'
+import { completionOf, withCompletion } from './completions.ts'
 import { createDuplicateWaits } from './duplicate-waits.ts'
 import type { HandlerCall } from './handler-call.ts'
 import type { IgnoredVersions } from './ignored-versions.ts'
@@ -147,23 +149,28 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
    */
   function start(envelope: LeasedEnvelope, row: DecodedRow, context: DispatchContext): Outcome {
     if (!isJob(row.contract) && envelope.message.timerId === undefined) return run(envelope, row, context)
-    return admit(row.contract, [envelope], context, (isCancelled) =>
-      isCancelled(envelope) ? { kind: 'succeeded' } : run(envelope, row, context),
+    return admit(row.contract, [envelope], context, ({ isCancelled, hasOutput }) =>
+      isCancelled(envelope) ? { kind: 'succeeded' } : run(envelope, row, context, hasOutput(envelope)),
     )
   }
 
   /**
    * Runs the handler. In a bus, `handler.handle` is the wrapper from `run-handler.ts` of `@litebus/bus`.
    */
-  function run(envelope: LeasedEnvelope, row: DecodedRow, dispatch: DispatchContext): Outcome {
+  function run(
+    envelope: LeasedEnvelope,
+    row: DecodedRow,
+    dispatch: DispatchContext,
+    hasOutput = false,
+  ): Outcome {
     const handler = registry.find(row.contract.name, row.contract.version)
     const fenced = envelope.hasSteps === true ? fence(handler, envelope) : undefined
     if (fenced !== undefined) return fenced
-    const call = { handler, envelope, row, dispatch }
+    const call = { handler, envelope, row, dispatch, hasOutput }
     if (handler.transactional === true) return runInTransaction(call)
     const context = contextOf(call)
     const result = handler.handle(row.message, context)
-    if (!isPromiseLike(result)) return outcomeOf(result)
+    if (!isPromiseLike(result)) return withCompletion(context, outcomeOf(result))
     return Promise.resolve(result).then(
       (answer) => afterReturn(context, outcomeOf(answer)),
       (error: unknown) => afterThrow(context, error),
@@ -181,12 +188,14 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
       row,
       dispatch,
     } = call
-    return dispatchInTransaction<TTransaction>({
+    let context: MessageContext<TTransaction> | undefined
+    return dispatchInTransaction<TTransaction, Completion>({
       complete: (work, terms) => store.completeInTransaction(lease, work, terms),
+      completion: () => completionOf(context, dispatch),
       lease,
       context: dispatch,
       async handle(transaction) {
-        const context = contextOf(call, transaction)
+        context = contextOf(call, transaction)
         return afterHandler(context, outcomeOf(await handler.handle(row.message, context)))
       },
       onNoTransaction,
@@ -254,7 +263,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
    */
   function afterHandler(context: HandlerContext, outcome: DispatchOutcome): Outcome {
     const calls = outcome.kind === 'unavailable' && outcome.isPostponed === true ? timerCallsOf(context) : []
-    if (calls.length === 0) return outcome
+    if (calls.length === 0) return withCompletion(context, outcome)
     // Ignore a failure of `forgetTimerCalls`, so that an outage of the store does not cost the message an attempt.
     // The store then still remembers the timer calls, so it ignores them as repeats when the next run makes them
     // again. The same happens after a crash.
@@ -265,7 +274,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   }
 
   function contextOf(
-    { handler, envelope, row, dispatch }: HandlerCall<TTransaction>,
+    { handler, envelope, row, dispatch, hasOutput }: HandlerCall<TTransaction>,
     transaction?: TTransaction,
   ): MessageContext<TTransaction> {
     return new MessageContext(handler, envelope, {
@@ -273,6 +282,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
       store,
       transaction,
       row,
+      hasOutput,
       now,
       waitAfter,
     })

@@ -8,4 +8,6 @@ export interface HandlerCall<TTransaction> {
   readonly envelope: LeasedEnvelope
   readonly row: DecodedRow
   readonly dispatch: DispatchContext
+  /** Whether its job may have stored output. */
+  readonly hasOutput?: boolean
 }

@@ -1,5 +1,11 @@
 import { InvalidOperationError, isLiteBusError, type MessageStore } from '@litebus/core'
-import { classifyHandlerFailure, toCaller, type Lease, type OpenCompletion } from '@litebus/core/adapter'
+import {
+  classifyHandlerFailure,
+  toCaller,
+  type Lease,
+  type OpenCompletion,
+  type Completion,
+} from '@litebus/core/adapter'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** What a handler needs to complete its message itself. */
@@ -24,8 +30,8 @@ export class HandlerCompletion<TTransaction> {
   }
 
   /** Completes the message; a throw tells the handler to roll back. */
-  completeIn(transaction: TTransaction): Promise<void> {
-    const answer = toCaller(this.#complete(transaction))
+  completeIn(transaction: TTransaction, completion: Completion): Promise<void> {
+    const answer = toCaller(this.#complete(transaction, completion))
     // A call that arrives after the commit was not awaited: `outcome` reports it, so avoid an unhandled rejection.
     this.#completion?.catch((error: unknown) => {
       if (isLiteBusError(error, 'INVALID_OPERATION')) answer.catch(() => undefined)
@@ -34,12 +40,12 @@ export class HandlerCompletion<TTransaction> {
   }
 
   /** Nothing is awaited before the first statement. */
-  async #complete(transaction: TTransaction): Promise<void> {
+  async #complete(transaction: TTransaction, completion: Completion): Promise<void> {
     const { store, lease, dispatch } = this.#terms
     if (this.#completion !== undefined) {
       throw new InvalidOperationError('expected one call of completeIn per message, found a second one')
     }
-    this.#completion = store.completeIn(lease, transaction)
+    this.#completion = store.completeIn(lease, transaction, completion)
     if ((await this.#completion) === undefined) {
       this.#refusal = { kind: 'leaseLost' }
       throw new InvalidOperationError(

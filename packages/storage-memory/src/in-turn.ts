@@ -14,7 +14,8 @@ export function storeInTurn(store: MessageStore<MemoryTransaction>): MessageStor
     append: (messages, options) => inTurn(options?.transaction, () => store.append(messages, options)),
     appendWhenReady: (messages, options) =>
       inTurn(options.transaction, () => store.appendWhenReady(messages, options)),
-    completeIn: (lease, transaction) => inTurn(transaction, () => store.completeIn(lease, transaction)),
+    completeIn: (lease, transaction, completion) =>
+      inTurn(transaction, () => store.completeIn(lease, transaction, completion)),
   }
 }
 

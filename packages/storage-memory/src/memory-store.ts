@@ -18,6 +18,7 @@ import {
   type SharedChores,
   type SuspectGate,
 } from '@litebus/core/adapter'
+import { completingOne } from '@litebus/core/internal'
 import * as administration from './administration.ts'
 import { append, takeTurns, type AppendContext } from './append.ts'
 import type { AxisState } from './axis-state.ts'
@@ -63,13 +64,13 @@ export function createMemoryStore(parts: StoreParts): MessageStore<MemoryTransac
     countRefundedRuns: (leases, kind) =>
       attempt(() => leases.map((lease) => countRefundedRun(state, lease, kind))),
     forward(lease, messages) {
-      const moved = { ...lease, movedTo: messages[0]?.id }
-      return leaser.completeInTransaction(moved, async (transaction) => {
+      return leaser.completeInTransaction(lease, async (transaction) => {
         await appendIn(parts, messages, { transaction })
         // The copies of a corrected message have to absorb a repeat of its original.
         const { bodyDigest, rerunTerms } = state.byId.get(lease.id) ?? {}
         for (const { row } of parts.transactions.use(transaction).pending)
           Object.assign(row, { bodyDigest, rerunTerms })
+        return { movedTo: messages[0]?.id }
       })
     },
     async lease(request) {
@@ -160,9 +161,11 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         if (boundedDelayMs(delayMs ?? 0) === 0) signal.raise()
       })
     },
-    completeInTransaction: (lease, work, given) => complete(parts, [lease], { ...given, work }),
+    completeInTransaction: completingOne((leases, work, given) =>
+      complete(parts, leases, { ...given, work }),
+    ),
     completeBatchInTransaction: (leases, work, given) => complete(parts, leases, { ...given, work }),
-    completeIn: (lease, transaction) =>
+    completeIn: (lease, transaction, completion = {}) =>
       attempt(() => {
         const open = transactions.use(transaction)
         const row = fenced(state, lease)
@@ -175,7 +178,7 @@ function createLeaser(parts: StoreParts): SeparateLeaser<MemoryTransaction> {
         open.ends.push((isCommitted) => {
           row.completing = undefined
           ended.resolve()
-          if (isCommitted && fenced(state, lease) === row) succeed(state, row, clock.now(), lease)
+          if (isCommitted && fenced(state, lease) === row) succeed(state, row, clock.now(), completion)
           else if (row.lease !== undefined) row.lease.expiresAt = expiresAt
           signal.raise()
         })
@@ -226,15 +229,24 @@ async function appendIn(
 async function complete(
   { state, options, transactions }: StoreParts,
   leases: readonly Lease[],
-  { work, signal }: SettleOptions & { readonly work: (transaction: MemoryTransaction) => Promise<void> },
+  {
+    work,
+    signal,
+  }: SettleOptions & {
+    readonly work: Parameters<MessageStore<MemoryTransaction>['completeBatchInTransaction']>[1]
+  },
 ): Promise<SettleResult> {
   const transaction = transactions.begin()
   try {
-    await untilAborted(transaction.run(work), signal)
+    const completions = await untilAborted(
+      transaction.run(async (handle) => work(handle)),
+      signal,
+    )
     const rows = leases.map((lease) => fenced(state, lease))
     if (!rows.every((row) => row !== undefined)) return 'leaseLost'
     transaction.commit()
-    for (const [index, row] of rows.entries()) succeed(state, row, options.clock.now(), leases[index] ?? {})
+    for (const [index, row] of rows.entries())
+      succeed(state, row, options.clock.now(), completions?.[index] ?? {})
     return 'applied'
   } finally {
     transaction.rollback()

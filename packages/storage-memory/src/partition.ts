@@ -121,8 +121,8 @@ export function createMemoryPartition({
             () => messages,
             () => store.appendWhenReady(messages, options),
           ),
-        completeIn: (lease, transaction) =>
-          guard(transaction, none, () => store.completeIn(lease, transaction)),
+        completeIn: (lease, transaction, completion) =>
+          guard(transaction, none, () => store.completeIn(lease, transaction, completion)),
         probe: () => (bound === undefined ? guard(undefined, none, () => store.probe()) : store.probe()),
       }
     },

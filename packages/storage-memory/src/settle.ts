@@ -7,8 +7,9 @@ import {
   type RenewResult,
   type SettleOutcome,
   type SettleResult,
+  type Completion,
+  type LeaseState,
 } from '@litebus/core/adapter'
-import { runTimeOf } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { stepsOf, type Row } from './row.ts'
 
@@ -27,17 +28,17 @@ export function fencedForSteps(state: AxisState, lease: Lease): Row | undefined 
 }
 
 /** Whether a lease is still held. Like a renewal, it tells the holder if the job is being stopped. */
-export function checkLease(state: AxisState, lease: Lease): boolean {
+export function checkLease(state: AxisState, lease: Lease): LeaseState {
   const row = fenced(state, lease)
-  if (row?.isStopping === true) lease.cancellation?.abort()
-  return row?.lease !== undefined
+  if (row?.lease === undefined) return 'lost'
+  return row.isStopping === true ? 'stopping' : 'held'
 }
 
 /** Records one outcome. */
 export function settle(state: AxisState, outcome: SettleOutcome, now: number): SettleResult {
   const row = fenced(state, outcome.lease)
   if (row === undefined) return 'leaseLost'
-  if (outcome.kind === 'succeeded') succeed(state, row, now, outcome.lease)
+  if (outcome.kind === 'succeeded') succeed(state, row, now, outcome.completion ?? {})
   else if (row.isStopping === true) wait(state, row, now)
   else {
     const { category, code, text } = outcome
@@ -57,9 +58,8 @@ export function succeed(
   state: AxisState,
   row: Row,
   now: number,
-  { result, resultVersion, movedTo, ...times }: Partial<Lease>,
+  { result, resultVersion, movedTo, runMs }: Completion,
 ): void {
-  const runMs = runTimeOf(times)
   if (runMs !== undefined)
     row.timing = {
       waitMs: Math.max(0, now - Math.max(row.dueAt, row.createdAt) - runMs),
@@ -80,7 +80,6 @@ export function succeed(
 export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewResult {
   const row = fenced(state, lease)
   if (row === undefined) return 'lost'
-  if (row.isStopping === true) lease.cancellation?.abort()
   if (row.lostLease !== undefined) {
     row.lease = row.lostLease
     row.lostLease = undefined
@@ -89,7 +88,7 @@ export function renew(state: AxisState, lease: Lease, expiresAt: number): RenewR
     leasedLike(state, row).add(row)
   }
   if (row.lease !== undefined) row.lease.expiresAt = expiresAt
-  return 'renewed'
+  return row.isStopping === true ? 'stopping' : 'renewed'
 }
 
 /** Releases a lease and refunds its attempt. A suspect stays a suspect, since it has not run to completion. */

@@ -48,7 +48,13 @@ const faults: [fault: string, foundBy: string, damage: Damage][] = [
       inbox: {
         ...inbox,
         settle: (all) =>
-          inbox.settle(all.map((one) => ({ ...one, lease: { ...one.lease, resultVersion: undefined } }))),
+          inbox.settle(
+            all.map((one) =>
+              one.kind === 'succeeded'
+                ? { ...one, completion: { ...one.completion, resultVersion: undefined } }
+                : one,
+            ),
+          ),
       },
     }),
   ],

@@ -20,10 +20,10 @@ function withForeignTransactions(storage: MemoryStorage): MemoryStorage {
     }
     const members: Pick<typeof outbox, 'append' | 'appendWhenReady' | 'completeIn'> = {
       append,
-      async completeIn(lease, handle) {
-        if (own(handle) === handle) return store.completeIn(lease, handle)
+      async completeIn(lease, handle, given) {
+        if (own(handle) === handle) return store.completeIn(lease, handle, given)
         const transaction = storage.begin()
-        const completion = await store.completeIn(lease, transaction)
+        const completion = await store.completeIn(lease, transaction, given)
         transaction.commit()
         return completion
       },

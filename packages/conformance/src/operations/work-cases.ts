@@ -232,7 +232,7 @@ export const workCases: readonly OperationsCase[] = [
     await inbox.settle([
       deadLettered(at(leased, 0)),
       { kind: 'succeeded', lease: at(leased, 1).lease },
-      { kind: 'succeeded', lease: { ...at(leased, 2).lease, result: '1', resultVersion: 3 } },
+      { kind: 'succeeded', lease: at(leased, 2).lease, completion: { result: '1', resultVersion: 3 } },
     ])
     await inbox.append([of(4), of(4)])
     await timers.set({ key: 'a', message: of(5), due: { afterMs: 600_000 } })

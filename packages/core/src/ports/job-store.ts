@@ -51,7 +51,7 @@ export interface JobSelection {
 }
 
 /**
- * Results, progress and cancellation. The inbox also stores {@link Lease.result} with each kind of completion,
+ * Results, progress and cancellation. The inbox also stores `Completion.result` with each kind of completion,
  * and writes the messages of `failureOf` together with each dead letter.
  */
 export interface JobStore {

@@ -13,26 +13,21 @@ export interface Lease {
    * Increases with each lease of a message and is never reused for it, whatever happens to the row. Decimal, 64 bits.
    */
   readonly generation: string
-  /** The result of a job, set by the holder. The inbox stores it if this lease completes the message. */
-  result?: string | undefined
-  /** The contract version of the handler that returned `result`. It is stored with it. */
-  resultVersion?: number | undefined
+}
+
+/** What is stored with the success of a message. */
+export interface Completion {
+  /** The result of a job. Only an inbox stores it. */
+  readonly result?: string | undefined
+  /** The contract version of the handler that returned `result`. */
+  readonly resultVersion?: number | undefined
   /**
    * Set if the job continues as another message: the id of that message, which readers of the job then follow. If
    * `result` is set too, a saga keeps that message and appends it later.
    */
-  movedTo?: string | undefined
-  /**
-   * Set by the holder of a job's lease. `renew` and `checkLeases` abort this controller if they find that the job is
-   * being stopped; see `WorkflowLifetime`.
-   */
-  cancellation?: AbortController | undefined
-  /** Set by the holder of a job's lease if earlier attempts may have stored output. */
-  hasOutput?: boolean | undefined
-  /** When its handler started, by `performance.now()`; set by the holder. */
-  startedAt?: number
-  /** When that handler returned. */
-  endedAt?: number
+  readonly movedTo?: string | undefined
+  /** Whole milliseconds that its handler has run, which fit into 32 bits. */
+  readonly runMs?: number | undefined
 }
 
 /** One failed attempt. */
@@ -264,12 +259,18 @@ export interface LeaseBatch {
   readonly nextDueInMs?: number
 }
 
-/** The result of one renewal. `skipped`: the row was locked at that moment, and the lease is still valid. */
-export type RenewResult = 'renewed' | 'lost' | 'skipped'
+/**
+ * The result of one renewal. `skipped`: the row was locked at that moment, and the lease is still valid. `stopping`: it was
+ * renewed, but the parent of its job waits for the attempt to end; see `WorkflowLifetime`.
+ */
+export type RenewResult = 'renewed' | 'stopping' | 'lost' | 'skipped'
+
+/** The result of one check of a lease. `stopping` is as in {@link RenewResult}. */
+export type LeaseState = 'held' | 'stopping' | 'lost'
 
 /** What one settle writes. */
 export type SettleOutcome =
-  | { readonly kind: 'succeeded'; readonly lease: Lease }
+  | { readonly kind: 'succeeded'; readonly lease: Lease; readonly completion?: Completion | undefined }
   | {
       readonly kind: 'retry'
       readonly lease: Lease

@@ -90,8 +90,9 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
   const check = async (): Promise<void> => {
     const works = stillHeld()
     if (works.length === 0 || renewing) return
-    const areHeld = await store.checkLeases(works.map((work) => work.envelope.lease))
-    const doubtful = works.filter((work, index) => areHeld[index] !== true && work.stage !== 'done')
+    const states = await store.checkLeases(works.map((work) => work.envelope.lease))
+    for (const [index, work] of works.entries()) if (states[index] === 'stopping') work.askToStop()
+    const doubtful = works.filter((work, index) => states[index] === 'lost' && work.stage !== 'done')
     if (!stopped) await renew(doubtful)
   }
   const ensureChecking = (): void => {
@@ -125,7 +126,8 @@ export function createHeartbeat(options: HeartbeatOptions): Heartbeat {
       const results = await store.renew(leases, leaseMs)
       errorLog.recovered('renewal')
       works.forEach((work, index) => {
-        if (results[index] === 'renewed') {
+        if (results[index] === 'stopping') work.askToStop()
+        if (results[index] === 'renewed' || results[index] === 'stopping') {
           work.deadline = deadline
           work.expiredHere = work.lostInStore
         } else if (results[index] === 'lost') {

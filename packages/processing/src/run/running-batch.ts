@@ -1,5 +1,5 @@
 import { classifyHandlerFailure } from '@litebus/core/adapter'
-import { isTransactionEndedByHandler, markRun } from '@litebus/core/internal'
+import { isTransactionEndedByHandler } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchOutcome } from '../dispatcher.ts'
 import type { HeldWork } from '../held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'
@@ -58,7 +58,7 @@ export function formBatch(
     work.join(first)
     work.stage = 'running'
     work.startedAt = startedAt
-    markRun(work.envelope.lease, 'startedAt')
+    work.startRun()
     work.endsAt = Number.POSITIVE_INFINITY
   }
   const { signal, givenUp, stopping } = first.context
@@ -74,6 +74,8 @@ export function formBatch(
           givenUp,
           stopping,
           begin,
+          runMs: () => first.runMs(),
+          abortOnStopping: first.context.abortOnStopping.bind(first.context),
         })
       } catch (error) {
         return { kind: 'failed', failure: classifyHandlerFailure(error), error }

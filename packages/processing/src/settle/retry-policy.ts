@@ -121,11 +121,19 @@ export function settlementOf(
   envelope: LeasedEnvelope,
   outcome: DispatchOutcome,
   policy: SettlementPolicy,
+  runMs: number,
 ): Settlement {
   const { lease, attempt } = envelope
   switch (outcome.kind) {
     case 'succeeded':
-      return { kind: 'settle', outcome: shortLived({ kind: 'succeeded', lease }) }
+      return {
+        kind: 'settle',
+        outcome: shortLived({
+          kind: 'succeeded',
+          lease,
+          completion: shortLived({ ...outcome.completion, runMs }),
+        }),
+      }
     case 'rejected':
       return {
         kind: 'settle',

@@ -135,7 +135,7 @@ export const leaseFaults: readonly BrokenStore[] = [
   },
   {
     name: 'takes every checked lease for held',
-    damage: () => ({ checkLeases: (leases) => Promise.resolve(leases.map(() => true)) }),
+    damage: () => ({ checkLeases: (leases) => Promise.resolve(leases.map(() => 'held' as const)) }),
     foundBy: ['renewal: a check says of each lease whether it is still held'],
   },
   {

@@ -10,6 +10,7 @@ import {
   type SagaJob,
   type WorkflowRecord,
   type WorkflowTerms,
+  type Completion,
 } from '@litebus/core/adapter'
 import { onCancelOf } from '@litebus/core/internal'
 import { Line, State } from '../schema/tables.ts'
@@ -100,7 +101,7 @@ export interface QueueRow {
 }
 
 /** How a row that is `done` has ended. */
-export interface Ending extends Pick<Lease, 'result' | 'resultVersion' | 'movedTo'> {
+export interface Ending extends Pick<Completion, 'result' | 'resultVersion' | 'movedTo'> {
   readonly isCancelled?: boolean | undefined
   /** Set if the transaction of its handler has written the report to its saga. */
   readonly isReported?: boolean | undefined

@@ -6,13 +6,13 @@
 import { systemClock } from '@litebus/core'
 import {
   reportTo,
-  runTimeOf,
   withTimeoutOr,
   type CausedMessage,
   type Lease,
   type MessageLeaser,
   type OpenCompletion,
 } from '@litebus/core/adapter'
+import { completingOne, withCompletions, type CompletedLease } from '@litebus/core/internal'
 import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts'
 import { withFreeIds } from '../jobs/caused-messages.ts'
 import { readerOf, type Context } from '../database/context.ts'
@@ -34,7 +34,7 @@ export type Completing<TTransaction> = Required<
 const longestEndMs = 5000
 
 /** A report has to precede whatever is sent after the commit, so it cannot wait for a later transaction. */
-function reportsOf(lease: Lease): CausedMessage[] {
+function reportsOf(lease: CompletedLease): CausedMessage[] {
   const { result = '', resultVersion, movedTo } = lease
   const report = factsOf(lease)?.report
   return report === undefined || movedTo !== undefined ? [] : [reportTo(...report, { result, resultVersion })]
@@ -49,17 +49,17 @@ export function createCompleting<TTransaction>(
   const probe = emptyUpdate(t.queue, 'attempts')
 
   /** Returns false if a lease is lost. The caller then has to roll back, unless there was only one. */
-  async function markEnded(run: Run, leases: readonly Lease[]): Promise<boolean> {
+  async function markEnded(run: Run, leases: readonly CompletedLease[]): Promise<boolean> {
     const { packetBytes } = await context.ready()
     const reports = new Map(leases.map((lease) => [lease, reportsOf(lease)]))
-    const ending = (lease: Lease): string =>
+    const ending = (lease: CompletedLease): string =>
       literal(endingOf({ ...lease, isReported: reports.get(lease)?.length === 1 || undefined }))
     for (const some of bySize(leases, ({ result = '' }) => 512 + 2 * result.length, 256 * 1024)) {
-      const each = (valueOf: (lease: Lease) => string): string =>
+      const each = (valueOf: (lease: CompletedLease) => string): string =>
         `CASE seq ${some.map((lease) => `WHEN ${literal(seqOf(lease))} THEN ${valueOf(lease)}`).join(' ')} END`
       const update = `UPDATE ${t.queue} FORCE INDEX (PRIMARY)
         SET state = ${literal(State.done)}, line = ${literal(Line.ended)}, owner = NULL, ended_at = ${now},
-          ending = ${each(ending)}, run_ms = ${each((lease) => literal(runTimeOf(lease)))},
+          ending = ${each(ending)}, run_ms = ${each(({ runMs }) => literal(runMs))},
           wait_ms = GREATEST(0, (ended_at - due_at) DIV 1000 - run_ms)
         WHERE ${isAmong('seq', some.map(seqOf), literal)} AND owner = ${each(({ owner }) => literal(owner))}
           AND generation = ${each(({ generation }) => literal(Number(generation)))} AND id = ${each(({ id }) => binary(id))}`
@@ -109,6 +109,7 @@ export function createCompleting<TTransaction>(
     work,
     { signal } = {},
   ) => {
+    let completed: readonly CompletedLease[] = leases
     const result = await transactions.completeWith(
       async (handle) => {
         const marked = leases[0] && (await markTransaction(context, transactions, handle, leases[0]))
@@ -119,21 +120,21 @@ export function createCompleting<TTransaction>(
             .catch((error: unknown) => {
               throw marked?.joined.failure ?? error
             })
-        await work(handle, beforeNext)
+        completed = withCompletions(leases, (await work(handle, beforeNext)) ?? undefined)
       },
-      { doing, probe, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, leases) },
+      { doing, probe, owner: leases[0]?.owner, signal, complete: (run) => markEnded(run, completed) },
     )
     if (result === 'applied') wakeAfter(leases)
     return result
   }
   return {
-    completeInTransaction: (lease, work, options) => completeBatch([lease], work, options),
+    completeInTransaction: completingOne(completeBatch),
     completeBatchInTransaction: completeBatch,
-    completeIn: (lease, transaction) =>
+    completeIn: (lease, transaction, completion) =>
       transactions.join(doing, transaction, {
         isSingle: factsOf(lease)?.report === undefined,
         perform: async (run, joined) =>
-          (await markEnded(run, [lease])) ? completionOf(lease, joined) : undefined,
+          (await markEnded(run, [{ ...lease, ...completion }])) ? completionOf(lease, joined) : undefined,
       }),
   }
 }

@@ -1,6 +1,6 @@
 /* Renews and ends leases in transactions of the store. */
 import type { MessageStore } from '@litebus/core'
-import { runTimeOf, type Lease, type NewMessage, type RenewResult } from '@litebus/core/adapter'
+import type { Lease, NewMessage, RenewResult, Completion } from '@litebus/core/adapter'
 import { appendIn } from '../jobs/caused-messages.ts'
 import { readRows, type SeenRow } from '../database/job-rows.ts'
 import { readerOf, type Context } from '../database/context.ts'
@@ -48,16 +48,16 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
   const alone = (leases: readonly Lease[]): (readonly [Lease, Lease])[] =>
     leases.map((lease) => [lease, lease])
 
-  function succeed(unit: Unit, row: QueueRow, lease: Lease): 'applied' {
-    row.ending = endingOf(lease)
-    row.runMs = runTimeOf(lease) ?? null
+  function succeed(unit: Unit, row: QueueRow, completion: Completion = {}): 'applied' {
+    row.ending = endingOf(completion)
+    row.runMs = completion.runMs ?? null
     row.waitMs =
       row.runMs === null ? null : Math.max(0, Math.round((unit.now - row.dueAt) / 1000) - row.runMs)
     unit.leave(row, State.done)
     return 'applied'
   }
 
-  /** Reads the rows of the leases that still stand, without a lock, and tells their holders of a stop. */
+  /** Reads the rows of the leases that still stand, without a lock. */
   async function standing(read: Read, leases: readonly Lease[]): Promise<ReadonlyMap<Lease, SeenRow>> {
     const rows = new Map(
       (
@@ -71,9 +71,7 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
     const held = new Map<Lease, SeenRow>()
     for (const lease of leases) {
       const row = rows.get(seqOf(lease))
-      if (!isHeldBy(row, lease)) continue
-      if (row.job.isStopping === true) lease.cancellation?.abort()
-      held.set(lease, row)
+      if (isHeldBy(row, lease)) held.set(lease, row)
     }
     return held
   }
@@ -87,14 +85,13 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
     return leases.map((lease) => {
       const row = unit.heldBy(lease)
       if (row === undefined) return skipped.has(lease) ? 'skipped' : 'lost'
-      if (row.job.isStopping === true) lease.cancellation?.abort()
       row.renewedUntil = unit.now + micros(leaseMs)
       if (row.state === State.waiting) {
         // The lease had expired, but nobody else has taken the row.
         Object.assign(row, { state: State.leased, line: Line.leased, session: null, losses: row.losses - 1 })
       }
       row.place = Math.min(row.place, row.renewedUntil)
-      return 'renewed'
+      return row.job.isStopping === true ? 'stopping' : 'renewed'
     })
   }
 
@@ -110,7 +107,11 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
     },
     async checkLeases(leases) {
       const rows = await standing(readerOf(context, `check leases in the ${axis}`), leases)
-      return leases.map((lease) => rows.get(lease)?.stateName === 'leased')
+      return leases.map((lease) => {
+        const row = rows.get(lease)
+        if (row?.stateName !== 'leased') return 'lost'
+        return row.job.isStopping === true ? 'stopping' : 'held'
+      })
     },
     async settle(outcomes, { signal } = {}) {
       const ending = outcomes.filter(({ kind }) => kind !== 'retry').map(({ lease }) => lease)
@@ -118,7 +119,7 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
         { doing: `settle messages in the ${axis}`, signal, ending },
         outcomes.map((outcome) => [outcome.lease, outcome] as const),
         (unit, row, outcome): 'applied' => {
-          if (outcome.kind === 'succeeded') return succeed(unit, row, outcome.lease)
+          if (outcome.kind === 'succeeded') return succeed(unit, row, outcome.completion)
           // A stopping job ends as cancelled, also in place of a dead letter.
           if (row.job.isStopping === true) {
             unit.lineUp(row)
@@ -148,7 +149,7 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
         async (unit, row) => {
           await appendIn(unit, messages)
           await inherit(unit, row, messages)
-          return succeed(unit, row, { ...lease, movedTo: messages[0]?.id })
+          return succeed(unit, row, { movedTo: messages[0]?.id })
         },
       )
       return result ?? 'leaseLost'

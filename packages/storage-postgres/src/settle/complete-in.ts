@@ -1,7 +1,6 @@
 /* Completes a message in a transaction that the application has begun. For one of the store, see `complete-in-transaction.ts`. */
 import type { Clock } from '@litebus/core'
-import type { Lease, OpenCompletion } from '@litebus/core/adapter'
-import { runTimeOf } from '@litebus/core/internal'
+import type { Lease, OpenCompletion, Completion } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { PartitionBinding } from '../partition/binding.ts'
 import type { SchemaCheck } from '../schema/installed.ts'
@@ -30,6 +29,7 @@ export async function completeIn(
   { database, axis, clock, ready, isReady, lateCalls, binding }: CompletionParts,
   lease: Lease,
   transaction: PostgresTransaction,
+  given: Completion = {},
 ): Promise<OpenCompletion | undefined> {
   const held = lateCalls.hold(transaction, { doing, atOnce: isReady() })
   try {
@@ -38,10 +38,10 @@ export async function completeIn(
       lease.sequence,
       lease.generation,
       lease.owner,
-      lease.result ?? null,
-      lease.movedTo ?? null,
-      lease.resultVersion?.toString() ?? null,
-      runTimeOf(lease)?.toString() ?? null,
+      given.result ?? null,
+      given.movedTo ?? null,
+      given.resultVersion?.toString() ?? null,
+      given.runMs?.toString() ?? null,
     ]
     const transactionId = await held.write(...binding.guard([completion(axis), values], [], 'callers'))
     if (transactionId === '') return undefined
@@ -67,7 +67,7 @@ export async function completeIn(
       isCompletion: true,
       // The effects of the handler are committed: another attempt would repeat them.
       async again(): Promise<OpenCompletion | undefined> {
-        const [result] = await settle(database, axis, [{ kind: 'succeeded', lease }])
+        const [result] = await settle(database, axis, [{ kind: 'succeeded', lease, completion: given }])
         return result === 'applied' ? { outcome: () => Promise.resolve('committed') } : undefined
       },
     })

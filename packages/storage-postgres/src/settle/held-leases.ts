@@ -1,5 +1,11 @@
 /* The statements on leases that record no outcome: renew, check, release, and count a run that uses no attempt. */
-import { boundedDelayMs, type Lease, type RefundedRun, type RenewResult } from '@litebus/core/adapter'
+import {
+  boundedDelayMs,
+  type Lease,
+  type RefundedRun,
+  type RenewResult,
+  type LeaseState,
+} from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Lifeline } from '../database/lifeline.ts'
 import { isStopping } from '../schema/current/lifetime-parts.ts'
@@ -24,8 +30,11 @@ export async function renew(
     )
     const [answer = '', ...stopping] = (row?.[0] ?? '').split(' ')
     group.forEach((lease, index) => {
-      if (stopping.includes(lease.sequence)) lease.cancellation?.abort()
-      results.set(leaseKey(lease), answer === '*' ? 'renewed' : (letters[answer.charAt(index)] ?? 'lost'))
+      const result = answer === '*' ? 'renewed' : (letters[answer.charAt(index)] ?? 'lost')
+      results.set(
+        leaseKey(lease),
+        result === 'renewed' && stopping.includes(lease.sequence) ? 'stopping' : result,
+      )
     })
   }
   return leases.map((lease) => results.get(leaseKey(lease)) ?? 'lost')
@@ -35,15 +44,14 @@ export async function renew(
 export async function checkLeases(
   { database, axis }: { readonly database: Database; readonly axis: AxisNames },
   leases: readonly Lease[],
-): Promise<readonly boolean[]> {
+): Promise<readonly LeaseState[]> {
   const rows = await database.read(
     'check leases',
     `select concat_ws(':', seq, generation, owner), ${axis.axis === 'inbox' ? isStopping : 'false'}::text from ${axis.queue} q where seq = any ($1::bigint[])`,
     [leases.map(({ sequence }) => sequence)],
   )
-  const held = new Map(rows.map(([key, stops]) => [key, stops === 'true']))
-  for (const lease of leases) if (held.get(leaseKey(lease)) === true) lease.cancellation?.abort()
-  return leases.map((lease) => held.has(leaseKey(lease)))
+  const held = new Map(rows.map(([key, stops]) => [key, stops === 'true' ? 'stopping' : 'held'] as const))
+  return leases.map((lease) => held.get(leaseKey(lease)) ?? 'lost')
 }
 
 /** Releases leases and refunds their attempts, in one statement per owner. */

@@ -1,6 +1,6 @@
 /* Formats leases, and the results that they carry, as the arguments of SQL statements. */
 import type { Lease } from '@litebus/core/adapter'
-import { runTimeOf } from '@litebus/core/internal'
+import type { CompletedLease } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
 import { plainArray } from '../sql/statement.ts'
 
@@ -34,11 +34,11 @@ export function byOwner<T>(items: readonly T[], leaseOf: (item: T) => Lease): re
 }
 
 /**
- * Whether the lease of a succeeded message carries a value that has to be stored with the success. We call such
+ * Whether a completion has a value that needs a statement of its own. We call such
  * a value an ending. It is either the result of a job, or `movedTo`: the id of the new message, if this message
  * was forwarded to another group.
  */
-export function hasEnding({ result, movedTo }: Lease): boolean {
+export function hasEnding({ result, movedTo }: CompletedLease): boolean {
   return (result ?? movedTo) !== undefined
 }
 
@@ -46,7 +46,7 @@ export function hasEnding({ result, movedTo }: Lease): boolean {
 const lengthPerPortion = 16 * 2 ** 20
 
 /** Divides leases so that the results of each part fit into one statement. */
-export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]> {
+export function inPortions(leases: readonly CompletedLease[]): Iterable<readonly CompletedLease[]> {
   let length = 0
   return Map.groupBy(leases, ({ result = '' }) =>
     Math.floor((length += result.length) / lengthPerPortion),
@@ -57,7 +57,7 @@ export function inPortions(leases: readonly Lease[]): Iterable<readonly Lease[]>
  * Encodes the job results and `movedTo` ids of these leases as the JSON text that {@link recordEndings}
  * reads.
  */
-export function endingsOf(leases: readonly Lease[]): string {
+export function endingsOf(leases: readonly CompletedLease[]): string {
   const endings = leases
     .filter(hasEnding)
     .map(({ sequence, result, resultVersion, movedTo }) => [sequence, { result, resultVersion, movedTo }])
@@ -78,6 +78,6 @@ export function recordEndings({ done }: AxisNames, endings: string): string {
 }
 
 /** Formats how long the handler of each lease has run as an array literal, which needs no escaping. */
-export function runTimesOf(leases: readonly Lease[]): string {
-  return `{${leases.map((lease) => runTimeOf(lease) ?? 'null').join(',')}}`
+export function runTimesOf(leases: readonly CompletedLease[]): string {
+  return `{${leases.map(({ runMs }) => runMs ?? 'null').join(',')}}`
 }

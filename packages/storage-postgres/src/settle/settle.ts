@@ -5,6 +5,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
+import type { CompletedLease } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -44,10 +45,10 @@ export async function settle(
     return applied === 'all' ? leases.map(() => 'applied') : answers(outcomes, new Set(applied))
   }
   const given = new Map(outcomes.toReversed().map((outcome) => [leaseKey(outcome.lease), outcome]))
-  const succeeded: Lease[] = []
+  const succeeded: CompletedLease[] = []
   const failed: Failed[] = []
   for (const outcome of given.values()) {
-    if (outcome.kind === 'succeeded') succeeded.push(outcome.lease)
+    if (outcome.kind === 'succeeded') succeeded.push({ ...outcome.lease, ...outcome.completion })
     else failed.push(outcome)
   }
   const parts: ((run: Run) => Promise<readonly string[]>)[] = [
@@ -93,10 +94,12 @@ async function lockInOrder(run: Run, axis: AxisNames, leases: readonly Lease[]):
  * Returns the leases if all outcomes are successes of the same owner. That is the usual case, and one SQL statement
  * can then settle them all. Otherwise returns undefined.
  */
-function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly Lease[] | undefined {
+function successesOfOneOwner(outcomes: readonly SettleOutcome[]): readonly CompletedLease[] | undefined {
   const owner = outcomes[0]?.lease.owner
-  return outcomes.every(({ kind, lease }) => kind === 'succeeded' && lease.owner === owner)
-    ? outcomes.map(({ lease }) => lease)
+  return outcomes.every(
+    (one): one is Exclude<SettleOutcome, Failed> => one.kind === 'succeeded' && one.lease.owner === owner,
+  )
+    ? outcomes.map(({ lease, completion }) => ({ ...lease, ...completion }))
     : undefined
 }
 
@@ -113,7 +116,7 @@ function answers(outcomes: readonly SettleOutcome[], stood: Set<string>): readon
 async function settleSucceeded(
   run: Run,
   axis: AxisNames,
-  leases: readonly Lease[],
+  leases: readonly CompletedLease[],
 ): Promise<readonly string[] | 'all'> {
   const { sequences, generations, owner } = leaseArrays(leases)
   const [row] = await run(`select ${axis.fn('settle_succeeded')}($1, $2, $3, $4)`, [

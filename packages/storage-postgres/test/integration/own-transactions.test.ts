@@ -148,7 +148,7 @@ it('keeps the result of a job out of the SQL text, which the server logs if the 
   const [leased] = (await inbox.lease(request)).envelopes
   if (leased === undefined) throw new Error('expected a message')
   const complete = (result: string) =>
-    watched.inbox.completeInTransaction({ ...leased.lease, result }, () => Promise.resolve())
+    watched.inbox.completeInTransaction(leased.lease, () => Promise.resolve({ result }))
   expect([await complete('"secret"'), await complete('"late secret"')]).toEqual(['applied', 'leaseLost'])
   expect(texts.join()).not.toMatch(new RegExp(`secret|${Buffer.from('secret').toString('hex')}`))
   const { rows } = await storage.transaction((own) =>
@@ -180,8 +180,9 @@ it('accepts a response that arrived while the event loop was blocked beyond the 
   await inbox.append([message()])
   const [leased] = (await inbox.lease(request)).envelopes
   if (leased === undefined) throw new Error('expected a message')
-  const lease = { ...leased.lease, result: '1' }
-  expect(await blocked.inbox.completeInTransaction(lease, () => Promise.resolve())).toBe('applied')
+  expect(
+    await blocked.inbox.completeInTransaction(leased.lease, () => Promise.resolve({ result: '1' })),
+  ).toBe('applied')
   expect(block).toHaveBeenCalledTimes(1)
 })
 

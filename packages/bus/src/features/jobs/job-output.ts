@@ -168,7 +168,6 @@ export class JobOutput implements OutputSource {
     }
     this.#drafts.push(draft)
     if (first !== undefined) this.#open.set(step, draft)
-    this.#parts.lease.hasOutput = true
     this.#parts.writer(this)
   }
 

@@ -1,14 +1,19 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { defineContract, failureOf, type InboxStore } from '@litebus/core'
-import { createContractRegistry, type JobRecord, type JobState, type Lease } from '@litebus/core/adapter'
+import {
+  createContractRegistry,
+  type JobRecord,
+  type JobState,
+  type Lease,
+  type Completion,
+} from '@litebus/core/adapter'
 import { aMessage, at, deadLettered, idsOf, leaseAll, messages, only, retried } from '../../store/support.ts'
 import { aLease, allOf, hourMs, type BusCase } from '../support.ts'
 
 const concern = 'jobs'
 const nothing = (): Promise<void> => Promise.resolve()
 const awkward = 'it\'s "$1" \\ \0 é'
-const withResult = (lease: Lease): Lease => ({
-  ...lease,
+const resultOf = (lease: Lease): Completion => ({
   result: JSON.stringify([lease.id, awkward]),
   resultVersion: 7,
 })
@@ -24,26 +29,33 @@ export const jobCases: readonly BusCase[] = [
     title: 'each kind of completion stores its result, unless its lease is lost',
     async run({ storage }) {
       const { inbox } = storage
-      const completions: ((leases: Lease[]) => unknown)[] = [
-        (leases) => inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease }))),
-        (leases) => Promise.all(leases.map((lease) => inbox.completeInTransaction(lease, nothing))),
-        (leases) => inbox.completeBatchInTransaction(leases, nothing),
-        (leases) =>
+      const completions: ((leases: Lease[], of: (lease: Lease) => Completion) => unknown)[] = [
+        (leases, of) =>
+          inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease, completion: of(lease) }))),
+        (leases, of) =>
+          Promise.all(
+            leases.map((lease) => inbox.completeInTransaction(lease, () => Promise.resolve(of(lease)))),
+          ),
+        (leases, of) => inbox.completeBatchInTransaction(leases, () => Promise.resolve(leases.map(of))),
+        (leases, of) =>
           storage.transaction?.(async (transaction) => {
-            for (const lease of leases) await inbox.completeIn(lease, transaction)
+            for (const lease of leases) await inbox.completeIn(lease, transaction, of(lease))
           }),
       ]
+      const stale = (): Completion => ({ result: '"stale"' })
       for (const complete of completions) {
         await inbox.append(messages(2))
-        const lost = (await leaseAll(inbox)).map(({ lease }) => ({ ...lease, result: '"stale"' }))
+        const lost = (await leaseAll(inbox)).map(({ lease }) => lease)
         await inbox.release(lost)
-        const leases = (await leaseAll(inbox)).map(({ lease }) => withResult(lease))
+        const leases = (await leaseAll(inbox)).map(({ lease }) => lease)
         deepStrictEqual(leases.length, 2)
-        for (const some of [lost, leases, lost]) await complete(some)
+        await complete(lost, stale)
+        await complete(leases, resultOf)
+        await complete(lost, stale)
         for (const lease of leases) {
           // A store need not report versions.
-          const { result, resultVersion = lease.resultVersion } = await read(inbox, lease)
-          deepStrictEqual([result, resultVersion], [lease.result, lease.resultVersion])
+          const { result, resultVersion = 7 } = await read(inbox, lease)
+          deepStrictEqual({ result, resultVersion }, resultOf(lease))
         }
       }
     },
@@ -53,10 +65,14 @@ export const jobCases: readonly BusCase[] = [
     title: 'a result without a version has that of its message, if the store reports versions',
     async run({ storage: { inbox } }) {
       await inbox.append(messages(2, () => ({ contractVersion: 3 })))
-      const leases = (await leaseAll(inbox)).map(({ lease }, index) =>
-        index === 0 ? withResult(lease) : { ...lease, result: '1' },
+      const leases = (await leaseAll(inbox)).map(({ lease }) => lease)
+      await inbox.settle(
+        leases.map((lease, index) => ({
+          kind: 'succeeded',
+          lease,
+          completion: index === 0 ? resultOf(lease) : { result: '1' },
+        })),
       )
-      await inbox.settle(leases.map((lease) => ({ kind: 'succeeded', lease })))
       const versions = await Promise.all(
         leases.map(async (lease) => (await read(inbox, lease)).resultVersion),
       )
@@ -104,7 +120,7 @@ export const jobCases: readonly BusCase[] = [
       await inbox.append([aMessage()])
       const first = only(await leaseAll(inbox))
       await inbox.jobs.setProgress(first.lease, '1')
-      await inbox.settle([{ ...retried(first), lease: withResult(first.lease) }])
+      await inbox.settle([retried(first)])
       const { lease } = only(await leaseAll(inbox))
       await inbox.jobs.setProgress(first.lease, '2')
       const course = async (): Promise<unknown[]> => {
@@ -112,7 +128,7 @@ export const jobCases: readonly BusCase[] = [
         return [state, progress, result]
       }
       deepStrictEqual(await course(), ['leased', '1', undefined])
-      await inbox.settle([{ kind: 'succeeded', lease: { ...lease, result: '' } }])
+      await inbox.settle([{ kind: 'succeeded', lease, completion: { result: '' } }])
       deepStrictEqual(await course(), ['succeeded', undefined, ''])
       await inbox.runRetention({ retentionMs: 0, dedupRetentionMs: hourMs })
       deepStrictEqual(await course(), ['succeeded', undefined, undefined])

@@ -181,17 +181,17 @@ export const sagaCases: readonly BusCase[] = [
       const record = anInstance()
       const result = '"a\\nb"'
       const succeed = ({ lease }: LeasedEnvelope): unknown =>
-        inbox.settle([{ kind: 'succeeded', lease: { ...lease, result } }])
+        inbox.settle([{ kind: 'succeeded', lease, completion: { result } }])
       const ends: [object, (job: LeasedEnvelope) => unknown][] = [
         [{ result }, succeed],
         [
           { result: '' },
-          ({ lease }) => inbox.completeInTransaction({ ...lease, result: '' }, () => Promise.resolve()),
+          ({ lease }) => inbox.completeInTransaction(lease, () => Promise.resolve({ result: '' })),
         ],
         [
           { result },
           ({ lease }) =>
-            storage.transaction(async (transaction) => inbox.completeIn({ ...lease, result }, transaction)),
+            storage.transaction(async (transaction) => inbox.completeIn(lease, transaction, { result })),
         ],
         [{}, ({ lease }) => inbox.jobs.cancel(lease.id)],
         [

@@ -184,17 +184,13 @@ export const lifetimeCases: readonly BusCase[] = [
       fail,
     ]
     const children = new Map<Lease, (typeof ends)[number]>()
-    for (const end of ends)
-      children.set({ ...(await aLease(inbox)), cancellation: new AbortController() }, end)
+    for (const end of ends) children.set(await aLease(inbox), end)
     const leases = [...children.keys()]
     for (const child of leases) await adopt(parent, child)
-    const told = async () => [
-      await inbox.renew(leases, hourMs),
-      leases.map((one) => one.cancellation?.signal.aborted),
-    ]
-    deepStrictEqual(await told(), [ends.map(() => 'renewed'), ends.map(() => false)])
+    const told = async () => [await inbox.renew(leases, hourMs), await inbox.checkLeases(leases)]
+    deepStrictEqual(await told(), [ends.map(() => 'renewed'), ends.map(() => 'held')])
     await jobs.cancel(parent.id)
-    deepStrictEqual(await told(), [ends.map(() => 'renewed'), ends.map(() => true)])
+    deepStrictEqual(await told(), [ends.map(() => 'stopping'), ends.map(() => 'stopping')])
     await inbox.release([parent])
     await inbox.release([await next()], { delayMs: hourMs })
     for (const [child, end] of children) await end(child)

@@ -37,9 +37,9 @@ export const renewalCases: readonly StoreCase[] = [
       await inbox.settle(succeeded([at(leased, 1)]))
       const foreign = { ...at(leased, 2).lease, owner: 'worker-2' }
       deepStrictEqual(await inbox.checkLeases([at(leased, 0).lease, at(leased, 1).lease, foreign]), [
-        true,
-        false,
-        false,
+        'held',
+        'lost',
+        'lost',
       ])
     },
   },

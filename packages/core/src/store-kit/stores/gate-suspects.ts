@@ -133,8 +133,8 @@ export function gateSuspects<TTransaction>(
       if (result === 'applied') ended(leases)
       return result
     },
-    async completeIn(lease, transaction) {
-      const completion = await store.completeIn(lease, transaction)
+    async completeIn(lease, transaction, given) {
+      const completion = await store.completeIn(lease, transaction, given)
       if (completion === undefined) ended([lease])
       return (
         completion && {
