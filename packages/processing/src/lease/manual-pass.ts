@@ -1,12 +1,12 @@
 import { sumOfPasses, type PassSummary } from '../held-work.ts'
 import type { LeasedPass, Leaser } from './leaser.ts'
 import type { UnhandledPass } from './unhandled-pass.ts'
+import type { RunState } from '../run-state.ts'
 
 interface ManualPassParts {
   readonly leaser: Leaser
   readonly unhandled: UnhandledPass | undefined
-  /** False once the processor is paused or stopping. */
-  readonly mayLeaseAgain: () => boolean
+  readonly state: RunState
 }
 
 /** Limit on the lease calls of each search. */
@@ -23,21 +23,18 @@ export async function runManualPass(
   // A suspect is leased only in the pass after the one that found it. Run that pass now, or a one-shot process
   // would never reach the suspect.
   const hasSeenSuspect = isFirst && batch.withheld === true && batch.envelopes.length > 0
-  if (!hasSeenSuspect || !parts.mayLeaseAgain()) return addUnhandled(parts, summary)
+  if (!hasSeenSuspect || !parts.state.mayLeaseAgain) return addUnhandled(parts, summary)
   const suspect = await leaseUntilFound(parts, 1)
   return addUnhandled(parts, sumOfPasses(summary, await suspect.pass.finished))
 }
 
 /** Repeats the lease call while the store is still searching for due rows, since callers read an empty pass as an empty store. */
-async function leaseUntilFound(
-  { leaser, mayLeaseAgain }: ManualPassParts,
-  limit: number,
-): Promise<LeasedPass> {
+async function leaseUntilFound({ leaser, state }: ManualPassParts, limit: number): Promise<LeasedPass> {
   for (let calls = 1; ; calls += 1) {
     const leased = await leaser.leaseUpTo(limit)
     const { more, envelopes, parked } = leased.batch
     const isSearching = more && envelopes.length === 0 && parked === 0
-    if (!isSearching || calls === mostSearchCalls || !mayLeaseAgain()) return leased
+    if (!isSearching || calls === mostSearchCalls || !state.mayLeaseAgain) return leased
   }
 }
 
