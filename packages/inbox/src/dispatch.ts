@@ -6,36 +6,15 @@
  * `settled` means that the message was already completed in the transaction of its handler. Any other outcome
  * is left to the processor to store.
  */
+import { noTelemetry, type Clock, type HandlerContext, type Logger, type Telemetry } from '@litebus/core'
 import {
-  isLiteBusError,
-  noTelemetry,
-  type Clock,
-  type FailureClassifier,
-  type HandlerContext,
-  type Logger,
-  type Telemetry,
-  type InboxStore,
-} from '@litebus/core'
-import {
-  classifyFailure,
   createBoundedLines,
   errorFields,
-  isContractUnknownHere,
   type GivenUpLog,
-  type HandlerRegistry,
   type LeasedEnvelope,
   type Completion,
 } from '@litebus/core/adapter'
-import {
-  decodeAccepted,
-  decodeStored,
-  isJob,
-  isPromiseLike,
-  missingKeyOf,
-  timerCallsOf,
-  type Cipher,
-  type DecodedRow,
-} from '@litebus/core/internal'
+import { decodeStored, isJob, isPromiseLike, timerCallsOf, type DecodedRow } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
 import { createAdmission } from './admission.ts'
 import { createBatches } from './batches.ts'
@@ -52,21 +31,16 @@ import type { IgnoredVersions } from './ignored-versions.ts'
 import { MessageContext } from './message-context.ts'
 import { inSpan } from './spans.ts'
 import { createStepFence } from './step-host.ts'
-import type { UnknownContractPolicy } from './unknown-contracts.ts'
 import type { WaitedMs } from './waits.ts'
+import { createDecoding, waitForKey, type DecodingOptions } from './decoding.ts'
 
 /** Options of {@link createDispatcher}. */
-export interface DispatcherOptions<TTransaction> {
-  readonly registry: HandlerRegistry<TTransaction>
-  readonly store: InboxStore<TTransaction>
-  readonly cipher: Cipher
+export interface DispatcherOptions<TTransaction> extends DecodingOptions<TTransaction> {
   /**
    * The most messages that any handler takes in one transaction (`maxMessages` or `maxPerCommit`). It is 0 if
    * no handler sets either option.
    */
   readonly largestBatch?: number
-  /** Decides what happens to a message whose contract has no handler. */
-  readonly onUnknownContract: UnknownContractPolicy
   readonly ignoredVersions?: IgnoredVersions | undefined
   /**
    * Measures how long a message has been postponed by a write conflict. Such a conflict occurs if the message's
@@ -85,12 +59,10 @@ export interface DispatcherOptions<TTransaction> {
    */
   readonly logger: Logger
   readonly telemetry: Telemetry
-  /** Classifies decoding failures. */
-  readonly classifier?: FailureClassifier | undefined
 }
 
 /**
- * Creates the dispatcher of an inbox. A dispatch passes through the inner functions `dispatch`, `decode`, `start` and
+ * Creates the dispatcher of an inbox. A dispatch passes through `dispatch`, `decoding.ts`, `start` and
  * `run`, and then `runInTransaction`, `afterReturn` or `afterThrow`. They are deliberately not `async` (except
  * `afterThrow`), so a dispatch runs synchronously until something, such as a schema or handler, returns a promise.
  */
@@ -111,6 +83,7 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
   const onNoTransaction = noTransactionReporter(givenUp)
   const admit = createAdmission(store, onNoTransaction)
   const fence = createStepFence(clock, givenUp)
+  const decode = createDecoding(options, start)
   const waitIfDuplicate = createDuplicateWaits(options.waited, givenUp, options.random ?? Math.random)
 
   /**
@@ -121,26 +94,6 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     if (ignoredVersions?.includes(envelope.message) === true) return ignoredVersions.complete(envelope)
     if (telemetry === noTelemetry) return decode(envelope, context)
     return inSpan(telemetry, envelope, () => decode(envelope, context))
-  }
-
-  /** Decrypts, parses and validates the payload. */
-  function decode(envelope: LeasedEnvelope, context: DispatchContext): Outcome {
-    let decoded: DecodedRow | Promise<DecodedRow>
-    try {
-      decoded = decodeStored(envelope.message, registry.contracts, cipher)
-    } catch (error) {
-      return refused(envelope, context, error)
-    }
-    if (!(decoded instanceof Promise)) return start(envelope, decoded, context)
-    return decoded.then(
-      // The time spent fetching the encryption key must not count towards the handler's timeout, so `begin`
-      // restarts that timeout.
-      (row) =>
-        row.key === undefined || context.begin()
-          ? start(envelope, row, context)
-          : { kind: 'unavailable', delayMs: 0 },
-      (error: unknown) => refused(envelope, context, error),
-    )
   }
 
   /**
@@ -297,32 +250,6 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
     return waitForKey(error) ?? waitIfDuplicate(messageId, error)
   }
 
-  /**
-   * Handles a message that could not be decoded. If the message belongs to a workflow, and its payload passed
-   * the schema in an earlier run, the workflow continues with the payload that the earlier run has stored.
-   */
-  function refused(envelope: LeasedEnvelope, context: DispatchContext, error: unknown): Outcome {
-    const lifetime = store.steps.workflows.lifetime
-    if (envelope.hasSteps !== true || !isLiteBusError(error, 'PAYLOAD_INVALID'))
-      return undecodable(envelope, error)
-    return decodeAccepted(envelope.message, registry.contracts, cipher, lifetime).then(
-      (row) => (row === undefined ? undecodable(envelope, error) : start(envelope, row, context)),
-      (other: unknown) =>
-        isLiteBusError(other, 'STORE_UNAVAILABLE')
-          ? { kind: 'unavailable', delayMs: 1000 }
-          : undecodable(envelope, other),
-    )
-  }
-
-  /**
-   * The outcome for a message that cannot be decoded. Such a message is not always rejected: the classifier
-   * decides, because a schema that calls a service can fail with a transient error.
-   */
-  function undecodable(envelope: LeasedEnvelope, error: unknown): Outcome {
-    if (isContractUnknownHere(error)) return options.onUnknownContract(envelope, error)
-    return waitForKey(error) ?? { kind: 'failed', failure: classifyFailure(error, options.classifier), error }
-  }
-
   return {
     dispatch,
     ...(largestBatch > 0 && {
@@ -341,12 +268,4 @@ export function createDispatcher<TTransaction>(options: DispatcherOptions<TTrans
       lines.close()
     },
   }
-}
-
-/**
- * If the error says that an encryption key is missing, returns the outcome that lets the message wait without using an
- * attempt. Call this only if the handler has had no effect.
- */
-function waitForKey(keyError: unknown): DispatchOutcome | undefined {
-  return missingKeyOf(keyError) === undefined ? undefined : { kind: 'unavailable', delayMs: 0, keyError }
 }
