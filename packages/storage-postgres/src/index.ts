@@ -7,6 +7,7 @@ export {
 } from './sql/postgres-client.ts'
 export { type PostgresConnection } from './pool/connection-config.ts'
 export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
-export { postgresStorage, type PostgresStorage } from './postgres-storage.ts'
+export { postgresStorage } from './postgres-storage.ts'
+export type { PostgresStorage } from './storage-type.ts'
 export { trackTransactions } from './transaction/track-transactions.ts'
 export { type MigrateOptions, type SchemaManager, type SchemaValidation } from './schema/schema-manager.ts'

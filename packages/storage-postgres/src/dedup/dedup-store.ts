@@ -7,7 +7,7 @@ import {
 } from '@litebus/core/adapter'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
-import type { SchemaCheck } from '../schema/installed.ts'
+import type { SchemaCheck } from '../schema/schema-check.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import type { Run } from '../sql/statement.ts'

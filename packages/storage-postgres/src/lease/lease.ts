@@ -39,7 +39,7 @@ import {
 import { defaultGroup, hasGroupLimit, PriorityTurns } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { ResolvedOptions } from '../options.ts'
-import type { SchemaCheck } from '../schema/installed.ts'
+import type { SchemaCheck } from '../schema/schema-check.ts'
 import type { OwnerSession } from '../signal/owner-session.ts'
 import type { AxisSignals } from '../signal/storage-signals.ts'
 import type { Names } from '../sql/names.ts'

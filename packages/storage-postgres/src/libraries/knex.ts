@@ -1,6 +1,6 @@
 /* `@litebus/storage-postgres/knex` */
 import createKnex from 'knex'
-import type { PostgresStorage } from '../postgres-storage.ts'
+import type { PostgresStorage } from '../storage-type.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import { isKnexTransaction, runInKnex } from '../transaction/query-builders.ts'

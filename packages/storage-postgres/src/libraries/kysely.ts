@@ -1,7 +1,7 @@
 /* `@litebus/storage-postgres/kysely` */
 import { Transaction, TransactionBuilder } from 'kysely'
 import type { Pool } from 'pg'
-import type { PostgresStorage } from '../postgres-storage.ts'
+import type { PostgresStorage } from '../storage-type.ts'
 import { scopeOfKysely, trackKysely } from '../transaction/tracking/kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import {

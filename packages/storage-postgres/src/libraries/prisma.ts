@@ -1,5 +1,5 @@
 /* `@litebus/storage-postgres/prisma` */
-import type { PostgresStorage } from '../postgres-storage.ts'
+import type { PostgresStorage } from '../storage-type.ts'
 import { contextOfPrisma, scopeOfPrisma } from '../transaction/tracking/prisma.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import { isPrisma8Transaction, runInPrisma8, type Prisma8Transaction } from './prisma-8.ts'

@@ -1,5 +1,5 @@
 /* `@litebus/storage-postgres/sequelize` */
-import type { PostgresStorage } from '../postgres-storage.ts'
+import type { PostgresStorage } from '../storage-type.ts'
 import type { TransactionWatch } from '../transaction/library-client.ts'
 import { scopeOfSequelize } from '../transaction/tracking/sequelize.ts'
 import { storageFor, type LibraryStorage } from './library.ts'

@@ -43,17 +43,3 @@ export function versionFault(
   if (oldest > expected) return `${subject}, found the newer ${String(oldest)}: update this package`
   return version < expected ? `${subject}, found ${String(version)}: migrate first` : undefined
 }
-
-/** Checks once that this package supports the server, the schema and its sequences. Each check runs on the given connection. */
-export interface SchemaCheck {
-  /** Rejects if the check fails. Queries only until it has passed. */
-  readonly ready: (run: Run) => Promise<void>
-  /** Whether the check has passed, so that `ready` sends no query. */
-  readonly isReady: () => boolean
-  /** Like `ready`, but always queries the database. */
-  readonly check: (run: Run) => Promise<void>
-  /** Checks only the server and the schema version, which is all that a read needs. */
-  readonly migrated: (run?: Run) => Promise<void>
-  /** Makes `ready` check again. */
-  readonly distrust: () => void
-}
