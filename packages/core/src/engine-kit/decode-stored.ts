@@ -6,8 +6,9 @@ import type { StoredMessage } from '../api/messages/new-message.ts'
 import { unplacedMessages } from '../api/messages/unplaced.ts'
 import { unreadableContract } from '../api/messages/unreadable-contract.ts'
 import type { WorkflowLifetime } from '../ports/workflow-lifetime.ts'
-import { andThen, type Cipher } from './encryption/cipher.ts'
+import type { Cipher } from './encryption/cipher.ts'
 import type { DataKey } from './encryption/data-key.ts'
+import { andThen } from '../api/payloads/maybe-async.ts'
 
 /** A decoded message. If the message was encrypted, this also has its encryption key and its decrypted body. */
 export type DecodedRow = DecodedMessage & {

@@ -27,3 +27,11 @@ export function runWork<T>(
 export function isPromiseLike(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
 }
+
+/**
+ * Like `value.then(next)`, but calls `next` synchronously if `value` is not a promise. Writers use this instead of
+ * `await`, so that a write reaches the store before the application gets a chance to end its transaction.
+ */
+export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
+  return value instanceof Promise ? value.then(next) : next(value)
+}

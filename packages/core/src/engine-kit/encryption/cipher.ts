@@ -24,14 +24,7 @@ import {
 } from './envelope.ts'
 import { createKeyCache, type KeyCache, type KeyWait } from './key-cache.ts'
 import type { JobReport } from '../../api/sagas/saga-rules.ts'
-
-/**
- * Like `value.then(next)`, but calls `next` synchronously if `value` is not a promise. Writers use this instead of
- * `await`, so that a write reaches the store before the application gets a chance to end its transaction.
- */
-export function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
-  return value instanceof Promise ? value.then(next) : next(value)
-}
+import { andThen } from '../../api/payloads/maybe-async.ts'
 
 /**
  * Returns the cipher for validated options. Without options, the cipher has no keys and cannot decrypt. Encrypted
