@@ -1,5 +1,5 @@
 /* Reads the commands of the CLI from the help that a user sees. */
-import { run } from '../../packages/cli/src/index.ts'
+import { run } from '@litebus/cli'
 
 /** An option or a subcommand, such as `--limit <n>`, with its line of help. */
 export interface Entry {

@@ -1,4 +1,4 @@
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { SingleStorage } from '@litebus/operations'
 import { by } from './in-memory.ts'
 

@@ -4,11 +4,10 @@ import { defineContract, defineHandler, defineJob, silentLogger as logger } from
 import {
   createReruns,
   createServiceOperations,
-  createSignals,
-  createStepReruns,
   type Action,
   type OperationsStorage,
 } from '@litebus/operations'
+import { createSignals, createStepReruns } from '@litebus/operations/internal'
 import { until } from '../services/index.ts'
 
 export const payout = defineJob<string>({ name: 'payout', version: 1 })

@@ -1,7 +1,7 @@
 /** A module that uses both entry points of core. Its `handleOne` handles a message and answers `['Pending', '7']`. */
 export const program: string = `
 import { defineContract, defineHandler } from '@litebus/core'
-import { statusOf } from '@litebus/core/adapter'
+import { statusOf } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'

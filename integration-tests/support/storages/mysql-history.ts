@@ -1,5 +1,6 @@
 /* A long history of finished messages on MySQL, and the rows that the server reads for the questions of an operator. */
-import { createServiceOperations, followMessage, type MessageSelection } from '@litebus/operations'
+import { createServiceOperations, type MessageSelection } from '@litebus/operations'
+import { followMessage } from '@litebus/operations/internal'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { queryMysql } from '../services/mysql/query-mysql.ts'
 

@@ -1,10 +1,6 @@
 import { silentLogger as logger } from '@litebus/core'
-import {
-  createReruns,
-  createServiceOperations,
-  createStepReruns,
-  type OperationsOptions,
-} from '@litebus/operations'
+import { createReruns, createServiceOperations, type OperationsOptions } from '@litebus/operations'
+import { createStepReruns } from '@litebus/operations/internal'
 import type { RedrivePace, RedriveRequest } from '@litebus/redrive'
 
 /** The tools of an operator who passes the redrive guard. */

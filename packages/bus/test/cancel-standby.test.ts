@@ -1,5 +1,6 @@
 import { expect, it, jest } from '@jest/globals'
-import { defineHandler, defineJob, silentLogger as logger, uuidV7 } from '@litebus/core'
+import { defineHandler, defineJob, silentLogger as logger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createBus } from '../src/index.ts'
 

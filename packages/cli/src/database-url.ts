@@ -1,4 +1,4 @@
-import { unquoted } from '@litebus/core/internal'
+import { unquoted } from '@litebus/core/adapter'
 import { loadPostgres } from './on-demand.ts'
 import { UsageError } from './usage-error.ts'
 

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { isLiteBusError } from '@litebus/core'
-import { errorType } from '@litebus/core/adapter'
-import { commandLine } from '@litebus/core/internal'
+import { errorType, commandLine } from '@litebus/core/internal'
 import { UsageError } from './usage-error.ts'
 
 /** Imports the bus, or one of its options, from a module. `argument` says what has given the path. */

@@ -1,5 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import { combinePartitions } from '@litebus/operations'
 import { checkServiceName, locateService } from './catalog.ts'
 import { loadStorage, type ExportedStorage } from './exported-storage.ts'

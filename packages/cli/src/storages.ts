@@ -1,9 +1,9 @@
 /* Opens the storage that the settings name. Only this file turns a database URL into a storage. */
+import type { Pool } from 'pg'
 import { silentLogger, type Logger } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { OperationsStorage } from '@litebus/operations'
 import type { PostgresStorage } from '@litebus/storage-postgres'
-import type { Pool } from 'pg'
 import { checkDatabaseUrl, isMysqlUrl } from './database-url.ts'
 import { loadMysql, loadPostgres } from './on-demand.ts'
 import type { Settings } from './settings.ts'

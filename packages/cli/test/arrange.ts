@@ -1,4 +1,4 @@
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import {
   testDatabase,
   type DatabaseKind,

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { postgresStorageDefaults } from '@litebus/storage-postgres'
+import { postgresStorageDefaults } from '@litebus/storage-postgres/internal'
 import { postgresTransportDefaults } from '@litebus/transport-postgres'
 import { defaultSchemas, isMysqlUrl } from '../src/database-url.ts'
 

@@ -1,10 +1,8 @@
 export { withScope, type Scope } from './frame/scope.ts'
 export {
-  bindSuite,
   registerSuite,
   type BoundCase,
   type BoundSuite,
-  type ConformanceCase,
   type SuiteBinding,
   type TestRunner,
 } from './frame/suite.ts'

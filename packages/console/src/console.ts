@@ -1,6 +1,6 @@
 import { OptionsError } from '@litebus/core'
-import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { optional, resolveOptions, type OptionShape, withTimeout } from '@litebus/core/adapter'
+import { isolateLogger } from '@litebus/core/internal'
 import { authenticate, requirePermissions } from './http/access.ts'
 import { HttpError, messageOf, statusOf } from './http/errors.ts'
 import { readForm } from './http/form.ts'

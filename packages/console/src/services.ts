@@ -1,17 +1,9 @@
 import type { Clock, Logger } from '@litebus/core'
 import {
-  createListQueries,
-  type ListQueries,
   createReruns,
   type Reruns,
-  createStepReruns,
-  type StepReruns,
   createSends,
   type Sends,
-  createSignals,
-  type BulkSignals,
-  createStepQueries,
-  type StepQueries,
   createServiceOperations,
   type Finding,
   type Operations,
@@ -19,6 +11,16 @@ import {
   type LimitOperations,
   type RecoveryOperations,
 } from '@litebus/operations'
+import {
+  createListQueries,
+  type ListQueries,
+  createStepReruns,
+  type StepReruns,
+  createSignals,
+  type BulkSignals,
+  createStepQueries,
+  type StepQueries,
+} from '@litebus/operations/internal'
 import { accessTo, type ServiceAccess } from './http/access.ts'
 import { HttpError } from './http/errors.ts'
 import { isPartitioned, watched, type WatchedPartitions } from './partitions.ts'

@@ -14,31 +14,33 @@ import {
   type TimeoutBudgetOptions,
 } from '@litebus/core'
 import {
-  guardClassifier,
-  isolateErrorListener,
-  isolateLogger,
   isolateTelemetry,
-  portRules,
-  retryProfileFaults,
-  timeoutBudgetRule,
   backoffDelayMs,
-  resolveRetryProfile,
-  resolveTimeoutBudget,
   optional,
   required,
   resolveOptions,
   type OptionShape,
   type TransportCapabilities,
 } from '@litebus/core/adapter'
-import { encryptionRule } from '@litebus/core/internal'
+import {
+  guardClassifier,
+  isolateErrorListener,
+  isolateLogger,
+  portRules,
+  retryProfileFaults,
+  timeoutBudgetRule,
+  resolveRetryProfile,
+  resolveTimeoutBudget,
+  encryptionRule,
+} from '@litebus/core/internal'
+import type { DeadLetterHeaders } from '@litebus/delivery'
 import {
   copyPlaceFaults,
   deadLetterHeadersRule,
   lossyLimitFaults,
   trustFaults,
   type CopyPlaces,
-  type DeadLetterHeaders,
-} from '@litebus/delivery'
+} from '@litebus/delivery/internal'
 import { assumedCapabilities } from './assumed-capabilities.ts'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
 import { ignoredOptionFaults } from './ignored-options.ts'

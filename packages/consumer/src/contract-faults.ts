@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { Logger } from '@litebus/core'
 import { errorFields, type BoundedLines, type Delivery } from '@litebus/core/adapter'
-import { messageIdOf } from '@litebus/delivery'
+import { messageIdOf } from '@litebus/delivery/internal'
 
 /**
  * Logs that `contractOf` threw for a delivery, and returns how often it has thrown for that delivery in this process.

@@ -1,13 +1,12 @@
 import type { AnyMessageHandler, RetentionRequest, Transport } from '@litebus/core'
 import {
-  definedOptions,
   optional,
   resolveGroup,
-  retentionShape,
   type DedupStore,
   type OptionChecks,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { definedOptions, retentionShape } from '@litebus/core/internal'
 
 /** Deduplication of a consumer. */
 export interface ConsumerDedupOptions<TTransaction = unknown> {

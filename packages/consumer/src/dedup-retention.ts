@@ -1,4 +1,5 @@
-import { errorFields, runRetentionLoop } from '@litebus/core/adapter'
+import { errorFields } from '@litebus/core/adapter'
+import { runRetentionLoop } from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /** Deletes old dedup keys while the consumer runs, or warns that retention is not configured. */

@@ -6,10 +6,10 @@ import {
   type DedupClaim,
   type DedupHold,
   type DedupStore,
-  type HandlerRegistry,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { answerMs, type StoreOutage } from '@litebus/delivery'
-import { withTimeout } from '@litebus/core/internal'
+import type { HandlerRegistry } from '@litebus/core/internal'
+import { answerMs, type StoreOutage } from '@litebus/delivery/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { ResolvedDedup } from './dedup-options.ts'
 import { runHandler, type HandlerOutcome, type HandlerRun, type InTransaction } from './run-handler.ts'

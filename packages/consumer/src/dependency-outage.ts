@@ -1,6 +1,8 @@
 import type { Clock, Failure, Logger } from '@litebus/core'
-import { backoffDelayMs, sleep, type Delivery, type TimeoutBudget } from '@litebus/core/adapter'
-import { createGivingUp, type Intake } from '@litebus/delivery'
+import { backoffDelayMs, sleep, type Delivery } from '@litebus/core/adapter'
+import type { TimeoutBudget } from '@litebus/core/internal'
+import type { Intake } from '@litebus/delivery'
+import { createGivingUp } from '@litebus/delivery/internal'
 
 /** Holds deliveries and pauses intake while a dependency of the handlers is unavailable. */
 export interface DependencyOutage {

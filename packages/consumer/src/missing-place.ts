@@ -1,5 +1,6 @@
 import type { Clock, Logger, Transport } from '@litebus/core'
-import { createGivingUp, type Intake, untilProbed } from '@litebus/delivery'
+import type { Intake } from '@litebus/delivery'
+import { createGivingUp, untilProbed } from '@litebus/delivery/internal'
 
 /** Keeps a source from being drained into a missing dead-letter queue. */
 export interface MissingPlace {

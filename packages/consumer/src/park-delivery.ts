@@ -1,14 +1,7 @@
 import type { Failure } from '@litebus/core'
 import type { Delivery, OutboundMessage } from '@litebus/core/adapter'
-import {
-  type Attempt,
-  type Hop,
-  hopCopy,
-  parkDelivery,
-  type SettlementTerminal,
-  reportGivenUp,
-  settleDelivery,
-} from '@litebus/delivery'
+import { type SettlementTerminal, settleDelivery } from '@litebus/delivery'
+import { type Attempt, type Hop, hopCopy, parkDelivery, reportGivenUp } from '@litebus/delivery/internal'
 import { assumedCapabilities } from './assumed-capabilities.ts'
 import type { ConsumeContext } from './consume-context.ts'
 import { referringHandoff } from './reference-copy.ts'

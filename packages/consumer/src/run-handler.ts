@@ -8,19 +8,20 @@ import {
   type Clock,
   type ClockContext,
 } from '@litebus/core'
+import { sleep, type Delivery, withTimeoutOr } from '@litebus/core/adapter'
 import {
   classifyFailure,
   classifyHandlerFailure,
   executionBudgetExceeded,
   failureOfResult,
   isNewerVersion,
-  sleep,
   type DecodedMessage,
-  type Delivery,
   type HandlerRegistry,
   type WireMetadata,
-} from '@litebus/core/adapter'
-import { isPostponed, startExecution, withTimeoutOr, type DataKey } from '@litebus/core/internal'
+  isPostponed,
+  startExecution,
+  type DataKey,
+} from '@litebus/core/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, type InboundMessage } from '@litebus/core'
-import { hopCopy, redriveCopy, type Hop } from '@litebus/delivery'
+import { hopCopy, redriveCopy, type Hop } from '@litebus/delivery/internal'
 import { bench, contractHeaders } from './arrange.ts'
 
 describe('dead letters of redriven messages', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { absenceOf, shareAbsence } from '../src/adapter.ts'
-import { consoleLogger, silentLogger, StoreUnavailableError, systemClock } from '../src/index.ts'
+import { consoleLogger } from '../src/util/logging/loggers.ts'
+import { silentLogger, StoreUnavailableError, systemClock } from '../src/index.ts'
 
 const failed = (doing: string, cause: string) =>
   new StoreUnavailableError(`expected to ${doing}`, { cause: new Error(cause) })

@@ -1,6 +1,12 @@
 import { expect, jest, test } from '@jest/globals'
 import { defineContract } from '../src/index.ts'
-import { acceptedOf, recordAccepted, restoreAccepted, withGenerated, type Accepted } from '../src/internal.ts'
+import {
+  acceptedOf,
+  recordAccepted,
+  restoreAccepted,
+  withGenerated,
+  type Accepted,
+} from '../src/api/contracts/accepted-payload.ts'
 
 const contract = defineContract<unknown>({ name: 'booking', version: 1 })
 const stored = async (input: unknown, result: unknown) => {

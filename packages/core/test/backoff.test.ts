@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
 import type { BackoffOptions } from '../src/index.ts'
-import { backoffDelayMs, clampTimerMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
+import { backoffDelayMs, maxTimerMs, resolveReconnect } from '../src/adapter.ts'
+import { clampTimerMs } from '../src/util/time/system-clock.ts'
 
 const anyNumber = fc.oneof(
   fc.double(),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { InvocationError, PayloadError, StoreUnavailableError, type Failure } from '../src/index.ts'
-import { classifyFailure, failureCode } from '../src/adapter.ts'
+import { classifyFailure } from '../src/engine-kit/policies/classify-failure.ts'
+import { failureCode } from '../src/engine-kit/policies/failure.ts'
 
 const coded = (code: string): Error => Object.assign(new Error('password=hunter2'), { code })
 

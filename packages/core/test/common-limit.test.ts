@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import type { Clock } from '../src/index.ts'
-import { createCommonLimit } from '../src/adapter.ts'
+import { createCommonLimit } from '../src/util/time/common-limit.ts'
 
 /** A clock that the test advances manually; `timers` are the pending ones. */
 function stoppedClock() {

@@ -7,7 +7,8 @@ import {
   PayloadError,
   type MessageContract,
 } from '../src/index.ts'
-import { createContractRegistry, encodeMessage } from '../src/adapter.ts'
+import { createContractRegistry } from '../src/api/contracts/contract-registry.ts'
+import { encodeMessage } from '../src/api/payloads/encode-payload.ts'
 
 interface Order {
   readonly id: string

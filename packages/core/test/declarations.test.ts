@@ -8,7 +8,8 @@ import {
   PayloadError,
   type MessageContract,
 } from '@litebus/core'
-import { createContractRegistry, createHandlerRegistry } from '@litebus/core/adapter'
+import { createContractRegistry } from '../src/api/contracts/contract-registry.ts'
+import { createHandlerRegistry } from '../src/api/handlers/handler-registry.ts'
 
 const named = { name: 'a', version: 1 }
 const schemaThat = (validate: () => unknown) => ({ '~standard': { version: 1, vendor: 'test', validate } })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { recognize } from '../src/adapter.ts'
+import { recognize } from '../src/api/foreign/foreign-message.ts'
 import { fromDebezium, fromNestJs, fromSns, type ForeignMessage, type InboundMessage } from '../src/index.ts'
 
 const sent = (body: unknown, headers: InboundMessage['headers'] = {}): InboundMessage => ({

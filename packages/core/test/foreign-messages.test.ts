@@ -11,7 +11,7 @@ import {
   type Headers,
   type InboundMessage,
 } from '../src/index.ts'
-import { recognize } from '../src/adapter.ts'
+import { recognize } from '../src/api/foreign/foreign-message.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const sent = (body: string, headers: Headers = {}, more: Partial<InboundMessage> = {}): InboundMessage => ({

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { gateSuspects, leaseExpired, SuspectGate, type SeparateLeaser } from '../src/adapter.ts'
+import { gateSuspects, SuspectGate, type SeparateLeaser } from '../src/adapter.ts'
+import { leaseExpired } from '../src/store-kit/stores/store-codes.ts'
 import { StoreUnavailableError, systemClock } from '../src/index.ts'
 
 describe('a lease whose second store call fails', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { noTelemetry, silentLogger, type Clock, type LogFields } from '../src/index.ts'
-import { createGivenUpLog, type GivenUpMessage } from '../src/adapter.ts'
+import { createGivenUpLog } from '../src/util/logging/given-up-log.ts'
+import type { GivenUpMessage } from '../src/adapter.ts'
 
 /** A log on a clock that the test moves, with what it wrote and counted. */
 function openLog() {

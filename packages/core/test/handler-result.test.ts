@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { reject, retry, type HandlerResult } from '../src/index.ts'
-import { failureOfResult, storeLimits } from '../src/adapter.ts'
+import { failureOfResult } from '../src/api/handlers/handler-result.ts'
+import { storeLimits } from '../src/api/messages/storable.ts'
 
 it('a result from JavaScript without a code has the code UNKNOWN', () => {
   expect(retry(undefined as never)).toEqual({ kind: 'retry', code: 'UNKNOWN' })

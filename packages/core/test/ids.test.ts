@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { ArgumentError, idOfDelivery, uuidV7 } from '../src/index.ts'
-import { idOfHop, idOfSend, isUuid, normalizeUuid, uuidV5 } from '../src/adapter.ts'
+import { ArgumentError, idOfDelivery } from '../src/index.ts'
+import { uuidV7, isUuid, normalizeUuid, uuidV5 } from '../src/util/ids/uuid.ts'
+import { idOfHop, idOfSend } from '../src/util/ids/deterministic-ids.ts'
 
 const body = (text: string): Uint8Array => new TextEncoder().encode(text)
 const identity = (): { messageId: string; handler: string; sent: Map<string, number> } => ({

@@ -15,7 +15,7 @@ import {
   StoreUnavailableError,
   TransportUnavailableError,
 } from '../src/index.ts'
-import { IngressAckPolicy } from '../src/adapter.ts'
+import { IngressAckPolicy } from '../src/engine-kit/policies/ingress-ack-policy.ts'
 
 const { shouldRequeue, unwrapException } = IngressAckPolicy
 

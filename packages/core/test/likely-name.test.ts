@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { readOptions } from '../src/adapter.ts'
+import { readOptions } from '../src/util/options/read-options.ts'
 
 const shape = { maxAttempts: 'any?', batchSize: 'any?', leaseMs: 'any?', on: 'any?' } as const
 

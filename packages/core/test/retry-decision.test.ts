@@ -1,11 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import type { FailureCategory, RetryMode, RetryProfile } from '../src/index.ts'
-import {
-  decideRetry,
-  failureCategories,
-  nonRetryableCategories,
-  resolveRetryProfile,
-} from '../src/adapter.ts'
+import { decideRetry } from '../src/engine-kit/policies/retry-decision.ts'
+import { failureCategories, nonRetryableCategories } from '../src/engine-kit/policies/failure.ts'
+import { resolveRetryProfile } from '../src/engine-kit/policies/retry-profile.ts'
 
 const modes: readonly RetryMode[] = [
   'none',

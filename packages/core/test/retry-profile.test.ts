@@ -1,7 +1,9 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import type { RetryMode, RetryProfile } from '../src/index.ts'
-import { decideRetry, failureCategories, resolveRetryProfile, retryProfileFaults } from '../src/adapter.ts'
+import { decideRetry } from '../src/engine-kit/policies/retry-decision.ts'
+import { failureCategories } from '../src/engine-kit/policies/failure.ts'
+import { resolveRetryProfile, retryProfileFaults } from '../src/engine-kit/policies/retry-profile.ts'
 
 const modes: readonly RetryMode[] = [
   'none',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { readHeaders, readTrace } from '../src/adapter.ts'
+import { readHeaders } from '../src/transport-kit/wire/read-headers.ts'
+import { readTrace } from '../src/transport-kit/wire/trace-header.ts'
 import { visibilityOf } from '../src/transport-kit/wire/visibility-header.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'

@@ -1,14 +1,11 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc, runsOf } from '../../../integration-tests/support/random/fast-check.ts'
 import { InboxIngressError, type Headers, type HeaderValue, type InboundMessage } from '../src/index.ts'
-import {
-  checkHeaderBounds,
-  headerBounds,
-  hopHeaders,
-  isReservedHeader,
-  readHeaders,
-  writeHeaders,
-} from '../src/adapter.ts'
+import { checkHeaderBounds, headerBounds } from '../src/transport-kit/wire/header-bounds.ts'
+import { hopHeaders } from '../src/adapter.ts'
+import { isReservedHeader } from '../src/transport-kit/wire/header-names.ts'
+import { readHeaders } from '../src/transport-kit/wire/read-headers.ts'
+import { writeHeaders } from '../src/transport-kit/wire/write-headers.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 const required = { 'litebus-contract-name': 'order-placed', 'litebus-contract-version': '3' }

@@ -1,19 +1,12 @@
 import {
   InboxIngressError,
   isLiteBusError,
-  uuidV7,
   wireHeaders,
   type InboundMessage,
   type Logger,
 } from '@litebus/core'
-import {
-  isStorableText,
-  readLenientText,
-  storableId,
-  type BoundedLines,
-  type WireMetadata,
-  type Delivery,
-} from '@litebus/core/adapter'
+import { readLenientText, storableId, type BoundedLines, type Delivery } from '@litebus/core/adapter'
+import { uuidV7, isStorableText, type WireMetadata } from '@litebus/core/internal'
 
 /** Whether a body is over the limit; 0 means no limit. */
 export function isOversize(message: InboundMessage, maxMessageBytes: number): boolean {

@@ -1,11 +1,6 @@
 import { InboxIngressError, type Headers } from '@litebus/core'
-import {
-  findHeader,
-  hopHeaders,
-  readNonNegativeInteger,
-  readText,
-  type Delivery,
-} from '@litebus/core/adapter'
+import { hopHeaders, type Delivery } from '@litebus/core/adapter'
+import { findHeader, readNonNegativeInteger, readText } from '@litebus/core/internal'
 import { isDeadLetter } from './hop-copy.ts'
 
 /** The retry state of a message. */

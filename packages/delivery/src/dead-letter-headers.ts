@@ -1,5 +1,6 @@
 import { wireHeaders } from '@litebus/core'
-import { groupRule, hopHeaders, isListedHeader, optional, type DefaultedRule } from '@litebus/core/adapter'
+import { groupRule, hopHeaders, optional, type DefaultedRule } from '@litebus/core/adapter'
+import { isListedHeader } from '@litebus/core/internal'
 
 /** Selects the headers copied to a dead letter. Hop headers, contract and message id are always copied. */
 export interface DeadLetterHeaders {

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { PipelinedCapabilities } from '@litebus/core/adapter'
+import type { PipelinedCapabilities } from '@litebus/core/internal'
 import { createKeySequencer } from './key-sequencer.ts'
 import type { DeliveryLanes } from './lanes.ts'
 import { createOrderedLanes } from './ordered-lanes.ts'

@@ -1,15 +1,10 @@
 import type { Clock, ContractOf, Logger, Telemetry, Transport } from '@litebus/core'
 import {
   createBoundedLines,
-  createDeadline,
-  createGivenUpLog,
   createLinkedList,
   errorFields,
-  isolateLogger,
   isolateTelemetry,
   maxTimerMs,
-  portRules,
-  readOptions,
   sleep,
   transportInstruments,
   type BoundedLines,
@@ -17,8 +12,15 @@ import {
   type GivenUpLog,
   type OptionShape,
   type ReturnOptions,
+  inFreshContext,
 } from '@litebus/core/adapter'
-import { inFreshContext } from '@litebus/core/internal'
+import {
+  createDeadline,
+  createGivenUpLog,
+  isolateLogger,
+  portRules,
+  readOptions,
+} from '@litebus/core/internal'
 import { nameOf } from './admission.ts'
 import { createDeliveryLanes } from './delivery-lanes.ts'
 import { createDeliveryRecorder, type RecordedDelivery } from './delivery-recorder.ts'

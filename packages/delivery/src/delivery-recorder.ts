@@ -1,5 +1,6 @@
 import { noTelemetry, type Clock, type Telemetry, type Transport } from '@litebus/core'
-import { readTrace, transportInstruments, type Delivery } from '@litebus/core/adapter'
+import { transportInstruments, type Delivery } from '@litebus/core/adapter'
+import { readTrace } from '@litebus/core/internal'
 import type { SettlementTerminal } from './ledger.ts'
 
 /** The telemetry of one delivery. */

@@ -1,11 +1,8 @@
 import { wireHeaders, type Clock, type Failure, type Logger, type Transport } from '@litebus/core'
 import {
   backoffDelayMs,
-  clampTimerMs,
   errorFields,
-  portRules,
   readLenientText,
-  readOptions,
   sleep,
   type BoundedLines,
   type Delivery,
@@ -13,6 +10,7 @@ import {
   type OptionShape,
   type TransportCapabilities,
 } from '@litebus/core/adapter'
+import { clampTimerMs, portRules, readOptions } from '@litebus/core/internal'
 import { messageIdOf } from './admission.ts'
 import type { Attempt } from './attempt.ts'
 import type { SettlementTerminal } from './ledger.ts'

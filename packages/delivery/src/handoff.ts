@@ -8,22 +8,19 @@ import {
 } from '@litebus/core'
 import {
   backoffDelayMs,
-  isolateLogger,
   isolateTelemetry,
   maxTimerMs,
-  portRules,
   publishFailures,
-  readOptions,
   sleep,
   hopHeaders,
   transportInstruments,
-  recordedPublisher,
   type BoundedLines,
   type OptionShape,
   type OutboundMessage,
   type PublishOutcome,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { isolateLogger, portRules, readOptions, recordedPublisher } from '@litebus/core/internal'
 import { createGivingUp } from './giving-up.ts'
 import { untilProbed, type Intake } from './intake.ts'
 

@@ -1,17 +1,19 @@
 import { createHash } from 'node:crypto'
 import { wireHeaders, type Failure, type Headers, type InboundMessage } from '@litebus/core'
 import {
-  checkHeaderBounds,
-  headerText,
   hopHeaders,
-  idOfHop,
-  isBrokerHeader,
-  isListedHeader,
   readLenientText,
   textOf,
   type BrokerProperties,
   type OutboundMessage,
 } from '@litebus/core/adapter'
+import {
+  checkHeaderBounds,
+  headerText,
+  idOfHop,
+  isBrokerHeader,
+  isListedHeader,
+} from '@litebus/core/internal'
 import { defaultHeaderRule } from './dead-letter-headers.ts'
 
 /** A hop of a message to another destination. */

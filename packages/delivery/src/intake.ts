@@ -12,15 +12,15 @@ import {
 import {
   absenceOf,
   errorFields,
-  reportMissingBroker,
   sleep,
   backoffDelayMs,
   type Delivery,
   type StopReport,
   type Subscription,
   type SubscribeOptions,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { loggableText, withTimeout } from '@litebus/core/internal'
+import { reportMissingBroker, loggableText } from '@litebus/core/internal'
 import { recordedConsumer } from './recorded-consumer.ts'
 
 /** Why intake is paused. */

@@ -1,5 +1,6 @@
 import { wireHeaders, type ContractOf } from '@litebus/core'
-import { findHeader, recognize, textOf, type Delivery } from '@litebus/core/adapter'
+import { textOf, type Delivery } from '@litebus/core/adapter'
+import { findHeader, recognize } from '@litebus/core/internal'
 import { isOversize } from './admission.ts'
 import type { SettlementTerminal } from './ledger.ts'
 

@@ -10,7 +10,8 @@ import {
   type Failure,
   type InboundMessage,
 } from '@litebus/core'
-import { classifyFailure, readHeaders, type Mutable, type WireMetadata } from '@litebus/core/adapter'
+import type { Mutable } from '@litebus/core/adapter'
+import { classifyFailure, readHeaders, type WireMetadata } from '@litebus/core/internal'
 
 /** What an application has said about the publishers of a source. */
 interface PublisherTrust {

@@ -1,6 +1,11 @@
 import type { Clock, Failure, Logger, Transport } from '@litebus/core'
-import type { BoundedLines, Delivery, GivenUpLog, OutboundMessage } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import {
+  type BoundedLines,
+  type Delivery,
+  type GivenUpLog,
+  type OutboundMessage,
+  withTimeout,
+} from '@litebus/core/adapter'
 import { messageIdOf } from './admission.ts'
 import type { Attempt } from './attempt.ts'
 import type { Handoff } from './handoff.ts'

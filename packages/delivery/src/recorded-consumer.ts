@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Telemetry } from '@litebus/core'
-import { unrecorded, type Delivery, type TransportConsumer } from '@litebus/core/adapter'
+import type { Delivery, TransportConsumer } from '@litebus/core/adapter'
+import { unrecorded } from '@litebus/core/internal'
 
 /** Suppresses the broker client's own instrumentation, since `telemetry` already records a span per delivery. */
 export function recordedConsumer(consumer: TransportConsumer, telemetry: Telemetry): TransportConsumer {

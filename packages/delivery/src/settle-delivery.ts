@@ -2,13 +2,13 @@ import type { Clock } from '@litebus/core'
 import {
   hopHeaders,
   sleep,
-  createCommonLimit,
   type Delivery,
   type OutboundMessage,
   type ReturnOptions,
   type SettlementResult,
+  withTimeoutOr,
 } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { createCommonLimit } from '@litebus/core/internal'
 import type { Handoff, HandoffResult } from './handoff.ts'
 import type { LaneEvents } from './lanes.ts'
 import type { SettlementTerminal } from './ledger.ts'

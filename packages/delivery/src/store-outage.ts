@@ -3,13 +3,11 @@ import {
   absenceOf,
   backoffDelayMs,
   errorFields,
-  isolateLogger,
-  portRules,
-  readOptions,
   sleep,
   type OptionShape,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { isolateLogger, portRules, readOptions } from '@litebus/core/internal'
 import { createGivingUp } from './giving-up.ts'
 import { untilProbed, type Intake } from './intake.ts'
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import type { Delivery, SettlementResult } from '@litebus/core/adapter'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { acceptDeliveries, type SettlementTerminal } from '../src/index.ts'
-import { createSettlementBudget } from '../src/settle-delivery.ts'
+import { acceptDeliveries, createSettlementBudget } from '../src/settle-delivery.ts'
+import type { SettlementTerminal } from '../src/index.ts'
 
 const budgetMs = 1000
 

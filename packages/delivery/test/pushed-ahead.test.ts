@@ -1,12 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { noTelemetry, silentLogger, type Transport } from '@litebus/core'
-import {
-  createDeliveryLedger,
-  type Delivery,
-  type DeliveryLedger,
-  type TransportCapabilities,
-} from '@litebus/core/adapter'
+import { createDeliveryLedger, type DeliveryLedger } from '@litebus/core/internal'
+import type { Delivery, TransportCapabilities } from '@litebus/core/adapter'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { createDeliveryPipeline, settleDelivery, type DeliveryPipeline } from '../src/index.ts'
 import { createSettlementBudget } from '../src/settle-delivery.ts'

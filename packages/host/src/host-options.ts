@@ -1,14 +1,13 @@
 import { OptionsError, type Clock, type Logger } from '@litebus/core'
 import {
-  isolateLogger,
   optional,
   optionFaults,
   rangeFaults,
-  readOptions,
   required,
   resolveOptions,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { isolateLogger, readOptions } from '@litebus/core/internal'
 
 /**
  * The time limits passed to a part's `stop`. Each part uses the ones it needs: processors `graceMs`, consumers

@@ -1,6 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
-import { errorFields, errorType } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { errorFields, withTimeoutOr } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import {
   readRunOptions,
   resolveHostOptions,

@@ -1,5 +1,5 @@
-import { errorType } from '@litebus/core/adapter'
-import { loggableText, withTimeoutOr, type Timeout } from '@litebus/core/internal'
+import { withTimeoutOr, type Timeout } from '@litebus/core/adapter'
+import { errorType, loggableText } from '@litebus/core/internal'
 import type { HostedPart } from './host-options.ts'
 
 /** Health of one part, or of all. */

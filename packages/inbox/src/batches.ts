@@ -10,15 +10,19 @@ import {
   type InboxStore,
 } from '@litebus/core'
 import {
-  classifyHandlerFailure,
-  type HandlerRegistry,
   type Lease,
   type LeasedEnvelope,
-  type RegisteredHandler,
   type Span,
   type Completion,
+  inFreshContext,
 } from '@litebus/core/adapter'
-import { inFreshContext, isTransactionEndedByHandler, type DecodedRow } from '@litebus/core/internal'
+import {
+  classifyHandlerFailure,
+  type HandlerRegistry,
+  type RegisteredHandler,
+  isTransactionEndedByHandler,
+  type DecodedRow,
+} from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import type { Admit } from './admission.ts'
 import type { HandlerCall } from './handler-call.ts'

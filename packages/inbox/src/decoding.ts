@@ -1,11 +1,9 @@
 import { isLiteBusError, type FailureClassifier, type InboxStore } from '@litebus/core'
+import type { LeasedEnvelope } from '@litebus/core/adapter'
 import {
   classifyFailure,
   isContractUnknownHere,
   type HandlerRegistry,
-  type LeasedEnvelope,
-} from '@litebus/core/adapter'
-import {
   decodeAccepted,
   decodeStored,
   missingKeyOf,

@@ -1,5 +1,5 @@
-import type { LeasedEnvelope, RegisteredHandler } from '@litebus/core/adapter'
-import type { DecodedRow } from '@litebus/core/internal'
+import type { LeasedEnvelope } from '@litebus/core/adapter'
+import type { RegisteredHandler, DecodedRow } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
 
 /** A message that is about to reach its handler. */

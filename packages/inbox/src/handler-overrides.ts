@@ -1,5 +1,5 @@
 import type { AnyMessageHandler, StoredMessage } from '@litebus/core'
-import type { HandlerRegistry, RegisteredHandler } from '@litebus/core/adapter'
+import type { HandlerRegistry, RegisteredHandler } from '@litebus/core/internal'
 import type { Dispatcher } from '@litebus/processing'
 
 /** The handlers' own attempts, backoff and timeout. An older version of a message gets those of the handler that it is upcast to. */

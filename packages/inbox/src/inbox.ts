@@ -1,12 +1,6 @@
 import type { Inbox, InboxReceipt } from '@litebus/core'
-import {
-  createMessageWriter,
-  receiptOf,
-  shareAbsence,
-  toCaller,
-  type AppendResult,
-  type WriterOptions,
-} from '@litebus/core/adapter'
+import { shareAbsence, type AppendResult, type WriterOptions } from '@litebus/core/adapter'
+import { createMessageWriter, receiptOf, toCaller } from '@litebus/core/internal'
 
 /** Options of {@link createInbox}. */
 export type InboxOptions<TTransaction> = WriterOptions<TTransaction>

@@ -1,3 +1,2 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
 export { createWiredInboxProcessor, type InboxProcessorWiring } from './inbox-processor.ts'
-export type { ShortRun } from './short-run.ts'

@@ -1,11 +1,6 @@
 import { InvalidOperationError, isLiteBusError, type MessageStore } from '@litebus/core'
-import {
-  classifyHandlerFailure,
-  toCaller,
-  type Lease,
-  type OpenCompletion,
-  type Completion,
-} from '@litebus/core/adapter'
+import type { Lease, OpenCompletion, Completion } from '@litebus/core/adapter'
+import { classifyHandlerFailure, toCaller } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 
 /** What a handler needs to complete its message itself. */

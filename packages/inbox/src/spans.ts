@@ -1,6 +1,7 @@
 /* The span of each run of a handler. */
 import type { Telemetry } from '@litebus/core'
-import { errorType, type LeasedEnvelope, type Span } from '@litebus/core/adapter'
+import type { LeasedEnvelope, Span } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { Outcome } from './dispatch-in-transaction.ts'
 

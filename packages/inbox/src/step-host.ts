@@ -1,6 +1,6 @@
 import { postpone, type Clock } from '@litebus/core'
-import { deploymentDelayMs, type GivenUpLog, type Hold, type LeasedEnvelope } from '@litebus/core/adapter'
-import { withWiring, type StepHost } from '@litebus/core/internal'
+import type { GivenUpLog, Hold, LeasedEnvelope } from '@litebus/core/adapter'
+import { deploymentDelayMs, withWiring, type StepHost } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { Outcome } from './dispatch-in-transaction.ts'
 import type { HandlerCall } from './handler-call.ts'

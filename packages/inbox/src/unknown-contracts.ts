@@ -1,13 +1,12 @@
 import type { Clock, StoredMessage, Telemetry, InboxStore } from '@litebus/core'
 import {
-  deploymentDelayMs,
   transportInstruments,
   type GivenUpLog,
   type GroupsOf,
   type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { forwardedCopy } from '@litebus/core/internal'
+import { deploymentDelayMs, forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
 import type { WaitedMs } from './waits.ts'
 

@@ -1,12 +1,12 @@
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import {
   defineContract,
-  uuidV7,
   type AnyMessageHandler,
   type Inbox,
   type MessageContract,
   type MessageRecord,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import type { Processor } from '@litebus/processing'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'

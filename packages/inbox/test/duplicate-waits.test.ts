@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { DuplicateInFlightError, noTelemetry, silentLogger } from '@litebus/core'
-import { createGivenUpLog } from '@litebus/core/adapter'
+import { createGivenUpLog } from '@litebus/core/internal'
 import { createDuplicateWaits } from '../src/duplicate-waits.ts'
 import { createWaits } from '../src/waits.ts'
 

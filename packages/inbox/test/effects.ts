@@ -1,4 +1,5 @@
-import { uuidV7, type HandlerResult } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
+import type { HandlerResult } from '@litebus/core'
 import type { MemoryStorage, MemoryTransaction } from '@litebus/storage-memory'
 import { defineTransactionalHandler } from '../src/index.ts'
 import { orderPlaced } from './arrange.ts'

@@ -7,8 +7,7 @@ import {
   type HandlerResult,
   silentLogger,
 } from '@litebus/core'
-import { createGivenUpLog, createHandlerRegistry } from '@litebus/core/adapter'
-import { cipherOf } from '@litebus/core/internal'
+import { createGivenUpLog, createHandlerRegistry, cipherOf } from '@litebus/core/internal'
 import { effectful, effects } from './effects.ts'
 import { createDispatcher } from '../src/dispatch.ts'
 import { createInbox, defineTransactionalHandler } from '../src/index.ts'

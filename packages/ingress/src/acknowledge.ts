@@ -1,11 +1,6 @@
 import { transportInstruments, type BoundedLines, type Delivery } from '@litebus/core/adapter'
-import {
-  acceptDeliveries,
-  messageIdOf,
-  type SettlementBudget,
-  type SettlementTerminal,
-  type StoreOutage,
-} from '@litebus/delivery'
+import type { SettlementBudget, SettlementTerminal } from '@litebus/delivery'
+import { acceptDeliveries, messageIdOf, type StoreOutage } from '@litebus/delivery/internal'
 import type { Discarder } from './discard.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 

@@ -1,6 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
-import { absenceOf, errorFields, sleep } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { absenceOf, errorFields, sleep, withTimeout } from '@litebus/core/adapter'
 import type { Intake } from '@litebus/delivery'
 import type { IngressBacklogOptions } from './ingress-options.ts'
 

@@ -1,5 +1,6 @@
 import { isLiteBusError, type LogFields } from '@litebus/core'
-import { definedOptions, IngressAckPolicy, isListedHeader, type DeliveryPart } from '@litebus/core/adapter'
+import type { DeliveryPart } from '@litebus/core/adapter'
+import { definedOptions, IngressAckPolicy, isListedHeader } from '@litebus/core/internal'
 
 const parts: Readonly<Record<DeliveryPart, true>> = {
   size: true,

@@ -1,3 +1,11 @@
+import { sleep, type Delivery, type GivenUpLog } from '@litebus/core/adapter'
+import {
+  settleDelivery,
+  type Handoff,
+  type Intake,
+  type SettlementBudget,
+  type SettlementTerminal,
+} from '@litebus/delivery'
 import {
   attemptOf,
   failureOfRefusal,
@@ -6,14 +14,8 @@ import {
   isOversize,
   messageIdOf,
   parkDelivery,
-  settleDelivery,
-  type Handoff,
-  type Intake,
   type Parking,
-  type SettlementBudget,
-  type SettlementTerminal,
-} from '@litebus/delivery'
-import { sleep, type Delivery, type GivenUpLog } from '@litebus/core/adapter'
+} from '@litebus/delivery/internal'
 import { discardReason } from './discard-reason.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 

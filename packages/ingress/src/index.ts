@@ -4,4 +4,3 @@ export {
   type IngressBatchOptions,
   type IngressOptions,
 } from './ingress-options.ts'
-export { combineUnreadableHandlers } from './unreadable.ts'

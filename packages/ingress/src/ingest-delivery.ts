@@ -1,25 +1,27 @@
-import {
-  isOversize,
-  settleDelivery,
-  type DeploymentWait,
-  type KeyPosition,
-  type QueueEnd,
-  type SettlementBudget,
-  type SettlementTerminal,
-  type StoreOutage,
-} from '@litebus/delivery'
 import { isLiteBusError, type WriteItem } from '@litebus/core'
 import {
   backoffDelayMs,
-  classifyFailure,
   errorFields,
-  IngressAckPolicy,
-  isNewerVersion,
   transportInstruments,
   type BoundedLines,
   type Delivery,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { isStoreOutage, missingKeyOf, unreadableContract, withTimeout } from '@litebus/core/internal'
+import {
+  classifyFailure,
+  IngressAckPolicy,
+  isNewerVersion,
+  isStoreOutage,
+  missingKeyOf,
+  unreadableContract,
+} from '@litebus/core/internal'
+import {
+  settleDelivery,
+  type KeyPosition,
+  type SettlementBudget,
+  type SettlementTerminal,
+} from '@litebus/delivery'
+import { isOversize, type DeploymentWait, type QueueEnd, type StoreOutage } from '@litebus/delivery/internal'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { acknowledge, type Acknowledging } from './acknowledge.ts'
 import type { Discarder } from './discard.ts'

@@ -1,3 +1,3 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
 export { createWiredIngress } from './ingress.ts'
-export type { IngressWiring } from './map-delivery.ts'
+export { combineUnreadableHandlers } from './unreadable.ts'

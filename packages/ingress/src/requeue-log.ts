@@ -1,6 +1,7 @@
 import type { Logger } from '@litebus/core'
-import { errorType, IngressAckPolicy, type BoundedLines, type Delivery } from '@litebus/core/adapter'
-import { messageIdOf } from '@litebus/delivery'
+import type { BoundedLines, Delivery } from '@litebus/core/adapter'
+import { errorType, IngressAckPolicy } from '@litebus/core/internal'
+import { messageIdOf } from '@litebus/delivery/internal'
 import { CallbackFault } from './callback-fault.ts'
 
 /** Logs deliveries that the ack policy requeues. */

@@ -1,5 +1,4 @@
-import { idsOfDeliveries, storeLimits } from '@litebus/core/adapter'
-import { sourceInService } from '@litebus/core/internal'
+import { idsOfDeliveries, storeLimits, sourceInService } from '@litebus/core/internal'
 
 /** Derives the id and idempotency key of a delivery's row from its source id. */
 export interface RowNames {

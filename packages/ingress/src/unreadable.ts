@@ -13,23 +13,20 @@ import {
   type WriteItem,
   type WriteOptions,
 } from '@litebus/core'
+import { readLenientText, storableId } from '@litebus/core/adapter'
 import {
   definedOptions,
   errorText,
   findHeader,
   IngressAckPolicy,
   isReservedHeader,
-  readLenientText,
-  storableId,
-} from '@litebus/core/adapter'
-import {
   applicationHeaders,
   isEncrypted,
   propertiesHeader,
   receivedPrefix,
   unreadableContract,
 } from '@litebus/core/internal'
-import { failureOfRefusal, keepsTenant, orderingKeyOf } from '@litebus/delivery'
+import { failureOfRefusal, keepsTenant, orderingKeyOf } from '@litebus/delivery/internal'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import type { MapDelivery, Received } from './map-delivery.ts'

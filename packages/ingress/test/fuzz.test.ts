@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import type { HeaderValue } from '@litebus/core'
-import { readHeaders } from '@litebus/core/adapter'
+import { readHeaders } from '@litebus/core/internal'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { bench, contractHeaders, type Order, type Sent } from './arrange.ts'
 

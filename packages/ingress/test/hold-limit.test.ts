@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
-import { definedOptions, type TransportCapabilities } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
+import type { TransportCapabilities } from '@litebus/core/adapter'
 import { memoryTransport } from '@litebus/transport-memory'
 import { afterStart, bench } from './arrange.ts'
 import type { IngressOptions } from '../src/index.ts'

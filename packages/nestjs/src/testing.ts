@@ -1,8 +1,8 @@
 /* `@litebus/nestjs/testing` */
+import type { INestApplicationContext } from '@nestjs/common'
 import { createTestBus, type TestBus, type TestBusOptions, type TestMessageBus } from '@litebus/bus/testing'
 import { InvalidOperationError, silentLogger } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
-import type { INestApplicationContext } from '@nestjs/common'
+import { definedOptions } from '@litebus/core/internal'
 import { busFactoryToken, BusRuntime, type BusFactory } from './runtime.ts'
 import type { LiteBusModuleOptions } from './types.ts'
 

@@ -1,5 +1,6 @@
 import type { ObservableCallback } from '@opentelemetry/api'
-import { axisInstruments, type InstrumentId, type TelemetryAttributes } from '@litebus/core/adapter'
+import type { InstrumentId, TelemetryAttributes } from '@litebus/core/adapter'
+import { axisInstruments } from '@litebus/core/internal'
 
 /** All series of one observable instrument. */
 export interface Gauge {

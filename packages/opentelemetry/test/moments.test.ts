@@ -9,7 +9,7 @@ import {
   type MessageStore,
   type InboxStore,
 } from '@litebus/core'
-import { allInstruments } from '@litebus/core/adapter'
+import { allInstruments } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createIngress } from '@litebus/ingress'
 import { createOutbox, createOutboxProcessor, type OutboxProcessorOptions } from '@litebus/outbox'

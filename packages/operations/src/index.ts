@@ -27,7 +27,6 @@ export type {
   WorkCount,
 } from '@litebus/core/adapter'
 export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
-export { describeLimits } from './limits.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'
 export type { OperationsOptions } from './options.ts'
@@ -76,28 +75,12 @@ export type {
   ServiceOperations,
   ServiceOperationsOptions,
 } from './service-types.ts'
-export { followMessage, type Trail, type TrailStep } from './trail.ts'
 export type { KeyInUse } from './encryption/keys-in-use.ts'
-export { messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
 export type { AuditCriteria, Criteria, FailureCriteria, TimerCriteria, Why } from './selection/criteria.ts'
-export { createListQueries, type ListQueries, type PayloadStart } from './selection/list-queries.ts'
-export { findNearby } from './selection/nearby.ts'
 export type { AlarmEntry, AlarmOperations } from './alarms.ts'
-export { storedVersions, type StoredVersion } from './versions.ts'
 export type { StepSummary } from './types.ts'
 export { createReruns, type RerunRequest, type Reruns } from './reruns.ts'
-export { describeRounding } from './typed-json/losses.ts'
-export { describeGaps, type PayloadMatch } from './selection/search-payloads.ts'
-export {
-  createSignals,
-  type BulkSignals,
-  type SignalRequest,
-  type SignalSelection,
-  type Signals,
-} from './workflows/signals.ts'
-export { createStepQueries, type StepQueries } from './workflows/step-queries.ts'
-export { createStepReruns } from './step-reruns/step-reruns.ts'
-export type { PlannedStep, StepRerunPlan, StepRerunRequest, StepReruns } from './step-reruns/types.ts'
+export type { PayloadMatch } from './selection/search-payloads.ts'
 export { createSends } from './sends/sends.ts'
 export type {
   ExistingJob,

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ArgumentError, InvalidOperationError } from '@litebus/core'
 import {
-  definedOptions,
   required,
   type ActionRecord,
   type LimitChange,
@@ -10,7 +9,13 @@ import {
   type LiveInstance,
   type ProcessorLimits,
 } from '@litebus/core/adapter'
-import { describeTenantLimits, isServedBy, leaseFeatureShape, processorsOf } from '@litebus/core/internal'
+import {
+  definedOptions,
+  describeTenantLimits,
+  isServedBy,
+  leaseFeatureShape,
+  processorsOf,
+} from '@litebus/core/internal'
 import type { AlarmEntry } from './alarms.ts'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'

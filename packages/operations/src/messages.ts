@@ -1,15 +1,15 @@
+import type {
+  Axis,
+  MessageSummary,
+  RedriveRecord,
+  StepOutline,
+  StepRecord,
+  WorkItem,
+  WaitReason,
+} from '@litebus/core/adapter'
 import {
   definedOptions,
   isUuid,
-  type Axis,
-  type MessageSummary,
-  type RedriveRecord,
-  type StepOutline,
-  type StepRecord,
-  type WorkItem,
-  type WaitReason,
-} from '@litebus/core/adapter'
-import {
   cancelledByOperator,
   defaultGroup,
   describeDeadLetter,

@@ -1,6 +1,6 @@
-import { isUuid, type Axis, type BlockedKey, type LiveInstance } from '@litebus/core/adapter'
-import { findProblems, skipsDeadLetters, type Cipher } from '@litebus/core/internal'
 import type { StoredMessage, StatusCounts } from '@litebus/core'
+import type { Axis, BlockedKey, LiveInstance } from '@litebus/core/adapter'
+import { isUuid, findProblems, skipsDeadLetters, type Cipher } from '@litebus/core/internal'
 import { intervals, pointsOf } from './activity.ts'
 import { axes, readRequest } from './arguments.ts'
 import { auditLists } from './audit.ts'

@@ -5,8 +5,14 @@ import {
   type Logger,
   type MessageContract,
 } from '@litebus/core'
-import { optional, resolveOptions, type OptionShape, type RedriveAudit } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, processWide, type Cipher, storageMembers } from '@litebus/core/internal'
+import {
+  optional,
+  resolveOptions,
+  type OptionShape,
+  type RedriveAudit,
+  processWide,
+} from '@litebus/core/adapter'
+import { cipherOf, encryptionRule, type Cipher, storageMembers } from '@litebus/core/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'

@@ -1,5 +1,5 @@
-import { createContractRegistry, type ActionRecord, type Axis } from '@litebus/core/adapter'
-import { nameOfEntry } from '@litebus/core/internal'
+import type { ActionRecord, Axis } from '@litebus/core/adapter'
+import { createContractRegistry, nameOfEntry } from '@litebus/core/internal'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'

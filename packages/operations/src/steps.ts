@@ -1,5 +1,5 @@
-import { definedOptions, type MessageSummary, type StepRecord } from '@litebus/core/adapter'
-import { abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
+import type { MessageSummary, StepRecord } from '@litebus/core/adapter'
+import { definedOptions, abortCodes, isAbortedStep, keyIdOf } from '@litebus/core/internal'
 import { isDenial } from './families/notes.ts'
 import type { Context } from './options.ts'
 import { inEachStore } from './partitions/each-store.ts'

@@ -1,4 +1,5 @@
-import { errorType, type MessageSummary, type SearchField } from '@litebus/core/adapter'
+import type { MessageSummary, SearchField } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import { isStorable, readRequest } from './arguments.ts'
 import type { FindRequest, Operations } from './types.ts'
 

@@ -1,5 +1,4 @@
-import type { StoredVersion } from '@litebus/core/adapter'
-import { summarizeVersions, versionUsesOf } from '@litebus/core/internal'
+import { type StoredVersion, summarizeVersions, versionUsesOf } from '@litebus/core/internal'
 import { readOptions, type OperationsOptions } from './options.ts'
 import { onlyStoreOf } from './partitions/each-store.ts'
 

@@ -1,6 +1,7 @@
 import { ArgumentError } from '@litebus/core'
-import { definedOptions, type LiveInstance } from '@litebus/core/adapter'
+import type { LiveInstance } from '@litebus/core/adapter'
 import {
+  definedOptions,
   isServedBy,
   pauseOf,
   contractOfScope,

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { FamilyMember, FamilyStore } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createServiceOperations } from '../src/index.ts'

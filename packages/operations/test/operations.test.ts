@@ -1,7 +1,9 @@
 import { expect, it } from '@jest/globals'
-import { systemClock, uuidV7 } from '@litebus/core'
+import { systemClock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createOperations, followMessage, type Operations } from '../src/index.ts'
+import { createOperations, type Operations } from '../src/index.ts'
+import { followMessage } from '../src/trail.ts'
 
 function arrange(options = {}) {
   const storage = memoryStorage()

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7, type Clock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
+import type { Clock } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createServiceOperations } from '../src/index.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
-import { describeRounding } from '../src/index.ts'
+import { describeRounding } from '../src/typed-json/losses.ts'
 import { parsePayload } from '../src/sends/payload.ts'
 
 const parse = (body: string | Uint8Array) => parsePayload(body, 4 * 1024 * 1024)

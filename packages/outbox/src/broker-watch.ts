@@ -1,5 +1,4 @@
-import { backoffDelayMs, sleep, untilAborted } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { backoffDelayMs, sleep, untilAborted, withTimeoutOr } from '@litebus/core/adapter'
 import type { CircuitOptions } from './circuit.ts'
 
 interface BrokerWatchOptions extends CircuitOptions {

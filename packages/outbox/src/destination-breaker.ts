@@ -1,5 +1,4 @@
-import { backoffDelayMs } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { backoffDelayMs, withTimeoutOr } from '@litebus/core/adapter'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import { createCircuit, type CircuitOptions } from './circuit.ts'
 

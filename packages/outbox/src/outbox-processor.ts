@@ -1,26 +1,29 @@
 import { OptionsError, type MessageContract, type MessageStore, type Transport } from '@litebus/core'
 import {
-  createContractRegistry,
   groupRule,
-  isolateLogger,
   isolateTelemetry,
   optional,
-  portRules,
   rangeFaults,
   resolveOptions,
-  storeRule,
   withDefaults,
   type OptionShape,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, warnOfUndefinedProcessorFilters } from '@litebus/core/internal'
+import {
+  createContractRegistry,
+  isolateLogger,
+  portRules,
+  storeRule,
+  cipherOf,
+  encryptionRule,
+  warnOfUndefinedProcessorFilters,
+} from '@litebus/core/internal'
+import type { Dispatcher, Processor, ProcessorTuning } from '@litebus/processing'
 import {
   processorStoreRule,
   processorTuningShape,
-  type Dispatcher,
-  type Processor,
-  type ProcessorTuning,
-} from '@litebus/processing'
-import { createWiredProcessor, type ProcessorWiring } from '@litebus/processing/internal'
+  createWiredProcessor,
+  type ProcessorWiring,
+} from '@litebus/processing/internal'
 import { breakerShape, resolveBreakerOptions, type CircuitBreakerOptions } from './breaker-options.ts'
 import type { RoutingOptions } from './route.ts'
 import { createTransportDispatcher } from './transport-dispatcher.ts'

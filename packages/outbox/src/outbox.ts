@@ -1,11 +1,6 @@
 import type { Outbox, OutboxReceipt } from '@litebus/core'
-import {
-  createMessageWriter,
-  receiptOf,
-  toCaller,
-  type AppendResult,
-  type WriterOptions,
-} from '@litebus/core/adapter'
+import type { AppendResult, WriterOptions } from '@litebus/core/adapter'
+import { createMessageWriter, receiptOf, toCaller } from '@litebus/core/internal'
 
 /** Options of {@link createOutbox}. */
 export type OutboxOptions<TTransaction> = WriterOptions<TTransaction>

@@ -1,6 +1,5 @@
 import type { Failure, FailureCategory, Logger } from '@litebus/core'
-import { backoffDelayMs, type OutboundMessage } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { backoffDelayMs, type OutboundMessage, createLogThrottle } from '@litebus/core/adapter'
 import { createCircuit, type Circuit, type CircuitOptions } from './circuit.ts'
 
 /**

@@ -9,27 +9,27 @@ import {
 } from '@litebus/core'
 import {
   absenceOf,
+  defaultContentType,
+  errorFields,
+  publishFailures,
+  type LeasedEnvelope,
+  type Mutable,
+  type OutboundMessage,
+  type PublishOutcome,
+  createLogThrottle,
+} from '@litebus/core/adapter'
+import {
   classifyFailure,
   createGivenUpLog,
-  defaultContentType,
   deploymentDelayMs,
-  errorFields,
   isContractUnknownHere,
   nonRetryableCategories,
-  publishFailures,
   recordedPublisher,
   reportMissingBroker,
   unrecorded,
   writeHeaders,
   type ContractRegistry,
-  type LeasedEnvelope,
-  type Mutable,
-  type OutboundMessage,
-  type PublishOutcome,
-} from '@litebus/core/adapter'
-import {
   createKeyedQueue,
-  createLogThrottle,
   encryptedContentType,
   isEncrypted,
   missingKeyOf,

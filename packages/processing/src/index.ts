@@ -10,11 +10,5 @@ export { type PassSummary } from './held-work.ts'
 export { type ProcessorStopReport } from './run/end-work.ts'
 export { createProcessor, type Processor } from './processor.ts'
 export { type ProcessorState } from './observe/metrics.ts'
-export {
-  processorDefaults,
-  processorStoreRule,
-  processorTuningShape,
-  type ProcessorOptions,
-  type ProcessorTuning,
-} from './processor-options.ts'
+export type { ProcessorOptions, ProcessorTuning } from './processor-options.ts'
 export type { DispatchOverride } from './dispatcher.ts'

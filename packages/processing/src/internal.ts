@@ -1,3 +1,4 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
-export { createWiredProcessor } from './processor.ts'
+export { processorDefaults, processorStoreRule, processorTuningShape } from './processor-options.ts'
 export type { ProcessorWiring } from './processor-wiring.ts'
+export { createWiredProcessor } from './processor.ts'

@@ -1,10 +1,11 @@
 import { manualClock, type ManualClock } from '@litebus/conformance'
 import type { Clock, Logger } from '@litebus/core'
 import type { LeasedEnvelope, NewMessage } from '@litebus/core/adapter'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage, type MemoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import type { Dispatcher, Processor, ProcessorOptions } from '../src/index.ts'
-import { createWiredProcessor, type ProcessorWiring } from '../src/internal.ts'
+import { createWiredProcessor } from '../src/processor.ts'
+import type { ProcessorWiring } from '../src/processor-wiring.ts'
 
 export interface Bench<C extends Clock = ManualClock> {
   readonly clock: C

@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { Dispatcher } from '../src/index.ts'
 import { bench, gate, succeed } from './arrange.ts'
 

@@ -1,5 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { sleep } from '@litebus/core/adapter'
 import { createProcessor } from '../src/index.ts'
 import { bench, gate, succeed } from './arrange.ts'

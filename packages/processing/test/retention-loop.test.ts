@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { noTelemetry } from '@litebus/core'
-import { runRetentionLoop } from '@litebus/core/adapter'
+import { runRetentionLoop } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 
 /** Starts a loop whose runs return the given results in order; later runs delete nothing. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7, type MessageStore } from '@litebus/core'
+import { silentLogger, type MessageStore } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { coarseClock } from '../../../integration-tests/support/time/coarse-clock.ts'
 import { createProcessor, type ProcessorTuning } from '../src/index.ts'

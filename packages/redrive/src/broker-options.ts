@@ -1,5 +1,6 @@
 import type { Clock, MessageStore, Transport } from '@litebus/core'
-import { optional, portRules, type DefaultedRule, type OptionShape } from '@litebus/core/adapter'
+import { optional, type DefaultedRule, type OptionShape } from '@litebus/core/adapter'
+import { portRules } from '@litebus/core/internal'
 
 /** Options of {@link brokerPlace}. */
 export interface BrokerPlaceOptions {

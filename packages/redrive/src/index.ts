@@ -1,14 +1,7 @@
 export { type BrokerPlaceOptions } from './broker-options.ts'
 export { brokerPlace } from './broker-place.ts'
 export { type DeadLetter, type DeadLetterFilter } from './dead-letter.ts'
-export {
-  listingDefaults,
-  maxLimit,
-  paceDefaults,
-  requestDefaults,
-  type RedrivePace,
-  type RedriveRequest,
-} from './arguments.ts'
+export type { RedrivePace, RedriveRequest } from './arguments.ts'
 export { type GroupReport } from './execute.ts'
 export { type DeadLetterGroup } from './groups.ts'
 export { type Approval, type Credentials } from './guard.ts'

@@ -1,16 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { types as valueTypes } from 'node:util'
 import { wireHeaders, type Headers, type HeaderValue, type InboundMessage } from '@litebus/core'
-import {
-  findHeader,
-  hopHeaders,
-  isFailure,
-  isStorableText,
-  failureCode,
-  readLenientText,
-  type Delivery,
-} from '@litebus/core/adapter'
-import { messageIdOf, orderingKeyOf, redriveCopy } from '@litebus/delivery'
+import { hopHeaders, readLenientText, type Delivery } from '@litebus/core/adapter'
+import { findHeader, isFailure, isStorableText, failureCode } from '@litebus/core/internal'
+import { messageIdOf, orderingKeyOf, redriveCopy } from '@litebus/delivery/internal'
 import type { DeadLetter } from './dead-letter.ts'
 import { fingerprintOf } from './fingerprint.ts'
 

@@ -1,5 +1,6 @@
 import { ArgumentError } from '@litebus/core'
-import { isolateLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { isolateLogger } from '@litebus/core/internal'
 import { approvedGroups, groupsToRedrive } from './approved.ts'
 import {
   readRequest,

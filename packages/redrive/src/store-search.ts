@@ -1,12 +1,11 @@
-import {
-  definedOptions,
-  type DeadLetterCause,
-  type DeadLetterCount,
-  type DeadLetterReader,
-  type DeadLetterRecord,
-  type DeadLetterSearch,
+import type {
+  DeadLetterCause,
+  DeadLetterCount,
+  DeadLetterReader,
+  DeadLetterRecord,
+  DeadLetterSearch,
 } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { definedOptions, defaultGroup } from '@litebus/core/internal'
 import type { DeadLetter, DeadLetterFilter } from './dead-letter.ts'
 import { errorsOf, groupIdOf, maxErrors, type DeadLetterGroup } from './groups.ts'
 import type { DeadLetterPlace } from './place.ts'

@@ -1,11 +1,5 @@
-import {
-  silentLogger,
-  systemClock,
-  uuidV7,
-  wireHeaders,
-  type MessageStore,
-  type Transport,
-} from '@litebus/core'
+import { silentLogger, systemClock, wireHeaders, type MessageStore, type Transport } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { hopHeaders } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport, type MemoryBroker } from '@litebus/transport-memory'

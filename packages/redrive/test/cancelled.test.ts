@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { storePlace, type RedriveRequest } from '../src/index.ts'
 import { approval, bench } from './arrange.ts'

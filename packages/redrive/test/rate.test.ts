@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7, type MessageStore } from '@litebus/core'
+import { silentLogger, type MessageStore } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { createRedrive, memoryAudit, storePlace } from '../src/index.ts'
 import { bench, credentials } from './arrange.ts'

@@ -1,7 +1,6 @@
 /* The contracts that a saga has besides those of its steps. */
 import { defineContract, failureOf, isLiteBusError, type MessageContract } from '@litebus/core'
-import { createContractRegistry } from '@litebus/core/adapter'
-import { decodeResult, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { createContractRegistry, decodeResult, sagaPrefix, type JobReport } from '@litebus/core/internal'
 import type { JobEnd } from './types.ts'
 
 /** A message of an instance to itself. It counts only while the instance has its token. */

@@ -1,7 +1,7 @@
 /* Messages that return to the inbox later, each as a message of its own contract with its own retries. */
-import { jsonSerializer, uuidV7, type StoredMessage } from '@litebus/core'
-import { definedOptions, type NewMessage, type SagaRecord } from '@litebus/core/adapter'
-import { keyIdOf, payloadOf } from '@litebus/core/internal'
+import { jsonSerializer, type StoredMessage } from '@litebus/core'
+import type { NewMessage, SagaRecord } from '@litebus/core/adapter'
+import { uuidV7, definedOptions, keyIdOf, payloadOf } from '@litebus/core/internal'
 import { Refusal } from './refusal.ts'
 
 const maxMessages = 100

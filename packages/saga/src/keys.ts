@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { AnySaga } from '@litebus/core'
-import { createContractRegistry, isStorableText, type DecodedMessage } from '@litebus/core/adapter'
+import { createContractRegistry, isStorableText, type DecodedMessage } from '@litebus/core/internal'
 import type { Route } from './options.ts'
 import { Refusal } from './refusal.ts'
 

@@ -1,7 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { MessageContract, InboxStore, SagaInstance } from '@litebus/core'
-import { readSagaInstance } from '@litebus/core/adapter'
-import { cipherOf, decryptedSagas, internalsOf, missingKeyOf } from '@litebus/core/internal'
+import { readSagaInstance, cipherOf, decryptedSagas, internalsOf, missingKeyOf } from '@litebus/core/internal'
 
 /** A bus has its internals and this method. A decorator of a bus has at most the method. */
 interface SagaReader<TState> {

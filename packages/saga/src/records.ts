@@ -1,6 +1,6 @@
-import { uuidV7, type StoredMessage } from '@litebus/core'
+import type { StoredMessage } from '@litebus/core'
 import type { SagaKey, SagaRecord } from '@litebus/core/adapter'
-import { replacedPrefix } from '@litebus/core/internal'
+import { uuidV7, replacedPrefix } from '@litebus/core/internal'
 import { correlationOf } from './kept.ts'
 import type { Definition } from './options.ts'
 

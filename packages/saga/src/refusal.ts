@@ -1,5 +1,6 @@
 import { postpone, type HandlerResult } from '@litebus/core'
-import { deploymentDelayMs, type Hold } from '@litebus/core/adapter'
+import type { Hold } from '@litebus/core/adapter'
+import { deploymentDelayMs } from '@litebus/core/internal'
 
 /** Ends a step. Its message becomes a dead letter, and nothing that the step has written remains. */
 export class Refusal extends Error {

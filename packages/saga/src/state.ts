@@ -1,7 +1,13 @@
 /* The state of an instance as bytes. */
 import { isLiteBusError, jsonSerializer, PayloadError, type MessageContract } from '@litebus/core'
-import { createContractRegistry, type SagaRecord } from '@litebus/core/adapter'
-import { jsonLosses, jsonRefusals, notJson, storedValueLosses } from '@litebus/core/internal'
+import type { SagaRecord } from '@litebus/core/adapter'
+import {
+  createContractRegistry,
+  jsonLosses,
+  jsonRefusals,
+  notJson,
+  storedValueLosses,
+} from '@litebus/core/internal'
 import type { Definition } from './options.ts'
 import { Refusal } from './refusal.ts'
 

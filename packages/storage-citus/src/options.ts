@@ -1,7 +1,11 @@
 import { OptionsError, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import { adoptableLogger, optional, required, resolveOptions, type OptionShape } from '@litebus/core/adapter'
-import { postgresStorageDefaults as defaults, type PostgresConnection } from '@litebus/storage-postgres'
-import { connectionFaults, warnOfIgnoredSettings } from '@litebus/storage-postgres/internal'
+import type { PostgresConnection } from '@litebus/storage-postgres'
+import {
+  postgresStorageDefaults as defaults,
+  connectionFaults,
+  warnOfIgnoredSettings,
+} from '@litebus/storage-postgres/internal'
 
 /** The address of a node of the cluster. */
 export interface NodeAddress {

@@ -1,12 +1,7 @@
 import type { BusStorage } from '@litebus/bus'
 import { InvalidOperationError, StoreUnavailableError, type Logger } from '@litebus/core'
-import {
-  definedOptions,
-  adoptLogger,
-  shareAbsence,
-  type ServiceClaim,
-  type ServiceProfile,
-} from '@litebus/core/adapter'
+import { adoptLogger, shareAbsence, type ServiceClaim, type ServiceProfile } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { PostgresStorage, PostgresStorageOptions, PostgresTransaction } from '@litebus/storage-postgres'
 import { movableStorage, schemaOfService, type Relocations } from '@litebus/storage-postgres/internal'
 import type { Cluster } from './cluster/cluster.ts'

@@ -8,8 +8,15 @@ import type {
   RetentionResult,
   StatusCounts,
 } from '@litebus/core'
-import { leaseExpired, type ResolvedMessageQuery, type RetentionScope } from '@litebus/core/adapter'
-import { cancelledByOperator, defaultGroup, selectionOfFilter, statisticsOf } from '@litebus/core/internal'
+import type { RetentionScope } from '@litebus/core/adapter'
+import {
+  leaseExpired,
+  type ResolvedMessageQuery,
+  cancelledByOperator,
+  defaultGroup,
+  selectionOfFilter,
+  statisticsOf,
+} from '@litebus/core/internal'
 import { isActiveAfter } from './senders.ts'
 import type { AxisState } from './axis-state.ts'
 import { sentDigestOf, dueAtOf, isDue, isHeld, stateOf, isWaitingWorkflow, type Row } from './row.ts'

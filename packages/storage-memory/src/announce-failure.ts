@@ -1,5 +1,5 @@
-import { failureContractOf, freeId, reactionsTo, type GroupSubscription } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import type { GroupSubscription } from '@litebus/core/adapter'
+import { failureContractOf, freeId, reactionsTo, defaultGroup } from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'

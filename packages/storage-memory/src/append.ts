@@ -1,16 +1,19 @@
 import { DuplicateInFlightError, type ConflictingSlot, type StoredMessage } from '@litebus/core'
 import {
-  assertRoom,
-  assertStorable,
-  decideSlot,
   repeatsPayload,
   type AppendResult,
-  type KnownMessage,
   type Mutable,
   type NewMessage,
   type StoredReceipt,
 } from '@litebus/core/adapter'
-import { conflictError, defaultGroup } from '@litebus/core/internal'
+import {
+  assertRoom,
+  assertStorable,
+  decideSlot,
+  type KnownMessage,
+  conflictError,
+  defaultGroup,
+} from '@litebus/core/internal'
 import { idempotencyScopeOf, type AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'
 import { sentDigestOf, type Row } from './row.ts'

@@ -1,7 +1,6 @@
 import type { Failure, StoredMessage } from '@litebus/core'
 import type { Axis } from '@litebus/core/adapter'
-import { blocksNoKey, failureHistoryLength, reopenedStep } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { blocksNoKey, failureHistoryLength, reopenedStep, defaultGroup } from '@litebus/core/internal'
 import { GroupQueue } from './group-queue.ts'
 import { blocksKey, insertInOrder, laneIdOf, type Lane } from './lane.ts'
 import type { Row } from './row.ts'

@@ -1,13 +1,6 @@
 import type { Clock } from '@litebus/core'
-import {
-  definedOptions,
-  type ControlChange,
-  type ControlLog,
-  type LimitChange,
-  type Listed,
-  type ListRange,
-} from '@litebus/core/adapter'
-import { completeControlLog, controlRetentionMs } from '@litebus/core/internal'
+import type { ControlChange, ControlLog, LimitChange, Listed, ListRange } from '@litebus/core/adapter'
+import { definedOptions, completeControlLog, controlRetentionMs } from '@litebus/core/internal'
 import { inRange } from './list-range.ts'
 
 /** Creates an empty log of pauses, resumes and changes of limits. */

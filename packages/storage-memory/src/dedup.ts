@@ -1,13 +1,12 @@
 import type { Clock } from '@litebus/core'
 import {
-  assertDedupClaim,
-  resolveDedupRetention,
   untilAborted,
   type DedupClaim,
   type DedupHold,
   type DedupStore,
   type SettleResult,
 } from '@litebus/core/adapter'
+import { assertDedupClaim, resolveDedupRetention } from '@litebus/core/internal'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
 
 interface Entry {

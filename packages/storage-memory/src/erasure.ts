@@ -1,15 +1,9 @@
 import type { Clock, StoredMessage } from '@litebus/core'
+import type { Axis, ErasureSelection, NewMessage, TracedErasure, WorkStore } from '@litebus/core/adapter'
 import {
   erasureMatcher,
   startsTrail,
   trailIdsOf,
-  type Axis,
-  type ErasureSelection,
-  type NewMessage,
-  type TracedErasure,
-  type WorkStore,
-} from '@litebus/core/adapter'
-import {
   countKinds,
   erasedSaga,
   erases,

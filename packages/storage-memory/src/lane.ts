@@ -1,4 +1,4 @@
-import { keyParked } from '@litebus/core/adapter'
+import { keyParked } from '@litebus/core/internal'
 import type { Row } from './row.ts'
 
 /** The rows of one ordering key of one tenant. */

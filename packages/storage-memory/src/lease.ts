@@ -1,16 +1,16 @@
 import type { Failure } from '@litebus/core'
+import type {
+  LeaseBatch,
+  LeasedEnvelope,
+  LeaseRequest,
+  ParkedMessage,
+  SeparateLease,
+} from '@litebus/core/adapter'
 import {
   assertLeaseRequest,
   keyParked,
   leaseExpired,
   leaseRequestDefaults,
-  type LeaseBatch,
-  type LeasedEnvelope,
-  type LeaseRequest,
-  type ParkedMessage,
-  type SeparateLease,
-} from '@litebus/core/adapter'
-import {
   allowedCount,
   hasGroupLimit,
   keyOwnerOf,

@@ -1,7 +1,6 @@
 import type { MessageStore, InboxStore } from '@litebus/core'
 import {
   SuspectGate,
-  unplacedMessages,
   type Axis,
   type ControlLog,
   type DedupStore,
@@ -11,6 +10,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { unplacedMessages } from '@litebus/core/internal'
 import { announceFailure } from './announce-failure.ts'
 import { AxisState } from './axis-state.ts'
 import { createMemoryChores } from './chores.ts'

@@ -1,12 +1,6 @@
 import { TransactionEndedError, type MessageStore } from '@litebus/core'
 import {
-  boundedDelayMs,
   gateSuspects,
-  normalizeUuid,
-  readMessageQuery,
-  readPurge,
-  readRequeue,
-  readRetention,
   untilAborted,
   type AppendOptions,
   type AppendResult,
@@ -18,7 +12,15 @@ import {
   type SharedChores,
   type SuspectGate,
 } from '@litebus/core/adapter'
-import { completingOne } from '@litebus/core/internal'
+import {
+  boundedDelayMs,
+  normalizeUuid,
+  readMessageQuery,
+  readPurge,
+  readRequeue,
+  readRetention,
+  completingOne,
+} from '@litebus/core/internal'
 import * as administration from './administration.ts'
 import { append, takeTurns, type AppendContext } from './append.ts'
 import type { AxisState } from './axis-state.ts'

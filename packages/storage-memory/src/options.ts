@@ -1,5 +1,6 @@
 import { OptionsError, type Clock } from '@litebus/core'
-import { optional, resolveOptions, suspectPatienceRule, type OptionShape } from '@litebus/core/adapter'
+import { optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { suspectPatienceRule } from '@litebus/core/internal'
 
 /** Options of {@link memoryStorage}. */
 export interface MemoryStorageOptions {

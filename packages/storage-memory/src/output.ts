@@ -1,4 +1,5 @@
-import { outputPageOf, type OutputStore } from '@litebus/core/adapter'
+import type { OutputStore } from '@litebus/core/adapter'
+import { outputPageOf } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { stepsOf } from './row.ts'
 import { fenced } from './settle.ts'

@@ -1,4 +1,12 @@
 import { isLiteBusError, type Clock, type StoredMessage } from '@litebus/core'
+import type {
+  Axis,
+  GroupSubscription,
+  Replay,
+  ReplayFilter,
+  ReplayStore,
+  ReplaySurvey,
+} from '@litebus/core/adapter'
 import {
   addToSurvey,
   closestReplayRows,
@@ -7,13 +15,7 @@ import {
   isReplayedToGroups,
   replayedCopy,
   replayVerdictOf,
-  type Axis,
-  type GroupSubscription,
-  type Replay,
-  type ReplayFilter,
-  type ReplayStore,
-  type ReplaySurvey,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { inRange } from './list-range.ts'

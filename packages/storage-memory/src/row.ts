@@ -10,10 +10,9 @@ import {
   type RefundedRun,
   type SignalRecord,
   type StepRecord,
-  type WorkflowRecord,
   type WorkflowTerms,
 } from '@litebus/core/adapter'
-import { cancelledByOperator, onCancelOf } from '@litebus/core/internal'
+import { type WorkflowRecord, cancelledByOperator, onCancelOf } from '@litebus/core/internal'
 
 /** Where a row is; a message is in exactly one place. */
 type RowLocation = 'queue' | 'dead' | 'done' | 'gone'

@@ -1,16 +1,15 @@
 import type { Clock } from '@litebus/core'
+import type { Erasure, KeyUse, SagaKey, SagaRecord, SagaStore } from '@litebus/core/adapter'
 import {
   freeId,
   lacksSagaKey,
   reportTo,
-  type Erasure,
-  type KeyUse,
   type SagaJob,
-  type SagaKey,
-  type SagaRecord,
-  type SagaStore,
-} from '@litebus/core/adapter'
-import { erasedSaga, erases, keyIdOf, type ErasureKind } from '@litebus/core/internal'
+  erasedSaga,
+  erases,
+  keyIdOf,
+  type ErasureKind,
+} from '@litebus/core/internal'
 import { append } from './append.ts'
 import type { AxisState } from './axis-state.ts'
 import { laneIdOf } from './lane.ts'

@@ -1,15 +1,13 @@
-import {
-  boundedDelayMs,
-  failureCode,
-  stoppingRestMs,
-  type Lease,
-  type RefundedRun,
-  type RenewResult,
-  type SettleOutcome,
-  type SettleResult,
-  type Completion,
-  type LeaseState,
+import type {
+  Lease,
+  RefundedRun,
+  RenewResult,
+  SettleOutcome,
+  SettleResult,
+  Completion,
+  LeaseState,
 } from '@litebus/core/adapter'
+import { boundedDelayMs, failureCode, stoppingRestMs } from '@litebus/core/internal'
 import { recordFailure, type AxisState } from './axis-state.ts'
 import { stepsOf, type Row } from './row.ts'
 

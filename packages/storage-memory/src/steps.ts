@@ -1,12 +1,11 @@
 import {
-  resetsAttempts,
   untilAborted,
   type Lease,
   type SettleResult,
   type StepRecord,
   type StepStore,
 } from '@litebus/core/adapter'
-import { isFinalStep } from '@litebus/core/internal'
+import { resetsAttempts, isFinalStep } from '@litebus/core/internal'
 import { stepsOf } from './row.ts'
 import { fenced, fencedForSteps, wait } from './settle.ts'
 import { cancelChildren } from './step-cascades.ts'

@@ -1,4 +1,5 @@
-import { uniqueSendPrefix, type TimerKey } from '@litebus/core/adapter'
+import type { TimerKey } from '@litebus/core/adapter'
+import { uniqueSendPrefix } from '@litebus/core/internal'
 import type { TimerTable } from './timer-table.ts'
 import type { Triggers } from './timer-triggers.ts'
 

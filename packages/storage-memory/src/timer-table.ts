@@ -1,12 +1,6 @@
 import type { CancelOutcome, Clock } from '@litebus/core'
-import {
-  freeId,
-  isPastDeadline,
-  joinedTimer,
-  withTimes,
-  type NewMessage,
-  type TimerSeries,
-} from '@litebus/core/adapter'
+import type { NewMessage, TimerSeries } from '@litebus/core/adapter'
+import { freeId, isPastDeadline, joinedTimer, withTimes } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 import type { OpenTransaction } from './transaction.ts'

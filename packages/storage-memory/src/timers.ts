@@ -1,24 +1,31 @@
-import { TransactionEndedError, uuidV7, type CancelOutcome, type Clock } from '@litebus/core'
+import { TransactionEndedError, type CancelOutcome, type Clock } from '@litebus/core'
+import type {
+  JobRecord,
+  FireOptions,
+  JobStore,
+  MessageAppender,
+  NewMessage,
+  NewTimer,
+  PendingTimer,
+  ScheduleRow,
+  ServiceChange,
+  TimerCall,
+  TimerInbox,
+  TimerKey,
+  TimerStore,
+} from '@litebus/core/adapter'
 import {
+  uuidV7,
   assertStorable,
   isOutdatedCall,
   isUniqueJob,
   uniqueSendPrefix,
-  type JobRecord,
-  type FireOptions,
-  type JobStore,
-  type MessageAppender,
-  type NewMessage,
-  type NewTimer,
-  type PendingTimer,
-  type ScheduleRow,
-  type ServiceChange,
-  type TimerCall,
-  type TimerInbox,
-  type TimerKey,
-  type TimerStore,
-} from '@litebus/core/adapter'
-import { andThen, appendTimers, createKeyedQueue, keyIdOf, timerLimits } from '@litebus/core/internal'
+  andThen,
+  appendTimers,
+  createKeyedQueue,
+  keyIdOf,
+  timerLimits,
+} from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { isActiveAfter } from './senders.ts'
 import { isKeyOfTenant, nameOf } from './timer-names.ts'

@@ -1,4 +1,5 @@
-import { wakeDelayMs, type SignalRecord } from '@litebus/core/adapter'
+import type { SignalRecord } from '@litebus/core/adapter'
+import { wakeDelayMs } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import type { Row } from './row.ts'
 import { wait } from './settle.ts'

@@ -1,11 +1,5 @@
-import {
-  openedJobOf,
-  withOpening,
-  type Lease,
-  type OpenedJob,
-  type SettleResult,
-  type WorkflowLifetime,
-} from '@litebus/core/adapter'
+import type { Lease, OpenedJob, SettleResult, WorkflowLifetime } from '@litebus/core/adapter'
+import { openedJobOf, withOpening } from '@litebus/core/internal'
 import type { StoreParts } from './memory-store.ts'
 import { stepsOf, type Row } from './row.ts'
 import { fenced, fencedForSteps } from './settle.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '../src/index.ts'
 
 const message = () => ({ id: uuidV7(), contractName: 'a', contractVersion: 1, body: Buffer.from('{}') })

@@ -1,5 +1,6 @@
 import { noTelemetry, systemClock, type Logger, type Telemetry } from '@litebus/core'
-import { createGivenUpLog, SuspectGate, unrecorded, type Axis, type GivenUpLog } from '@litebus/core/adapter'
+import { SuspectGate, type Axis, type GivenUpLog } from '@litebus/core/adapter'
+import { createGivenUpLog, unrecorded } from '@litebus/core/internal'
 import type { Context } from './database/context.ts'
 import { createDatabase, type Database } from './database/database.ts'
 import { inboxRules } from './jobs/inbox-rules.ts'

@@ -36,7 +36,6 @@ import {
 } from '@litebus/core'
 import {
   adoptLogger,
-  createKeyedQueue,
   shareAbsence,
   type ControlLog,
   type DedupStore,
@@ -48,6 +47,7 @@ import {
   type SubscriptionStore,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { createKeyedQueue } from '@litebus/core/internal'
 import { createRedriveAudit } from './admin/redrive-audit.ts'
 import { createDedupStore } from './dedup/dedup-store.ts'
 import { openServer, type Server } from './installation.ts'

@@ -1,12 +1,6 @@
 import { OptionsError, type Logger } from '@litebus/core'
-import {
-  adoptableLogger,
-  isStorableText,
-  optional,
-  resolveOptions,
-  suspectPatienceRule,
-  type OptionShape,
-} from '@litebus/core/adapter'
+import { adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
+import { isStorableText, suspectPatienceRule } from '@litebus/core/internal'
 import {
   connectionConfigOf,
   warnOfSettings,

@@ -6,7 +6,7 @@ export {
   type PostgresTransaction,
 } from './sql/postgres-client.ts'
 export { type PostgresConnection } from './pool/connection-config.ts'
-export { postgresStorageDefaults, type PostgresStorageOptions } from './options.ts'
+export type { PostgresStorageOptions } from './options.ts'
 export { postgresStorage } from './postgres-storage.ts'
 export type { PostgresStorage } from './storage-type.ts'
 export { trackTransactions } from './transaction/track-transactions.ts'

@@ -5,10 +5,10 @@ import {
   isolateTelemetry,
   optional,
   resolveOptions,
-  suspectPatienceRule,
   type DefaultedRule,
   type OptionShape,
 } from '@litebus/core/adapter'
+import { suspectPatienceRule } from '@litebus/core/internal'
 import { connectionOf, type PostgresConnection } from './pool/connection-config.ts'
 import { connectionFaults, settingFaults, warnOfIgnoredSettings } from './pool/ignored-settings.ts'
 import { identifierFault } from './sql/names.ts'

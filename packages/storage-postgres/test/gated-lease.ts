@@ -1,6 +1,7 @@
 import pg from 'pg'
 import { expect } from '@jest/globals'
-import { uuidV7, type MessageStore } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
+import type { MessageStore } from '@litebus/core'
 import type { LeasedEnvelope, LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { eventually } from '../../../integration-tests/support/services/index.ts'
 import { postgresStorage, type PostgresStorage } from '../src/index.ts'

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { consoleLogger, silentLogger, StoreUnavailableError, systemClock } from '@litebus/core'
+import { consoleLogger } from '@litebus/core/internal'
+import { silentLogger, StoreUnavailableError, systemClock } from '@litebus/core'
 import { absenceOf } from '@litebus/core/adapter'
 import { postgresStorage, type PostgresPool, type PostgresStorage } from '../src/index.ts'
 import { knexStorage } from '../src/libraries/knex.ts'

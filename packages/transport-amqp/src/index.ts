@@ -6,12 +6,7 @@ export {
   type AmqpDriverMessage,
   type AmqpDriverProperties,
 } from './driver.ts'
-export {
-  amqpTransportDefaults,
-  type AmqpConnectionRole,
-  type AmqpPublishProperties,
-  type AmqpTransportOptions,
-} from './options.ts'
+export type { AmqpConnectionRole, AmqpPublishProperties, AmqpTransportOptions } from './options.ts'
 export {
   type AmqpBinding,
   type AmqpDeadLetter,

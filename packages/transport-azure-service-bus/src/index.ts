@@ -1,6 +1,2 @@
-export {
-  azureServiceBusTransportDefaults,
-  type AzureServiceBusTransportOptions,
-  type ServiceBusEntity,
-} from './options.ts'
+export type { AzureServiceBusTransportOptions, ServiceBusEntity } from './options.ts'
 export { azureServiceBusTransport } from './transport.ts'

@@ -6,19 +6,12 @@ export {
   type ConfluentTopicPartition,
 } from './confluent/client-shape.ts'
 export { confluentClient, type ConfluentClient } from './confluent/confluent-client.ts'
-export { tombstoneHeader } from './headers.ts'
-export {
-  type KafkaJsAdmin,
-  type KafkaJsBatch,
-  type KafkaJsBatchPayload,
-  type KafkaJsClient,
-  type KafkaJsConsumer,
-  type KafkaJsFetchedMessage,
-  type KafkaJsHeader,
-  type KafkaJsMessage,
-  type KafkaJsOffsets,
-  type KafkaJsProducer,
-  type KafkaJsRecordBatch,
+export type {
+  KafkaJsAdmin,
+  KafkaJsClient,
+  KafkaJsConsumer,
+  KafkaJsMessage,
+  KafkaJsProducer,
 } from './kafkajs/client-shape.ts'
-export { kafkaTransportDefaults, type KafkaTransportOptions } from './options.ts'
+export type { KafkaTransportOptions } from './options.ts'
 export { kafkaTransport } from './transport.ts'

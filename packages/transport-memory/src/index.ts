@@ -13,5 +13,5 @@ export {
   type MemoryQueueCount,
   type MemoryQueueOptions,
 } from './broker/topology.ts'
-export { memoryTransportDefaults, type MemoryTransportOptions } from './options.ts'
+export type { MemoryTransportOptions } from './options.ts'
 export { memoryTransport } from './transport.ts'

@@ -1,4 +1,5 @@
-import { plainQueue, type PipelinedCapabilities } from '@litebus/core/adapter'
+import { plainQueue } from '@litebus/core/adapter'
+import type { PipelinedCapabilities } from '@litebus/core/internal'
 import type { ResolvedOptions } from './options.ts'
 import { isDeadQueue } from './rows.ts'
 

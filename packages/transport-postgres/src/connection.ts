@@ -1,7 +1,6 @@
 import pg from 'pg'
 import type { MessageStore } from '@litebus/core'
-import type { WorkStore } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { type WorkStore, withTimeoutOr } from '@litebus/core/adapter'
 import { postgresStorage, type PostgresStorage } from '@litebus/storage-postgres'
 import { createPool, readConnectionString } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from './options.ts'

@@ -1,5 +1,6 @@
-import { ArgumentError, uuidV7 } from '@litebus/core'
+import { ArgumentError } from '@litebus/core'
 import { errorFields } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import type { Connection } from './connection.ts'
 
 /** An entry in the audit of the transport. */

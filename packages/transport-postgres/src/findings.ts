@@ -1,5 +1,4 @@
-import type { Finding } from '@litebus/core/adapter'
-import { deadLettersIn } from '@litebus/core/internal'
+import { type Finding, deadLettersIn } from '@litebus/core/adapter'
 import { transportCommand, transportFlags } from './command-line.ts'
 import type { Connection } from './connection.ts'
 import { countReaders } from './readers.ts'

@@ -5,8 +5,11 @@ import {
   type NewMessage,
   type OutboundMessage,
   type TransportPublisher,
+  collectOutcomes,
+  createLogThrottle,
+  createPublishCall,
+  PendingPublish,
 } from '@litebus/core/adapter'
-import { collectOutcomes, createLogThrottle, createPublishCall, PendingPublish } from '@litebus/core/internal'
 import { readBindings, type Bindings } from './bindings.ts'
 import { statementLimits } from './capabilities.ts'
 import type { Connection } from './connection.ts'

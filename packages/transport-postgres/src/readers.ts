@@ -1,5 +1,5 @@
-import { uuidV7 } from '@litebus/core'
-import { errorFields, runRetentionLoop, sleep, type SubscribeRequest } from '@litebus/core/adapter'
+import { errorFields, sleep, type SubscribeRequest } from '@litebus/core/adapter'
+import { uuidV7, runRetentionLoop } from '@litebus/core/internal'
 import type { Connection } from './connection.ts'
 
 /** The subscriptions of one transport. While it has any, it is registered as a reader, and deletes acked rows. */

@@ -1,6 +1,6 @@
 /* How a message is stored. Services of different releases share these rows, so the format never changes. */
 import { hash } from 'node:crypto'
-import { uuidV7, wireHeaders, type StoredMessage } from '@litebus/core'
+import { wireHeaders, type StoredMessage } from '@litebus/core'
 import {
   defaultContentType,
   hopHeaders,
@@ -9,6 +9,7 @@ import {
   type NewMessage,
   type OutboundMessage,
 } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 
 const deadSuffix = '.dead'
 

@@ -1,5 +1,11 @@
-import type { Finding, ServiceDescription, ServiceTopology } from '@litebus/core/adapter'
-import { missingResource, serviceLayout, serviceNames } from '@litebus/core/internal'
+import {
+  type Finding,
+  type ServiceDescription,
+  type ServiceTopology,
+  missingResource,
+  serviceLayout,
+  serviceNames,
+} from '@litebus/core/adapter'
 import { bindingOf, bindingsOfQueue, isBound, readBindings, readStream, removeStream } from './bindings.ts'
 import type { Connection } from './connection.ts'
 import { asTransport, outdatedSchema } from './errors.ts'

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto'
 import {
   createSubscription,
   errorFields,
-  maxPerKeyRange,
   sleep,
   type Delivery,
   type LeaseBatch,
@@ -11,8 +10,9 @@ import {
   type SendResult,
   type SlotOffer,
   type SubscribeRequest,
+  createLogThrottle,
 } from '@litebus/core/adapter'
-import { createLogThrottle, loggableText } from '@litebus/core/internal'
+import { maxPerKeyRange, loggableText } from '@litebus/core/internal'
 import { isBound, readBindings } from './bindings.ts'
 import { keyRunLength, statementLimits } from './capabilities.ts'
 import type { Connection } from './connection.ts'

@@ -1,3 +1,3 @@
 export { declareSqsQueues, type DeclareSqsQueuesOptions, type SqsQueue } from './declare-queues.ts'
-export { sqsTransportDefaults, type SqsTransportOptions } from './options.ts'
+export type { SqsTransportOptions } from './options.ts'
 export { sqsTransport } from './transport.ts'

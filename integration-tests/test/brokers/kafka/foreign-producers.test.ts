@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, it } from '@jest/globals'
 import type { HeaderValue } from '@litebus/core'
 import { textOf, type Delivery } from '@litebus/core/adapter'
-import { kafkaTransport, tombstoneHeader } from '@litebus/transport-kafka'
+import { kafkaTransport } from '@litebus/transport-kafka'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { brokersOf, createKafkaTopic, withKafkaAdmin } from '../../../support/services/kafka/kafka-client.ts'
 import { eventually } from '../../../support/services/index.ts'
@@ -68,7 +68,7 @@ await describeWithServices(
           headers: { one: '1', two: ['a', 'b'], none: null },
           id: undefined,
         },
-        { key: 'key-2', body: '', headers: { [tombstoneHeader]: 'true' }, id: undefined },
+        { key: 'key-2', body: '', headers: { 'kafka-tombstone': 'true' }, id: undefined },
         { key: 'kafka-key:base64:/wA=', body: 'v', headers: {}, id: undefined },
         { key: undefined, body: gzipSync('a body of bytes').toString('latin1'), headers: {}, id: undefined },
         {
@@ -81,7 +81,7 @@ await describeWithServices(
           key: 'key-3',
           body: '',
           id: 'j-2',
-          headers: { 'litebus-message-id': 'j-2', [tombstoneHeader]: 'true' },
+          headers: { 'litebus-message-id': 'j-2', 'kafka-tombstone': 'true' },
         },
         { key: undefined, body: '', ...id('j-3') },
         { key: 'key-4', body: `${String(big.length)} bytes`, ...id('j-4') },

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { createConsumer, referenceHeader } from '@litebus/consumer'
+import { createConsumer } from '@litebus/consumer'
 import { defineHandler } from '@litebus/core'
 import { textOf } from '@litebus/core/adapter'
 import { kafkaTransport } from '@litebus/transport-kafka'
@@ -63,7 +63,7 @@ await describeWithServices('a Kafka record that fails and is large', ['kafka'], 
     const parked: (readonly [boolean, string | undefined])[] = []
     const letters = await transport.consumer.subscribe({ source: dead, maxInFlight: 5 }, (delivery) => {
       const { body, headers: received } = delivery.message
-      const reference = received[referenceHeader]
+      const reference = received['litebus-dead-letter-reference']
       parked.push([body.byteLength > 0, reference === undefined ? undefined : textOf(reference)])
       void delivery.accept()
     })

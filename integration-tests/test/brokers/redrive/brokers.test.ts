@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { createConsumer } from '@litebus/consumer'
-import { defineContract, defineHandler, reject, systemClock, uuidV7, wireHeaders } from '@litebus/core'
+import { defineContract, defineHandler, reject, systemClock, wireHeaders } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { hopHeaders } from '@litebus/core/adapter'
 import { brokerPlace, createRedrive, memoryAudit } from '@litebus/redrive'
 import { eventually } from '../../../support/services/index.ts'

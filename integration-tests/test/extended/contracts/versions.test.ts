@@ -8,7 +8,8 @@ import {
   silentLogger,
   type MessageContract,
 } from '@litebus/core'
-import { createServiceOperations, storedVersions } from '@litebus/operations'
+import { createServiceOperations } from '@litebus/operations'
+import { storedVersions } from '@litebus/operations/internal'
 import { defineSaga } from '@litebus/saga'
 import { memoryStorage } from '@litebus/storage-memory'
 import { z } from 'zod'

@@ -1,8 +1,9 @@
 /* Users' text in the statements of operators, on servers whose defaults would change the meaning of a quoted text. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
-import { createServiceOperations, createStepQueries } from '@litebus/operations'
+import { createServiceOperations } from '@litebus/operations'
+import { createStepQueries } from '@litebus/operations/internal'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'
 import { queryMysql } from '../../../support/services/mysql/query-mysql.ts'

@@ -1,7 +1,8 @@
 /* What the shared tests of replays cannot show: how the steps on MySQL meet open transactions, locks and long histories. */
 import { expect, test } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { defineContract, defineHandler, silentLogger as logger, uuidV7 } from '@litebus/core'
+import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { mysqlStorage } from '@litebus/storage-mysql'
 import { describeMysql } from '../../../support/services/mysql/describe-mysql.ts'

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import type { BusStorage } from '@litebus/bus'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { LeasedEnvelope, Lease, NewTimer } from '@litebus/core/adapter'
 import { fc, runsOf } from '../../../support/random/fast-check.ts'
 import { describeWithServices } from '../../../support/services/describe-with-services.ts'

@@ -5,14 +5,8 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, type BusOptions } from '@litebus/bus'
-import {
-  defineContract,
-  defineHandler,
-  defineJob,
-  handlersFor,
-  silentLogger as logger,
-  uuidV7,
-} from '@litebus/core'
+import { defineContract, defineHandler, defineJob, handlersFor, silentLogger as logger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import {
   mysqlStorage,
   type MysqlStorage,

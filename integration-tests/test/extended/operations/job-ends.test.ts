@@ -1,13 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus, defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject, silentLogger } from '@litebus/core'
-import {
-  createServiceOperations,
-  createStepReruns,
-  followMessage,
-  messageOutcomes,
-  type MessageSelection,
-} from '@litebus/operations'
+import { createServiceOperations, type MessageSelection } from '@litebus/operations'
+import { createStepReruns, followMessage, messageOutcomes } from '@litebus/operations/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'

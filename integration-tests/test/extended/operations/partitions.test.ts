@@ -1,12 +1,9 @@
 import { expect, it } from '@jest/globals'
 import { createConsole } from '@litebus/console'
-import { silentLogger, uuidV7 } from '@litebus/core'
-import {
-  createListQueries,
-  combinePartitions,
-  createServiceOperations,
-  type OperationsStorage,
-} from '@litebus/operations'
+import { silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
+import { createListQueries } from '@litebus/operations/internal'
+import { combinePartitions, createServiceOperations, type OperationsStorage } from '@litebus/operations'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import pg from 'pg'
 import { openInstallation, readGrants, writeGrants, job } from '../../../support/operations/installation.ts'

@@ -9,9 +9,9 @@ import {
   postpone,
   reject,
   silentLogger as logger,
-  uuidV7,
 } from '@litebus/core'
-import { liteBusNamespace, uuidV5, type NewMessage } from '@litebus/core/adapter'
+import { uuidV7, liteBusNamespace, uuidV5 } from '@litebus/core/internal'
+import type { NewMessage } from '@litebus/core/adapter'
 import { createServiceOperations, type ReplayFilter } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'

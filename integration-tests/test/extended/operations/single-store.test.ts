@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createServiceOperations, type OperationsStorage } from '@litebus/operations'
 import type { RedrivePlan } from '@litebus/redrive'
 import { postgresStorage } from '@litebus/storage-postgres'

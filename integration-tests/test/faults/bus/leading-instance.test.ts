@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '@litebus/storage-postgres'
 import { startWorker } from '../../../support/processes/worker-process.ts'
 import { eventually, postgres } from '../../../support/services/index.ts'

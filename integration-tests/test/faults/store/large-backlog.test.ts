@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'
 import { environmentOf, job } from '../../../fixtures/workers/job.ts'

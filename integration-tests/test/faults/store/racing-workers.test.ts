@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { defineHandler, uuidV7 } from '@litebus/core'
+import { defineHandler } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'

@@ -10,9 +10,9 @@ import {
   retry,
   silentLogger,
   StoreUnavailableError,
-  uuidV7,
   type MessageBusContext,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { memoryStorage } from '@litebus/storage-memory'
 import { encryption, secret } from '../../../support/payloads/keys.ts'

@@ -10,8 +10,8 @@ import {
   retry,
   silentLogger,
   StoreUnavailableError,
-  uuidV7,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'

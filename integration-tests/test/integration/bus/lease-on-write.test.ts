@@ -8,7 +8,8 @@ import {
   silentLogger as logger,
   systemClock,
 } from '@litebus/core'
-import { sqlRequests, type LeaseRequest } from '@litebus/core/adapter'
+import { sqlRequests } from '@litebus/core/internal'
+import type { LeaseRequest } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
 import pg from 'pg'

@@ -10,9 +10,8 @@ import {
   defineJob,
   reject,
   silentLogger as logger,
-  uuidV7,
 } from '@litebus/core'
-import { cipherOf } from '@litebus/core/internal'
+import { uuidV7, cipherOf } from '@litebus/core/internal'
 import { createSends } from '@litebus/operations'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'

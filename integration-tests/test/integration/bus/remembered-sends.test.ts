@@ -8,10 +8,10 @@ import {
   defineHandler,
   defineJob,
   reject,
-  uuidV7,
   type BusContext,
   type MessageStore,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import { memoryStorage } from '@litebus/storage-memory'
 import { testDatabase, type DatabaseOfKind } from '../../../support/storages/test-database.ts'

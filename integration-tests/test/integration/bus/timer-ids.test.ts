@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob, uuidV7 } from '@litebus/core'
+import { defineContract, defineHandler, defineJob } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { openInstallation } from '../../../support/operations/installation.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 

@@ -6,8 +6,8 @@ import {
   defineTransactionalHandler,
   reject,
   silentLogger,
-  uuidV7,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createOutbox } from '@litebus/outbox'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage } from '@litebus/storage-postgres'

@@ -1,14 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { createBus, type BusOptions } from '@litebus/bus'
-import {
-  defineContract,
-  defineHandler,
-  reject,
-  silentLogger,
-  uuidV7,
-  type EncryptionOptions,
-} from '@litebus/core'
-import { bodyDigest, idOfSend } from '@litebus/core/adapter'
+import { defineContract, defineHandler, reject, silentLogger, type EncryptionOptions } from '@litebus/core'
+import { uuidV7, idOfSend } from '@litebus/core/internal'
+import { bodyDigest } from '@litebus/core/adapter'
 import { createServiceOperations } from '@litebus/operations'
 import { encryption, keys, rotated, secret } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { openBilling } from '../../../support/operations/installation.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { defineContract, defineHandler, reject, uuidV7 } from '@litebus/core'
+import { defineContract, defineHandler, reject } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { job, openBilling, openInstallation } from '../../../support/operations/installation.ts'
 import { until } from '../../../support/services/eventually.ts'

@@ -1,13 +1,8 @@
 import { describe, expect, it } from '@jest/globals'
 import { defineWorkflow, sendSignal } from '@litebus/bus'
 import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
-import {
-  createServiceOperations,
-  createSignals,
-  createStepReruns,
-  type ActionResult,
-  type MessageSelection,
-} from '@litebus/operations'
+import { createServiceOperations, type ActionResult, type MessageSelection } from '@litebus/operations'
+import { createSignals, createStepReruns } from '@litebus/operations/internal'
 import { by } from '../../../support/operations/in-memory.ts'
 import { operatedBus } from '../../../support/operations/operated-bus.ts'
 import { encryption } from '../../../support/payloads/keys.ts'

@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import { defineWorkflow, type BusOptions } from '@litebus/bus'
-import { defineContract, defineHandler, defineJob, reject, uuidV7 } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, reject } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { job, openBilling } from '../../../support/operations/installation.ts'
 import { eventually } from '../../../support/services/eventually.ts'

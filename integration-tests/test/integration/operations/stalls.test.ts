@@ -10,7 +10,8 @@ import {
   silentLogger,
   type Telemetry,
 } from '@litebus/core'
-import { createServiceOperations, followMessage, type Action } from '@litebus/operations'
+import { createServiceOperations, type Action } from '@litebus/operations'
+import { followMessage } from '@litebus/operations/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'
 import { z } from 'zod'

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7, type MessageStore } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
+import type { MessageStore } from '@litebus/core'
 import type { Lease } from '@litebus/core/adapter'
 import { postgresStorage } from '@litebus/storage-postgres'
 import pg from 'pg'

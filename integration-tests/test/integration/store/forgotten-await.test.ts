@@ -4,10 +4,10 @@ import {
   defineHandler,
   noTelemetry,
   silentLogger,
-  uuidV7,
   type MessageContract,
   type WriteOptions,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createInbox, createInboxProcessor } from '@litebus/inbox'
 import { createOutbox } from '@litebus/outbox'
 import {

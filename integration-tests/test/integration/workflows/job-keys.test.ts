@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from '@jest/globals'
 import { partitionedStorage, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
 import { reject, silentLogger as logger } from '@litebus/core'
-import { createSignals } from '@litebus/operations'
+import { createSignals } from '@litebus/operations/internal'
 import {
   by,
   child,

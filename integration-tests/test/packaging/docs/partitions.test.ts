@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { defineHandler, defineJob, postpone, uuidV7 } from '@litebus/core'
+import { defineHandler, defineJob, postpone } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createServiceOperations } from '@litebus/operations'
 import { defineSaga } from '@litebus/saga'
 import { memoryBroker, memoryTransport } from '@litebus/transport-memory'

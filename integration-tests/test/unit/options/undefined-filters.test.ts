@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
-import { defineContract, defineHandler, silentLogger, uuidV7, type Logger } from '@litebus/core'
+import { defineContract, defineHandler, silentLogger, type Logger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { createOutboxProcessor } from '@litebus/outbox'
 import { createProcessor } from '@litebus/processing'

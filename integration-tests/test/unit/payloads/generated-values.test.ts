@@ -8,7 +8,7 @@ import {
   isLiteBusError,
   type MessageContract,
 } from '@litebus/core'
-import { encodeMessage } from '@litebus/core/adapter'
+import { encodeMessage } from '@litebus/core/internal'
 import { type } from 'arktype'
 import * as v from 'valibot'
 import { z } from 'zod'

@@ -8,7 +8,7 @@ import {
   type InboundMessage,
   type MessageContract,
 } from '@litebus/core'
-import { createContractRegistry } from '@litebus/core/adapter'
+import { createContractRegistry } from '@litebus/core/internal'
 import { z } from 'zod'
 
 const id = '1724442618569203714'

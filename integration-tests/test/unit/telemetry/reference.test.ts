@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
-import { allInstruments } from '@litebus/core/adapter'
+import { allInstruments } from '@litebus/core/internal'
 import { instrumentsPage, instrumentsPageUrl } from '../../../../scripts/manual/instruments-page.ts'
 
 test('the reference page of the instruments matches the catalogue', async () => {

@@ -1,7 +1,7 @@
 /* What a bus writes and reads, according to its plan. */
 import type { MessageContract } from '@litebus/core'
-import { receiverTopic } from '@litebus/core/adapter'
 import {
+  receiverTopic,
   defaultMaxMessageBytes,
   isJob,
   readableVersions,

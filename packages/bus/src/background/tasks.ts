@@ -1,13 +1,6 @@
 import { noTelemetry, type LogFields } from '@litebus/core'
-import {
-  absenceOf,
-  errorFields,
-  isolateLogger,
-  isolateTelemetry,
-  sleep,
-  unrecordedWhile,
-} from '@litebus/core/adapter'
-import { inFreshContext, pollingClock } from '@litebus/core/internal'
+import { absenceOf, errorFields, isolateTelemetry, sleep, inFreshContext } from '@litebus/core/adapter'
+import { isolateLogger, unrecordedWhile, pollingClock } from '@litebus/core/internal'
 import type { BusPlan } from '../plan/plan.ts'
 
 /**

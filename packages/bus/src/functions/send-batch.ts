@@ -8,7 +8,7 @@ import type {
   SendOptions,
   SendReceipt,
 } from '@litebus/core'
-import { toCaller } from '@litebus/core/adapter'
+import { toCaller } from '@litebus/core/internal'
 import { sendAll } from '../send/batch.ts'
 
 /**

@@ -1,5 +1,6 @@
 import { ArgumentError, systemClock } from '@litebus/core'
-import { sleep, sqlRequests } from '@litebus/core/adapter'
+import { sleep } from '@litebus/core/adapter'
+import { sqlRequests } from '@litebus/core/internal'
 import { allEnded } from '../partitions/all-ended.ts'
 import type { Assembly, Runtime } from '../runtime/runtime.ts'
 import { countDueTimers } from './backlog.ts'

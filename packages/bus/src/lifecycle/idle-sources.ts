@@ -1,6 +1,5 @@
 import { systemClock, type Transport } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { sleep, withTimeoutOr } from '@litebus/core/adapter'
 import type { Ingress } from '@litebus/ingress'
 
 /** Without an exact count from the broker, a source is idle after this time without a delivery. */

@@ -1,6 +1,5 @@
 import { noTelemetry } from '@litebus/core'
 import {
-  isolateLogger,
   isolateTelemetry,
   type ControlLog,
   type Finding,
@@ -9,6 +8,7 @@ import {
   type TimingSum,
 } from '@litebus/core/adapter'
 import {
+  isolateLogger,
   controlsOf,
   findProblems,
   findStalls,

@@ -1,7 +1,6 @@
 /* Each run has a runtime of its own on the bus's storage and transport, so none of its loops outlives it. */
 import { ArgumentError, InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { optional, resolveGroup } from '@litebus/core/adapter'
-import { inFreshContext, withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { optional, resolveGroup, inFreshContext, withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import type { Blueprint } from '../assembly.ts'
 import type { BusLifecycle, BusStopReport, RunOnceOptions, RunOnceReport } from '../bus-types.ts'
 import type { ConfiguredProcessor } from '../runtime/engines.ts'

@@ -1,7 +1,6 @@
 import { env } from 'node:process'
 import type { Logger } from '@litebus/core'
-import type { ServiceInstance } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { type ServiceInstance, processWide } from '@litebus/core/adapter'
 
 /** Global, since a hot reload can load this module anew. Host and pid would not do: a restarted container keeps both. */
 const running = processWide('runningInstances', () => new Set<string>())

@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Logger } from '@litebus/core'
-import { errorFields, type InstanceRegistry, type ServiceInstance } from '@litebus/core/adapter'
-import { createLogThrottle, withTimeoutOr } from '@litebus/core/internal'
+import {
+  errorFields,
+  type InstanceRegistry,
+  type ServiceInstance,
+  createLogThrottle,
+  withTimeoutOr,
+} from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 import { forwardStranded } from '../subscriptions/forwarding.ts'
 import type { BusPlan } from '../plan/plan.ts'

@@ -1,6 +1,5 @@
 import { StoreUnavailableError, TransportUnavailableError, type Clock, type Logger } from '@litebus/core'
-import { absenceOf, errorFields, sleep, untilAborted } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { absenceOf, errorFields, sleep, untilAborted, createLogThrottle } from '@litebus/core/adapter'
 import type { HostedPart } from '@litebus/host'
 
 /** Work that a bus does once at start, even if its database or broker becomes available only later. */

@@ -1,4 +1,4 @@
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import type { HealthReport, HostedPart, StopBudget } from '@litebus/host'
 import type { Assembly, Runtime } from '../runtime/runtime.ts'
 import type { BusStorage } from '../plan/bus-options.ts'

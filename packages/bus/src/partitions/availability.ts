@@ -1,5 +1,6 @@
 import { StoreUnavailableError, type Clock } from '@litebus/core'
-import { isStoreOutage, withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
+import { isStoreOutage } from '@litebus/core/internal'
 
 /** A partition that takes longer counts as down. It is below the time for which an ingress waits for its probe. */
 export const patienceMs = 3000

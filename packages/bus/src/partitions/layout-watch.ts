@@ -1,6 +1,5 @@
 import { isLiteBusError, type Clock, type Logger } from '@litebus/core'
-import type { Finding } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { type Finding, withTimeoutOr } from '@litebus/core/adapter'
 import type { Feature } from '../background/feature.ts'
 import type { Layout } from './layout.ts'
 

@@ -1,7 +1,12 @@
 /* Compares the configured partitions with what their stores have recorded. */
 import { isLiteBusError, OptionsError, type Clock } from '@litebus/core'
-import type { ControlLog, PartitionPlace, PartitionRecord } from '@litebus/core/adapter'
-import { inFreshContext, withTimeoutOr } from '@litebus/core/internal'
+import {
+  type ControlLog,
+  type PartitionPlace,
+  type PartitionRecord,
+  inFreshContext,
+  withTimeoutOr,
+} from '@litebus/core/adapter'
 import type { BusStorage } from '../plan/bus-options.ts'
 import { changedMapping, entryOf, type Directory } from './directory.ts'
 

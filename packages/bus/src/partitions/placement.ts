@@ -1,6 +1,6 @@
 /* Keeps each send and each run of a handler in the partition of its tenant. */
 import { InvalidOperationError, reject, type HandlerContext, type HandlerResult } from '@litebus/core'
-import { sqlRequests } from '@litebus/core/adapter'
+import { sqlRequests } from '@litebus/core/internal'
 import type { HandlerPartition } from '../handle/run-handler.ts'
 import type { Outgoing } from '../send/outgoing.ts'
 import type { SetPartition } from '../send/send.ts'

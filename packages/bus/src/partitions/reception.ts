@@ -6,8 +6,8 @@ import {
   type InboxReceipt,
   type WriteItem,
 } from '@litebus/core'
-import { isolateLogger } from '@litebus/core/adapter'
-import { cipherOf, coalesce, createLogThrottle, isStoreOutage, withTimeoutOr } from '@litebus/core/internal'
+import { createLogThrottle, withTimeoutOr } from '@litebus/core/adapter'
+import { isolateLogger, cipherOf, coalesce, isStoreOutage } from '@litebus/core/internal'
 import { createAvailability, type Availability } from './availability.ts'
 import { entryOf } from './directory.ts'
 import { createKeptQueue } from './kept-queue.ts'

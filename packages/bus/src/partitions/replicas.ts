@@ -1,7 +1,6 @@
 /* What concerns the whole service is kept in every partition, so that publishing depends on no single one. */
 import { StoreUnavailableError, type Clock } from '@litebus/core'
-import type { StreamNotes } from '@litebus/core/adapter'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { type StreamNotes, withTimeoutOr } from '@litebus/core/adapter'
 
 /** How long the first answer waits for the others. */
 const patienceMs = 1000

@@ -7,8 +7,8 @@ import {
   type HandlerResult,
   type InboxStore,
 } from '@litebus/core'
-import { deploymentDelayMs, errorFields, isolateLogger } from '@litebus/core/adapter'
-import { createLogThrottle, readableVersions } from '@litebus/core/internal'
+import { errorFields, createLogThrottle } from '@litebus/core/adapter'
+import { deploymentDelayMs, isolateLogger, readableVersions } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
 import { pick, type ResolvedBusOptions } from '../plan/bus-options.ts'
 import type { Worker } from '../runtime/engines.ts'

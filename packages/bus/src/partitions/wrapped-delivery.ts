@@ -1,7 +1,6 @@
 /* The row in which home keeps a delivery. Only the payload within it is encrypted, so that forwarding needs no key. */
 import {
   defineContract,
-  uuidV7,
   type HandlerContext,
   type MessageContract,
   type MessageFilter,
@@ -9,8 +8,10 @@ import {
   type WriteItem,
   type WriteOptions,
 } from '@litebus/core'
-import { definedOptions, unplacedMessages } from '@litebus/core/adapter'
 import {
+  uuidV7,
+  definedOptions,
+  unplacedMessages,
   envelopePrefix,
   isEncrypted,
   keyIdOf,

@@ -1,6 +1,7 @@
 import { OptionsError, type AnyMessageHandler } from '@litebus/core'
-import { createHandlerRegistry, rangeFaults } from '@litebus/core/adapter'
+import { rangeFaults } from '@litebus/core/adapter'
 import {
+  createHandlerRegistry,
   copyHandler,
   defaultGroup,
   handlerFaults,

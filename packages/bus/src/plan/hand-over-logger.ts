@@ -1,6 +1,4 @@
-import { consoleLogger } from '@litebus/core'
-import { isolateLogger } from '@litebus/core/adapter'
-import { commandLine } from '@litebus/core/internal'
+import { consoleLogger, isolateLogger, commandLine } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from './bus-options.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { isolateLogger } from '@litebus/core/adapter'
+import { isolateLogger } from '@litebus/core/internal'
 import type { BusPlan } from './plan.ts'
 
 /**

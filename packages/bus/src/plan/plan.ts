@@ -1,5 +1,6 @@
 import { OptionsError, type AnyMessageHandler, type MessageContract } from '@litebus/core'
-import { createContractRegistry, type ServiceProfile, type ServiceTopology } from '@litebus/core/adapter'
+import type { ServiceProfile, ServiceTopology } from '@litebus/core/adapter'
+import { createContractRegistry } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from './bus-options.ts'
 import { nameFaults, readGroups, type HandlerGroup } from './groups.ts'
 import { serviceStorage, type ServiceStorage } from './storage.ts'

@@ -12,7 +12,8 @@ import {
   type SendReceipt,
   type WriteOptions,
 } from '@litebus/core'
-import { definedOptions, type Timer } from '@litebus/core/adapter'
+import type { Timer } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 import {
   joinBatchKey,

@@ -2,7 +2,8 @@
  * The type of a message on its way to a store, and the checks of its options that run before the middleware.
  */
 import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@litebus/core'
-import { isStorableText, type AppendResult, type MessageWriter } from '@litebus/core/adapter'
+import type { AppendResult } from '@litebus/core/adapter'
+import { isStorableText, type MessageWriter } from '@litebus/core/internal'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 
 /** A message that was passed to a method such as `send`, and is not stored yet. */

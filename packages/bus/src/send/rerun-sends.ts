@@ -4,8 +4,8 @@
  * `features/reruns/reruns.ts` explains reruns.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { HandlerIdentity } from '@litebus/core/adapter'
-import { executionOf, processWide, type RerunScope } from '@litebus/core/internal'
+import { type HandlerIdentity, processWide } from '@litebus/core/adapter'
+import { executionOf, type RerunScope } from '@litebus/core/internal'
 import type { Outgoing } from './outgoing.ts'
 
 const current = processWide('rerunSender', () => new AsyncLocalStorage<HandlerIdentity | undefined>())

@@ -6,8 +6,8 @@
  * application can call `send` in a transaction without awaiting the result. If the write started later, the
  * transaction could commit first, without the message.
  */
-import { ArgumentError, uuidV7, type SendReceipt } from '@litebus/core'
-import { copyOptions } from '@litebus/core/internal'
+import { ArgumentError, type SendReceipt } from '@litebus/core'
+import { uuidV7, copyOptions } from '@litebus/core/internal'
 import type { SendMiddleware } from '../plan/bus-options.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { checkUniqueKey, normalizeDelay, uniqueKeyOf, type Outgoing, type Write } from './outgoing.ts'

@@ -1,12 +1,11 @@
 import {
-  isolateLogger,
   sleep,
   type GroupsOf,
   type GroupSubscription,
   type ServiceInstance,
   type SubscriptionSnapshot,
 } from '@litebus/core/adapter'
-import { ignoredNames } from '@litebus/core/internal'
+import { isolateLogger, ignoredNames } from '@litebus/core/internal'
 import { tickMs, type Task } from '../background/tasks.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { viewsOf, type ContractView, type IsRemoved, type Subscription } from './subscription-view.ts'

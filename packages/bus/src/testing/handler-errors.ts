@@ -1,5 +1,5 @@
 import type { ErrorContext, Logger } from '@litebus/core'
-import { createLogThrottle } from '@litebus/core/internal'
+import { createLogThrottle } from '@litebus/core/adapter'
 import type { Feature } from '../background/feature.ts'
 import type { BusPlan } from '../plan/plan.ts'
 

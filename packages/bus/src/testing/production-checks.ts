@@ -1,5 +1,5 @@
 import { MessageContractNotRegisteredError, silentLogger, type MessageContract } from '@litebus/core'
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import { memoryStorage } from '@litebus/storage-memory'
 import { planBus } from '../assembly.ts'
 import { createBus } from '../bus.ts'

@@ -5,9 +5,9 @@ import {
   StoreUnavailableError,
   TopologyMismatchError,
   TransportUnavailableError,
-  uuidV7,
   type Transport,
 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { ServiceTopology } from '@litebus/core/adapter'
 import { memoryStorage, type MemoryTransaction } from '@litebus/storage-memory'
 import { memoryTransport } from '@litebus/transport-memory'

@@ -1,5 +1,5 @@
 import { silentLogger, type Logger } from '@litebus/core'
-import { errorType } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import { openDatabase, openPostgres, type Migratable } from '../storages.ts'
 import type { ExportedStorage } from '../exported-storage.ts'
 import type { PartitionedStorage } from '../partitions/storage.ts'

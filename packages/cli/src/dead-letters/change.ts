@@ -1,10 +1,5 @@
-import {
-  paceDefaults,
-  type Approval,
-  type GroupReport,
-  type RedrivePlan,
-  type RedriveReport,
-} from '@litebus/redrive'
+import type { Approval, GroupReport, RedrivePlan, RedriveReport } from '@litebus/redrive'
+import { paceDefaults } from '@litebus/redrive/internal'
 import { masked } from '../said.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'

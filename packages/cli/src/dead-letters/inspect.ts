@@ -1,4 +1,5 @@
-import { listingDefaults, maxLimit, type DeadLetter, type DeadLetterOverview } from '@litebus/redrive'
+import type { DeadLetter, DeadLetterOverview } from '@litebus/redrive'
+import { listingDefaults, maxLimit } from '@litebus/redrive/internal'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'

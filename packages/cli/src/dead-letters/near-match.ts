@@ -1,4 +1,5 @@
-import { maxLimit, type RedrivePlan } from '@litebus/redrive'
+import type { RedrivePlan } from '@litebus/redrive'
+import { maxLimit } from '@litebus/redrive/internal'
 import { quoted } from '../command-line.ts'
 import type { Terminal } from '../terminal.ts'
 import { filterOf, spellingsOf, type ActOptions } from './options.ts'

@@ -1,4 +1,4 @@
-import { isUuid } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import type { MessageSelection } from '@litebus/operations'
 import type { DeadLetterFilter } from '@litebus/redrive'
 import { trimmedIds } from '../option-parsers.ts'

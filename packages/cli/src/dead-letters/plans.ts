@@ -1,4 +1,5 @@
-import { maxLimit, type RedrivePlan } from '@litebus/redrive'
+import type { RedrivePlan } from '@litebus/redrive'
+import { maxLimit } from '@litebus/redrive/internal'
 import { kindOfPlace, placeOf } from '../catalog.ts'
 import type { Settings } from '../settings.ts'
 import { plain, json as toJson, type Terminal } from '../terminal.ts'

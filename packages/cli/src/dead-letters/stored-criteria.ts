@@ -1,7 +1,9 @@
 /* A place of dead letters knows neither reasons, payloads nor encryption keys, so these options are resolved to message ids. */
-import { definedOptions } from '@litebus/core/adapter'
-import { describeGaps, type MessageSelection } from '@litebus/operations'
-import { maxLimit, type DeadLetterFilter, type RedriveRequest } from '@litebus/redrive'
+import { definedOptions } from '@litebus/core/internal'
+import type { MessageSelection } from '@litebus/operations'
+import { describeGaps } from '@litebus/operations/internal'
+import type { DeadLetterFilter, RedriveRequest } from '@litebus/redrive'
+import { maxLimit } from '@litebus/redrive/internal'
 import type { Terminal } from '../terminal.ts'
 import { UsageError } from '../usage-error.ts'
 import { isStore, type OpenTool } from './tool.ts'

@@ -1,13 +1,12 @@
-import { definedOptions, isUuid } from '@litebus/core/adapter'
-import {
-  describeLimits,
-  type ActionRecord,
-  type AuditCriteria,
-  type AuditEntry,
-  type MessageDetails,
-  type PageRequest,
+import { definedOptions, isUuid, nameOfEntry } from '@litebus/core/internal'
+import type {
+  ActionRecord,
+  AuditCriteria,
+  AuditEntry,
+  MessageDetails,
+  PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/core/internal'
+import { describeLimits } from '@litebus/operations/internal'
 import { dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'

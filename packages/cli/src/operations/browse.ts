@@ -1,12 +1,6 @@
 import { pausedContractsOf } from '@litebus/core/internal'
-import {
-  createStepQueries,
-  describeGaps,
-  type MessageSelection,
-  type PageRequest,
-  type ServiceOperations,
-  type WorkCount,
-} from '@litebus/operations'
+import type { MessageSelection, PageRequest, ServiceOperations, WorkCount } from '@litebus/operations'
+import { createStepQueries, describeGaps } from '@litebus/operations/internal'
 import { countCell } from '../count-cell.ts'
 import { commandLine } from '../command-line.ts'
 import { ageOf, plain } from '../terminal.ts'

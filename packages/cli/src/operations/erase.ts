@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { Erasure, ErasureCounts, ErasureResult } from '@litebus/operations'
 import { flagOf, sessionOf } from '../catalog.ts'
 import { planLine, quoted, type Flags } from '../command-line.ts'

@@ -1,5 +1,6 @@
 /* Finds the steps that fail in many workflows. Such workflows count as waiting, so no stall and no dead letter reveals them. */
-import { createStepQueries, type ExplainedMessage } from '@litebus/operations'
+import type { ExplainedMessage } from '@litebus/operations'
+import { createStepQueries } from '@litebus/operations/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'

@@ -1,5 +1,6 @@
 import type { RateLimit } from '@litebus/core'
-import { describeLimits, type LimitPatch, type LimitStatus } from '@litebus/operations'
+import type { LimitPatch, LimitStatus } from '@litebus/operations'
+import { describeLimits } from '@litebus/operations/internal'
 import { json as toJson, table, type Column } from '../terminal.ts'
 import { durationOf } from '../times.ts'
 import { UsageError } from '../usage-error.ts'

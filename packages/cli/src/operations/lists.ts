@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { TimerCriteria, Page, PageRequest, ScheduleOverview } from '@litebus/operations'
 import { commandLine, planLine } from '../command-line.ts'
 import { periodOf } from '../times.ts'

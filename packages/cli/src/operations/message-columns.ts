@@ -1,11 +1,6 @@
 import { sendersKeyOf, stepWaitOf } from '@litebus/core/internal'
-import {
-  whyOf,
-  type ExplainedMessage,
-  type MessageOutcome,
-  type MessageSummary,
-  type WaitReason,
-} from '@litebus/operations'
+import type { ExplainedMessage, MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
+import { whyOf } from '@litebus/operations/internal'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'

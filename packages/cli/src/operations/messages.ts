@@ -1,5 +1,4 @@
-import { createStepQueries } from '@litebus/operations'
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions, nameOfEntry } from '@litebus/core/internal'
 import type {
   FindRequest,
   MessageDetails,
@@ -7,7 +6,7 @@ import type {
   MessageSummary,
   PageRequest,
 } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/core/internal'
+import { createStepQueries } from '@litebus/operations/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'

@@ -1,5 +1,6 @@
-import { isUuid } from '@litebus/core/adapter'
-import { findNearby, type MessageSelection } from '@litebus/operations'
+import { isUuid } from '@litebus/core/internal'
+import type { MessageSelection } from '@litebus/operations'
+import { findNearby } from '@litebus/operations/internal'
 import { commandLine, quoted } from '../command-line.ts'
 import type { Invocation } from './invocation.ts'
 import { axisOf, criteriaOf, flagsOf, type SelectionOptions } from './selection.ts'

@@ -1,5 +1,5 @@
-import { definedOptions } from '@litebus/core/adapter'
 import { isUtf8 } from 'node:buffer'
+import { definedOptions } from '@litebus/core/internal'
 import type {
   MessageSummary,
   PageRequest,

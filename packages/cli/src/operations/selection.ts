@@ -1,13 +1,9 @@
 /* The options that select messages, timers, instances and entries. Each has one name and meaning in all commands. */
-import { definedOptions, type Axis } from '@litebus/core/adapter'
-import {
-  messageOutcomes,
-  waitReasons,
-  type MessageSelection,
-  type MessageSummary,
-  type Why,
-} from '@litebus/operations'
 import { InvalidArgumentError, Option, type Command } from 'commander'
+import type { Axis } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
+import type { MessageSelection, MessageSummary, Why } from '@litebus/operations'
+import { messageOutcomes, waitReasons } from '@litebus/operations/internal'
 import { dashed, type Flags } from '../command-line.ts'
 import { stateNames } from './message-columns.ts'
 import { several, trimmedIds } from '../option-parsers.ts'

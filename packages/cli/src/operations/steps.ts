@@ -1,4 +1,5 @@
-import type { MessageDetails, StepQueries, StepSummary } from '@litebus/operations'
+import type { MessageDetails, StepSummary } from '@litebus/operations'
+import type { StepQueries } from '@litebus/operations/internal'
 import { commandLine, type Flags } from '../command-line.ts'
 import { plain, table, type Column, type Terminal } from '../terminal.ts'
 import { timeOf } from './invocation.ts'

@@ -1,5 +1,6 @@
-import { receiverTopic } from '@litebus/core/adapter'
-import { followMessage, type ExplainedMessage, type TrailStep } from '@litebus/operations'
+import { receiverTopic } from '@litebus/core/internal'
+import type { ExplainedMessage } from '@litebus/operations'
+import { followMessage, type TrailStep } from '@litebus/operations/internal'
 import { planLine } from '../command-line.ts'
 import { json as toJson, plain, ageOf } from '../terminal.ts'
 import { timeOf, type Invocation, type Service } from './invocation.ts'

@@ -1,4 +1,4 @@
-import { storedVersions } from '@litebus/operations'
+import { storedVersions } from '@litebus/operations/internal'
 import { printPage, type Invocation } from './invocation.ts'
 
 /** Prints the contract versions that the service stores or upcasts. */

@@ -1,5 +1,5 @@
-import { uuidV7 } from '@litebus/core'
 import type { ActionNote } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { createOperations } from '@litebus/operations'
 import { confirmCount } from '../confirmation.ts'
 import { approvalOf, type ActionOptions } from '../operations/perform.ts'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { Client } from 'pg'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { openDatabase, type Database } from '../arrange.ts'

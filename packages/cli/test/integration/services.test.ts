@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
-import { copyForGroup } from '@litebus/core/internal'
+import { uuidV7, copyForGroup } from '@litebus/core/internal'
 import { testDatabase } from '../../../../integration-tests/support/storages/test-database.ts'
 import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase, type Database } from '../arrange.ts'

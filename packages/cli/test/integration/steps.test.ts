@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { databaseKind } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openDatabase } from '../arrange.ts'
 import { litebus } from '../run-litebus.ts'

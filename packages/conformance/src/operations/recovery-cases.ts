@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
 import type { ErasureTrail } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { aLease } from '../bus/support.ts'
 import { aMessage, messages, only } from '../store/support.ts'
 import { readAll, type OperationsCase, type OperationsFixture } from './operations-fixture.ts'

@@ -1,6 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { uuidV7, type StoredMessage } from '@litebus/core'
+import type { StoredMessage } from '@litebus/core'
 import type { NewMessage, Replay, ReplayFilter, ReplayStore } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage, at, deadLettered, leaseAll, messages, only, succeeded } from '../store/support.ts'
 import { readAll, type OperationsCase, type OperationsFixture } from './operations-fixture.ts'
 

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage } from '../store/support.ts'
 import { readAll, type OperationsCase } from './operations-fixture.ts'
 

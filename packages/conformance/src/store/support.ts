@@ -1,11 +1,5 @@
 import { AssertionError, deepStrictEqual, ok } from 'node:assert/strict'
-import {
-  isLiteBusError,
-  uuidV7,
-  type LiteBusError,
-  type LiteBusErrorCode,
-  type MessageStore,
-} from '@litebus/core'
+import { isLiteBusError, type LiteBusError, type LiteBusErrorCode, type MessageStore } from '@litebus/core'
 import type {
   LeaseBatch,
   LeasedEnvelope,
@@ -13,6 +7,7 @@ import type {
   NewMessage,
   SettleOutcome,
 } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import type { ConformanceCase } from '../frame/suite.ts'
 import type { StoreCapabilities, StoreFixture } from './store-fixture.ts'
 

@@ -1,4 +1,5 @@
-import { type Action, type MessageSelection, type Reruns, type StepRerunPlan } from '@litebus/operations'
+import type { Action, MessageSelection, Reruns } from '@litebus/operations'
+import type { StepRerunPlan } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { timeOf } from '../http/form.ts'
 import {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { isLiteBusError, uuidV7 } from '@litebus/core'
+import { isLiteBusError } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { MessageSummary, SendableContract, Sends } from '@litebus/operations'
 import { HttpError, messageOf } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'

@@ -1,6 +1,6 @@
+import { definedOptions, nameOfEntry } from '@litebus/core/internal'
 import {
   actionPermissions,
-  describeLimits,
   type ActionRecord,
   type AlarmEntry,
   type AuditCriteria,
@@ -8,8 +8,7 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
-import { definedOptions } from '@litebus/core/adapter'
-import { nameOfEntry } from '@litebus/core/internal'
+import { describeLimits } from '@litebus/operations/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'

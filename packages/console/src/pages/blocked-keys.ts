@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { Criteria, HeldKey, MessageSummary, Page } from '@litebus/operations'
 import { messageActions, readOutcomes } from '../actions/links.ts'
 import { readSelection, selectionUrl } from '../actions/selection.ts'

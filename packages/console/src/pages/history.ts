@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { FailureCriteria } from '@litebus/operations'
 import { readSelection } from '../actions/selection.ts'
 import { storeOf } from '../redrive/selection.ts'

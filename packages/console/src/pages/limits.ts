@@ -1,10 +1,5 @@
-import {
-  describeLimits,
-  type LimitOverride,
-  type LimitPatch,
-  type LimitRequest,
-  type LimitStatus,
-} from '@litebus/operations'
+import type { LimitOverride, LimitPatch, LimitRequest, LimitStatus } from '@litebus/operations'
+import { describeLimits } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import {

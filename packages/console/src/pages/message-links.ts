@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { MessageSummary } from '@litebus/operations'
 import type { LinkedMessage, MessageLink } from '../types.ts'
 import { buttons, notice } from '../ui/components.ts'

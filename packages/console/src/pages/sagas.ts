@@ -1,5 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
-import { sagaStatuses } from '@litebus/core/internal'
+import { definedOptions, sagaStatuses } from '@litebus/core/internal'
 import type { SagaCriteria, SagaSummary } from '@litebus/operations'
 import { offer } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'

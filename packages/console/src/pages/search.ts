@@ -1,4 +1,5 @@
-import { followMessage, type FindRequest, type Operations, type Trail } from '@litebus/operations'
+import type { FindRequest, Operations } from '@litebus/operations'
+import { followMessage, type Trail } from '@litebus/operations/internal'
 import { card, currentUrl, empty, link, notice, pager, partOf } from '../ui/components.ts'
 import type { Content } from '../ui/elements.ts'
 import { messageTable } from '../ui/messages.ts'

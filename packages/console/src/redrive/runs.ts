@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import type { GroupReport, Redrive, RedrivePlan } from '@litebus/redrive'
 import { HttpError, messageOf } from '../http/errors.ts'
 

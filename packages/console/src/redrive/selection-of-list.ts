@@ -1,6 +1,5 @@
 /* "Redrive all" keeps the filters of its list in the parameter `list`, since some of their names mean other things to a redrive. */
-import { definedOptions } from '@litebus/core/adapter'
-import { cancelledByOperator } from '@litebus/core/internal'
+import { definedOptions, cancelledByOperator } from '@litebus/core/internal'
 import type { MessageSelection } from '@litebus/operations'
 import type { RedriveRequest } from '@litebus/redrive'
 import { readSelection, selectionBy, selectionUrl } from '../actions/selection.ts'

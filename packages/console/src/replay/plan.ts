@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { ReplayFilter, ReplayPlan, ReplayReceivers } from '@litebus/operations'
 import { reasonOf, timeOf } from '../http/form.ts'
 import {

@@ -1,4 +1,5 @@
-import { messageOutcomes, waitReasons, type Why } from '@litebus/operations'
+import type { Why } from '@litebus/operations'
+import { messageOutcomes, waitReasons } from '@litebus/operations/internal'
 import type { Filters } from '../actions/selection.ts'
 import type { Visit } from '../visit.ts'
 import { currentUrl } from './components.ts'

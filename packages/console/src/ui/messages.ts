@@ -1,5 +1,6 @@
 import { sendersKeyOf } from '@litebus/core/internal'
-import { whyOf, type MessageOutcome, type MessageSummary, type WaitReason } from '@litebus/operations'
+import type { MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
+import { whyOf } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
 import {
   actionLink,

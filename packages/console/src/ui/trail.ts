@@ -1,4 +1,4 @@
-import type { Trail, TrailStep } from '@litebus/operations'
+import type { Trail, TrailStep } from '@litebus/operations/internal'
 import type { Visit } from '../visit.ts'
 import { buttons, card, detail, link, notice, relativeTime, urlOf } from './components.ts'
 import { tag, type Content } from './elements.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'
 import { eventually } from '../../../../integration-tests/support/services/eventually.ts'

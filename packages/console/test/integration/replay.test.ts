@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { storageKind, testStorage } from '../../../../integration-tests/support/storages/tested-storages.ts'
 import { openConsole } from '../arrange.ts'
 

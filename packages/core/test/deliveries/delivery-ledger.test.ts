@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { systemClock, type Clock } from '@litebus/core'
-import { createDeliveryLedger, type Delivery, type SendResult } from '@litebus/core/adapter'
+import { createDeliveryLedger } from '../../src/transport-kit/deliveries/delivery-ledger.ts'
+import type { Delivery, SendResult } from '@litebus/core/adapter'
 
 interface Calls {
   readonly sent: string[]

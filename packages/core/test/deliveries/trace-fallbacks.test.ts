@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { readTrace } from '@litebus/core/adapter'
+import { readTrace } from '../../src/transport-kit/wire/trace-header.ts'
 
 const ids = '00-5759e988bd862e3fe1be46a994272793-53995c3f42cd8ad8'
 const other = `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`

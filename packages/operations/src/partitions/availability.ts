@@ -1,6 +1,5 @@
 import { StoreUnavailableError, systemClock as clock } from '@litebus/core'
-import type { PartitionPlace } from '@litebus/core/adapter'
-import { withTimeout } from '@litebus/core/internal'
+import { type PartitionPlace, withTimeout } from '@litebus/core/adapter'
 import type { OperationsStorage } from '../storage.ts'
 
 /** A read waits this long to learn whether a partition answers. Its own query may then take longer. */

@@ -1,6 +1,6 @@
 /* Makes sure that no operation presents a part of a service as the whole. */
 import { InvalidOperationError, StoreUnavailableError } from '@litebus/core'
-import { errorType } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import type { Redrive } from '@litebus/redrive'
 import type { LimitOperations } from '../limits.ts'
 import type { Context, Partitioned } from '../options.ts'

@@ -1,12 +1,6 @@
 import type { MessageFilter, MessageRecord } from '@litebus/core'
-import {
-  readPurge,
-  readRequeue,
-  type Axis,
-  type DeadLetterCount,
-  type DeadLetterReader,
-  type SagaStore,
-} from '@litebus/core/adapter'
+import type { Axis, DeadLetterCount, DeadLetterReader, SagaStore } from '@litebus/core/adapter'
+import { readPurge, readRequeue } from '@litebus/core/internal'
 import { invalidCursor } from '../pages.ts'
 import type { OperationsStorage } from '../storage.ts'
 import type { FanOut } from './fan-out.ts'

@@ -1,10 +1,5 @@
-import {
-  definedOptions,
-  type Replay,
-  type ReplaySpan,
-  type ReplayStore,
-  type ReplaySurvey,
-} from '@litebus/core/adapter'
+import type { Replay, ReplaySpan, ReplayStore, ReplaySurvey } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { FanOut } from './fan-out.ts'
 import { readMerged, timeOfId } from './lists.ts'
 import { added, earlier, later, mergeBy } from './merge.ts'

@@ -1,5 +1,6 @@
 import { types } from 'node:util'
-import { isUuid, optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
+import { optional, required, type OptionShape, type ReplayFilter } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import { isStorable, textRule } from '../arguments.ts'
 import type { ReplayOptions, ReplayReceivers, ReplayRequest } from './types.ts'
 

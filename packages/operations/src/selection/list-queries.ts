@@ -1,5 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
-import { isUuid, type Axis, type BoundedCount } from '@litebus/core/adapter'
+import type { Axis, BoundedCount } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'

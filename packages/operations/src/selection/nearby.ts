@@ -1,4 +1,4 @@
-import { definedOptions } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { MessageSelection, ServiceOperations } from '../service-types.ts'
 import type { Selector } from './select-messages.ts'
 

@@ -1,14 +1,8 @@
 /* Fields are compared here, since a store can neither decrypt a body nor assume that it is JSON. */
 import { Buffer } from 'node:buffer'
 import { InvalidOperationError } from '@litebus/core'
-import {
-  sqlRequests,
-  type Axis,
-  type ScannedPayload,
-  type WorkFilter,
-  type WorkItem,
-} from '@litebus/core/adapter'
-import { payloadOf } from '@litebus/core/internal'
+import type { Axis, ScannedPayload, WorkFilter, WorkItem } from '@litebus/core/adapter'
+import { sqlRequests, payloadOf } from '@litebus/core/internal'
 import type { ServiceContext } from '../options.ts'
 import { decodeCursor, encodeCursor } from '../pages.ts'
 import type { Page, PageRequest, PayloadCoverage } from '../types.ts'

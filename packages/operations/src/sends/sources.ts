@@ -9,13 +9,15 @@ import {
   type SendOptions,
   type InboxStore,
 } from '@litebus/core'
+import type { NewMessage, ServiceInstance, SubscriptionSnapshot } from '@litebus/core/adapter'
 import {
   createMessageWriter,
-  type NewMessage,
-  type ServiceInstance,
-  type SubscriptionSnapshot,
-} from '@litebus/core/adapter'
-import { cipherOf, copyForGroup, internalsOf, sagaPrefix, type SendDrafts } from '@litebus/core/internal'
+  cipherOf,
+  copyForGroup,
+  internalsOf,
+  sagaPrefix,
+  type SendDrafts,
+} from '@litebus/core/internal'
 import type { Context } from '../options.ts'
 import type { SendableContract, SendsOptions } from './types.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'

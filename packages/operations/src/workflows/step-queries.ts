@@ -1,6 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
-import { isUuid, type StepRecord, type WorkCount } from '@litebus/core/adapter'
-import { keyIdOf, type ChildEnds } from '@litebus/core/internal'
+import type { StepRecord, WorkCount } from '@litebus/core/adapter'
+import { isUuid, keyIdOf, type ChildEnds } from '@litebus/core/internal'
 import { readRequest } from '../arguments.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'

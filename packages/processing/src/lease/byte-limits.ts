@@ -1,4 +1,4 @@
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import type { HeldLeases } from '../held-leases.ts'
 
 /** One processor's share of `maxHeldBytes`, which several processors may have in common. */

@@ -1,6 +1,5 @@
 import type { Clock, MessageStore } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
-import { processWide } from '@litebus/core/internal'
+import { type Timer, processWide } from '@litebus/core/adapter'
 import type { HeldWork } from '../held-work.ts'
 import type { LeaseCalls, HeldLeases } from '../held-leases.ts'
 import type { ErrorLog } from '../observe/error-log.ts'

@@ -2,12 +2,12 @@ import type { Clock, Failure, Logger, StoredMessage, Telemetry, MessageStore } f
 import {
   absenceOf,
   errorFields,
-  timerOrderingKey,
-  createGivenUpLog,
   type Timer,
   type GivenUpMessage,
+  createLogThrottle,
+  withTimeout,
 } from '@litebus/core/adapter'
-import { createLogThrottle, stackFrames, withTimeout } from '@litebus/core/internal'
+import { timerOrderingKey, createGivenUpLog, stackFrames } from '@litebus/core/internal'
 
 /** The store operations of a processor. */
 export type StoreOperation =

@@ -1,6 +1,6 @@
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { axisInstruments, type Axis, type InstrumentId } from '@litebus/core/adapter'
-import { defaultGroup, groupTimingInstruments } from '@litebus/core/internal'
+import type { Axis, InstrumentId } from '@litebus/core/adapter'
+import { axisInstruments, defaultGroup, groupTimingInstruments } from '@litebus/core/internal'
 import type { PassSummary } from '../held-work.ts'
 
 /** The metrics of one processor. Their names depend on whether it works on an inbox or an outbox. */

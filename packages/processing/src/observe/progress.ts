@@ -1,14 +1,14 @@
 import type { Clock, Logger, StoredMessage } from '@litebus/core'
 import {
-  deploymentDelayMs,
   errorFields,
   type Axis,
   type Hold,
   type LeaseBatch,
   type LeasedEnvelope,
   type ProcessorReport,
+  createLogThrottle,
 } from '@litebus/core/adapter'
-import { overdueMs, createLogThrottle, missingKeyOf } from '@litebus/core/internal'
+import { deploymentDelayMs, overdueMs, missingKeyOf } from '@litebus/core/internal'
 import type { HeldLeases } from '../held-leases.ts'
 
 /** Keeps what a processor reports to operators. */

@@ -6,8 +6,8 @@ import {
   type QueueStatistics,
   type Telemetry,
 } from '@litebus/core'
-import { axisInstruments, statusOf } from '@litebus/core/adapter'
-import { defaultGroup, withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
+import { axisInstruments, statusOf, defaultGroup } from '@litebus/core/internal'
 
 /** Options for the queue gauges of a store. */
 interface QueueGaugesOptions {

@@ -1,5 +1,5 @@
 import type { Clock } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import type { ExecutionWatch } from './execution-budget.ts'
 import type { Heartbeat } from '../lease/heartbeat.ts'
 import type { HeldWork } from '../held-work.ts'

@@ -1,5 +1,4 @@
-import { classifyHandlerFailure } from '@litebus/core/adapter'
-import { isTransactionEndedByHandler } from '@litebus/core/internal'
+import { classifyHandlerFailure, isTransactionEndedByHandler } from '@litebus/core/internal'
 import type { BatchDispatcher, DispatchOutcome } from '../dispatcher.ts'
 import type { HeldWork } from '../held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'

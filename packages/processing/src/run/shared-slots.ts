@@ -1,6 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
-import { withTimeoutOr, processWide } from '@litebus/core/internal'
+import { type Timer, withTimeoutOr, processWide } from '@litebus/core/adapter'
 
 /** One processor's part of a shared `concurrency`. It leases only while it has a slot, so its rows never wait for another processor. */
 export interface SlotShare {

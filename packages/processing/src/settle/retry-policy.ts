@@ -2,15 +2,17 @@ import type { BackoffOptions, EncryptionOptions, Failure, StoredMessage } from '
 import {
   backoffDelayMs,
   shortLived,
-  boundedDelayMs,
-  errorText,
-  nonRetryableCategories,
-  definedOptions,
   type Axis,
   type LeasedEnvelope,
   type SettleOutcome,
 } from '@litebus/core/adapter'
-import { cipherOf } from '@litebus/core/internal'
+import {
+  boundedDelayMs,
+  errorText,
+  nonRetryableCategories,
+  definedOptions,
+  cipherOf,
+} from '@litebus/core/internal'
 import type { DispatchOutcome, Dispatcher, DispatchOverride } from '../dispatcher.ts'
 
 /**

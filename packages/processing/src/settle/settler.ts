@@ -1,6 +1,5 @@
 import { isLiteBusError, type Clock, type MessageStore } from '@litebus/core'
 import {
-  isStoreNotReached,
   shortLived,
   sleep,
   type Lease,
@@ -8,7 +7,7 @@ import {
   type SettleOutcome,
   type SettleResult,
 } from '@litebus/core/adapter'
-import { onNextTurn } from '@litebus/core/internal'
+import { isStoreNotReached, onNextTurn } from '@litebus/core/internal'
 import type { HeldWork } from '../held-work.ts'
 import type { ErrorLog, StoreOperation } from '../observe/error-log.ts'
 

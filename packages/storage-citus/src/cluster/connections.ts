@@ -1,6 +1,6 @@
 import type pg from 'pg'
 import { StoreUnavailableError, systemClock } from '@litebus/core'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
 import type { PostgresTransaction } from '@litebus/storage-postgres'
 import {
   clientConfig,

@@ -1,6 +1,6 @@
 import pg from 'pg'
 import { OptionsError, StoreUnavailableError, systemClock } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import type { PostgresPool } from '@litebus/storage-postgres'
 import { quote, type ListenerClient } from '@litebus/storage-postgres/internal'
 import type { ResolvedOptions } from '../options.ts'

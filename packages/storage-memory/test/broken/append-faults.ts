@@ -1,4 +1,5 @@
-import { isLiteBusError, uuidV7 } from '@litebus/core'
+import { isLiteBusError } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { AppendResult, NewMessage } from '@litebus/core/adapter'
 import { changingLeases, noted, notedMap, poison, without, type BrokenStore } from './broken-store.ts'
 

@@ -1,4 +1,5 @@
-import { boundedDelayMs, type SettleOutcome } from '@litebus/core/adapter'
+import { boundedDelayMs } from '@litebus/core/internal'
+import type { SettleOutcome } from '@litebus/core/adapter'
 import { noted, without, type BrokenStore } from './broken-store.ts'
 
 /** Stores that stall, or fail to report what they did. */

@@ -1,6 +1,6 @@
 import type { MessageRecord } from '@litebus/core'
 import type { SettleOutcome } from '@litebus/core/adapter'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { without, type BrokenStore, type Store } from './broken-store.ts'
 
 /** Stores that settle or administer wrongly. */

@@ -2,8 +2,7 @@
  * Chooses the indexes by which a scan finds its rows. The optimizer cannot be left to do this. It reads a whole table in the
  * order of its primary key to avoid sorting a few rows, and its statistics of a queue are often stale.
  */
-import { defaultGroup, isUuid, type RowSelection } from '@litebus/core/adapter'
-import { exactlyCounted } from '@litebus/core/internal'
+import { defaultGroup, isUuid, type RowSelection, exactlyCounted } from '@litebus/core/internal'
 import { Line, priorityLines } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'

@@ -1,12 +1,7 @@
 /* Requeues and purges the messages that an operator selects. */
 import type { MessageFilter } from '@litebus/core'
-import {
-  leaseExpired,
-  readPurge,
-  readRequeue,
-  selectionOfFilter,
-  type MessageAdministration,
-} from '@litebus/core/adapter'
+import type { MessageAdministration } from '@litebus/core/adapter'
+import { leaseExpired, readPurge, readRequeue, selectionOfFilter } from '@litebus/core/internal'
 import { awaitingReplica } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'
 import { expiryOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'

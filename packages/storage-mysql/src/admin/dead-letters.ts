@@ -1,13 +1,11 @@
 /* Searches and counts dead letters. Their error texts are compared in TypeScript, by the rules of core. */
-import {
-  countErrors,
-  errorContains,
-  selectionOfSearch,
-  type DeadLetterCause,
-  type DeadLetterCount,
-  type DeadLetterReader,
-  type DeadLetterSearch,
+import type {
+  DeadLetterCause,
+  DeadLetterCount,
+  DeadLetterReader,
+  DeadLetterSearch,
 } from '@litebus/core/adapter'
+import { countErrors, errorContains, selectionOfSearch } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { scanMessages, type SeenMessage } from './seen-messages.ts'
 

@@ -1,5 +1,6 @@
 /* The table `failure`, which has the dead letters that were redriven, purged or cancelled for good. */
-import { cancelledByOperator, type Listed, type ListRange, type PastFailure } from '@litebus/core/adapter'
+import type { Listed, ListRange, PastFailure } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 import { storedFailuresOf, type QueueRow, type StoredFailure } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { allOf, beyond, binary, isAmong, jsonLiteral, literal } from '../sql/literals.ts'

@@ -1,14 +1,7 @@
 /* Reads messages and counts them. */
 import type { MessageFilter, MessageRecord, QueueStatistics, StatusCounts } from '@litebus/core'
-import {
-  readMessageFilter,
-  readMessageQuery,
-  selectionOfFilter,
-  type CountOptions,
-  type MessageAdministration,
-  type MessageState,
-} from '@litebus/core/adapter'
-import { statisticsOf } from '@litebus/core/internal'
+import type { CountOptions, MessageAdministration, MessageState } from '@litebus/core/adapter'
+import { readMessageFilter, readMessageQuery, selectionOfFilter, statisticsOf } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { failuresOf, messageOf, queueRowOf } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'

@@ -5,7 +5,8 @@
  * moves back in its line instead of being deleted.
  */
 import type { RetentionRequest, RetentionResult } from '@litebus/core'
-import { readRetention, type MessageAdministration, type RetentionScope } from '@litebus/core/adapter'
+import type { MessageAdministration, RetentionScope } from '@litebus/core/adapter'
+import { readRetention } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { ifBusy } from '../errors/server-errors.ts'
 import { endingIn, type QueueRow } from '../database/queue-row.ts'

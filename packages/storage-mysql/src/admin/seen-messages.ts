@@ -1,5 +1,6 @@
 /* Reads messages for operators. It takes no lock, and loads only the beginning of each body. */
 import type { MessageRecord } from '@litebus/core'
+import type { MessageSummary } from '@litebus/core/adapter'
 import {
   failurePrefix,
   keyIdOf,
@@ -7,9 +8,8 @@ import {
   outcomeOf,
   sagaPrefix,
   summaryOf,
-  type MessageSummary,
   type RowSelection,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, queueRowOf, type QueueRow } from '../database/queue-row.ts'
 import { homeOf } from '../database/job-rows.ts'

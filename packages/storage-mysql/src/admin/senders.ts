@@ -1,5 +1,5 @@
 /* A handler that runs again repeats its sends and timer calls. So their records are kept for as long as it can run again. */
-import { isUuid, timerLimits } from '@litebus/core/adapter'
+import { isUuid, timerLimits } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { readRows } from '../database/job-rows.ts'
 import { endingIn, type QueueRow } from '../database/queue-row.ts'

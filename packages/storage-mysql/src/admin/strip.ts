@@ -1,5 +1,6 @@
 /* Deletes the payloads of succeeded messages, for retention and for an erasure. */
-import { bodyDigest, isUuid } from '@litebus/core/adapter'
+import { bodyDigest } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import { sentBody } from '../append/slots.ts'
 import { endingIn, endingOf, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'

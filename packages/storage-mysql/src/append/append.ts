@@ -1,11 +1,11 @@
-import {
-  defaultGroup,
-  type AppendOptions,
-  type AppendResult,
-  type GivenUpLog,
-  type MessageAppender,
-  type NewMessage,
+import type {
+  AppendOptions,
+  AppendResult,
+  GivenUpLog,
+  MessageAppender,
+  NewMessage,
 } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { rowsNamed } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'

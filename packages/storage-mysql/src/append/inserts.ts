@@ -1,5 +1,6 @@
 /* The statements that insert a message. */
-import { defaultGroup, type NewMessage } from '@litebus/core/adapter'
+import type { NewMessage } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import type { Metadata } from '../database/queue-row.ts'
 import { Line, State } from '../schema/tables.ts'
 import { binary, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'

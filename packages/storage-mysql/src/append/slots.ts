@@ -1,14 +1,7 @@
 /* Decides, without the database, which messages of a batch are new. */
 import type { ConflictingSlot } from '@litebus/core'
-import {
-  bodyDigest,
-  decideSlot,
-  defaultGroup,
-  repeatsPayload,
-  type KnownMessage,
-  type NewMessage,
-  type StoredReceipt,
-} from '@litebus/core/adapter'
+import { bodyDigest, repeatsPayload, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
+import { decideSlot, defaultGroup, type KnownMessage } from '@litebus/core/internal'
 import type { Metadata } from '../database/queue-row.ts'
 import { nameOf } from '../sql/literals.ts'
 import { dateOf, integer, parsed, textOrNull, type Row } from '../sql/rows.ts'

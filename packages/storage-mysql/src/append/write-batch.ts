@@ -9,8 +9,8 @@
  * 4. It inserts the queue rows, in the order of the batch.
  */
 import { InboxStorageError } from '@litebus/core'
-import { assertStorable, type AppendResult, type NewMessage } from '@litebus/core/adapter'
-import { conflictError } from '@litebus/core/internal'
+import type { AppendResult, NewMessage } from '@litebus/core/adapter'
+import { assertStorable, conflictError } from '@litebus/core/internal'
 import { binary, bySize, deleteFrom, inChunks, isAmong, literal, randomKey } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
 import { nameOrNull, uuid, type Run } from '../sql/rows.ts'

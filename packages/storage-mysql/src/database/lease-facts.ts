@@ -1,6 +1,7 @@
 /* What the store knew of a row when it leased it. The facts travel with the lease, and save its settlement a read. */
 import type { StoredMessage } from '@litebus/core'
-import type { Lease, SagaJob } from '@litebus/core/adapter'
+import type { Lease } from '@litebus/core/adapter'
+import type { SagaJob } from '@litebus/core/internal'
 
 export interface LeaseFacts {
   readonly group: string

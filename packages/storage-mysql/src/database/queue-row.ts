@@ -1,18 +1,15 @@
 /* The rows of the tables `queue`, `side` and `message` as objects. `schema/tables.ts` describes the columns. */
 import type { StoredMessage } from '@litebus/core'
-import {
-  cancelledByOperator,
-  type CurrentStep,
-  type FailureRecord,
-  type Lease,
-  type RefundedRun,
-  type RerunTerms,
-  type SagaJob,
-  type WorkflowRecord,
-  type WorkflowTerms,
-  type Completion,
+import type {
+  CurrentStep,
+  FailureRecord,
+  Lease,
+  RefundedRun,
+  RerunTerms,
+  WorkflowTerms,
+  Completion,
 } from '@litebus/core/adapter'
-import { onCancelOf } from '@litebus/core/internal'
+import { cancelledByOperator, type SagaJob, type WorkflowRecord, onCancelOf } from '@litebus/core/internal'
 import { Line, State } from '../schema/tables.ts'
 import {
   dateOf,

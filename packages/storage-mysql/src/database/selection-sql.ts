@@ -1,12 +1,6 @@
 /* An operator's filter as SQL, on the tables `queue` (as `q`), `message` and `side`. */
-import {
-  cancelledByOperator,
-  defaultGroup,
-  isUuid,
-  type MessageOutcome,
-  type MessageState,
-  type RowSelection,
-} from '@litebus/core/adapter'
+import type { MessageOutcome, MessageState } from '@litebus/core/adapter'
+import { cancelledByOperator, defaultGroup, isUuid, type RowSelection } from '@litebus/core/internal'
 import { Line, State } from '../schema/tables.ts'
 import { allOf, binary, isAmong, literal, micros, nameOf, now } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'

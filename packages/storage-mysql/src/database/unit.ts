@@ -3,13 +3,8 @@
  * change them as plain objects, and writes the differences. `mysql-storage.ts` explains why.
  */
 import type { Failure, StoredMessage } from '@litebus/core'
-import {
-  boundedDelayMs,
-  failureCode,
-  failureHistoryLength,
-  type Lease,
-  type ParkedMessage,
-} from '@litebus/core/adapter'
+import type { Lease, ParkedMessage } from '@litebus/core/adapter'
+import { boundedDelayMs, failureCode, failureHistoryLength } from '@litebus/core/internal'
 import { isBusy } from '../errors/server-errors.ts'
 import { Line, mutexCount, State } from '../schema/tables.ts'
 import {

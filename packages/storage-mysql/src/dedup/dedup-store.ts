@@ -1,10 +1,6 @@
 /* Deduplication for consumers without an inbox. A key keeps its row when it is released, so that no generation repeats. */
-import {
-  assertDedupClaim,
-  resolveDedupRetention,
-  type DedupClaim,
-  type DedupStore,
-} from '@litebus/core/adapter'
+import type { DedupClaim, DedupStore } from '@litebus/core/adapter'
+import { assertDedupClaim, resolveDedupRetention } from '@litebus/core/internal'
 import { deleteNamed } from '../admin/forget.ts'
 import { awaitingReplica } from '../database/await-replica.ts'
 import type { Context } from '../database/context.ts'

@@ -1,4 +1,6 @@
 /* Writes the messages that the end of a row causes: the reactions of `failureOf`, and the report to a saga. */
+import type { StoredMessage } from '@litebus/core'
+import type { NewMessage } from '@litebus/core/adapter'
 import {
   blocksNoKey,
   defaultGroup,
@@ -8,10 +10,9 @@ import {
   reactionsTo,
   reportTo,
   type CausedMessage,
-  type NewMessage,
   type SagaJob,
-} from '@litebus/core/adapter'
-import { uuidV7, type StoredMessage } from '@litebus/core'
+  uuidV7,
+} from '@litebus/core/internal'
 import type { KnownMessages } from '../append/slots.ts'
 import { assertWritable, writeBatch } from '../append/write-batch.ts'
 import { endingIn, failuresOf, isDeadLetter, type QueueRow } from '../database/queue-row.ts'

@@ -1,12 +1,12 @@
 /* What a step, a cancellation or a wake-up means for a job and its children. `WorkflowLifetime` states these rules. */
+import type { StepRecord } from '@litebus/core/adapter'
 import {
   cancelledByOperator,
   resetsAttempts,
   stoppingRestMs,
   wakeDelayMs,
-  type StepRecord,
-} from '@litebus/core/adapter'
-import { onCancelOfChildren } from '@litebus/core/internal'
+  onCancelOfChildren,
+} from '@litebus/core/internal'
 import {
   cleansUp,
   endingIn,

@@ -1,5 +1,5 @@
 /* The rules that only the inbox has. A unit calls them for its rows; on PostgreSQL, triggers do this work. */
-import { reopenedStep } from '@litebus/core/adapter'
+import { reopenedStep } from '@litebus/core/internal'
 import type { Rules } from '../database/context.ts'
 import { endingIn, isCancelledByOperator, isDeadLetter, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'

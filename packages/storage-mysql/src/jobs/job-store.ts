@@ -1,5 +1,5 @@
-import { isUuid, type JobRecord, type JobStore } from '@litebus/core/adapter'
-import { onCancelOf } from '@litebus/core/internal'
+import type { JobRecord, JobStore } from '@litebus/core/adapter'
+import { isUuid, onCancelOf } from '@litebus/core/internal'
 import { awaitingReplica, awaitReplicaAlone } from '../database/await-replica.ts'
 import { keyNameOf, keyNamesOfAllTenants } from '../append/slots.ts'
 import { readerOf, type Context } from '../database/context.ts'

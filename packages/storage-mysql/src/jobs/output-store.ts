@@ -1,5 +1,6 @@
 /* The output of jobs, in the table `output`. The flag `hasOutput` of a job spares all others a look at that table. */
-import { outputPageOf, type OutputEntry, type OutputStore } from '@litebus/core/adapter'
+import type { OutputEntry, OutputStore } from '@litebus/core/adapter'
+import { outputPageOf } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { homeOf, readRows } from '../database/job-rows.ts'
 import { seqOf, type QueueRow } from '../database/queue-row.ts'

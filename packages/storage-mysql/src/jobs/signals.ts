@@ -2,13 +2,8 @@
  * The senders of signals to a job take turns by locking its mailbox, a cell. A sender does not lock the job's own row, so a
  * run never waits for a sender. It leaves a note, which wakes the job once that has no lease.
  */
-import {
-  cancelledByOperator,
-  type NewSignal,
-  type SignalOutcome,
-  type SignalRecord,
-  type WorkflowStore,
-} from '@litebus/core/adapter'
+import type { NewSignal, SignalOutcome, SignalRecord, WorkflowStore } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 import { assertFits } from '../append/write-batch.ts'
 import { lockCell, saveCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'

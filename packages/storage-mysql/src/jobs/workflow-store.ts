@@ -1,12 +1,5 @@
-import {
-  openedJobOf,
-  withOpening,
-  type Lease,
-  type SettleResult,
-  type StepRecord,
-  type WorkflowLifetime,
-  type WorkflowStore,
-} from '@litebus/core/adapter'
+import type { Lease, SettleResult, StepRecord, WorkflowLifetime, WorkflowStore } from '@litebus/core/adapter'
+import { openedJobOf, withOpening } from '@litebus/core/internal'
 import { groupsOf } from '../admin/groups.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { endingIn, isQueued, type QueueRow } from '../database/queue-row.ts'

@@ -1,5 +1,5 @@
 /* Tells the processors of this process about the rows that it commits: by a claim, by a hint, or by a mere wake-up. */
-import { defaultGroup } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import type { Arrivals } from '../append/append.ts'
 import { laneOf, metadataOf } from '../append/slots.ts'
 import type { Context } from '../database/context.ts'

@@ -19,9 +19,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { systemClock, type StoredMessage } from '@litebus/core'
 import {
-  defaultGroup,
   inFreshContext,
-  matchesFilter,
   withTimeoutOr,
   type Lease,
   type LeaseBatch,
@@ -30,6 +28,7 @@ import {
   type SlotOffer,
   type SuspectGate,
 } from '@litebus/core/adapter'
+import { defaultGroup, matchesFilter } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { withFacts } from '../database/lease-facts.ts'
 import { Unit } from '../database/unit.ts'

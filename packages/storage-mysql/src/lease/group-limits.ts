@@ -1,14 +1,7 @@
 /* The limits of a group and of its tenants. Only a group with such limits has a cell that its lease calls lock in turn. */
-import {
-  burstOf,
-  defaultGroup,
-  limitOfTenant,
-  nextTokenInMs,
-  type Allowance,
-  type Axis,
-  type LeaseRequest,
-} from '@litebus/core/adapter'
 import type { RateLimit } from '@litebus/core'
+import type { Axis, LeaseRequest } from '@litebus/core/adapter'
+import { burstOf, defaultGroup, limitOfTenant, nextTokenInMs, type Allowance } from '@litebus/core/internal'
 import { lockCell, saveCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'
 import type { Unit } from '../database/unit.ts'

@@ -7,7 +7,8 @@
  * chance: the rows of other processes that the next peek is going to report, and lost leases. For the latter, a call looks
  * at least once a second.
  */
-import { claimantOf, defaultGroup, matchesFilter, type LeaseRequest } from '@litebus/core/adapter'
+import type { LeaseRequest } from '@litebus/core/adapter'
+import { claimantOf, defaultGroup, matchesFilter } from '@litebus/core/internal'
 import type { NamedRow } from '../signal/work-signal.ts'
 
 /** A look after which a lease call has left no row behind. Its times are those of `performance.now`. */

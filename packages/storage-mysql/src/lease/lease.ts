@@ -2,19 +2,21 @@
  * A lease call looks for candidates (`look.ts`), tidies up (`tidy.ts`), and then selects and leases (`selection.ts`). For the
  * rows that this process has sent, a hint can replace the look (`hints.ts`), and a claim the whole call (`claims.ts`).
  */
+import type {
+  Lease,
+  LeaseBatch,
+  LeasedEnvelope,
+  LeaseRequest,
+  ParkedMessage,
+  SeparateLease,
+} from '@litebus/core/adapter'
 import {
   allowedCount,
   defaultGroup,
   hasGroupLimit,
   limitedBatch,
   PriorityTurns,
-  type Lease,
-  type LeaseBatch,
-  type LeasedEnvelope,
-  type LeaseRequest,
-  type ParkedMessage,
-  type SeparateLease,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { factsOf, withFacts } from '../database/lease-facts.ts'
 import type { QueueRow } from '../database/queue-row.ts'

@@ -3,7 +3,8 @@
  * line of the group, and whatever else needs attention. The call of an idle worker ends here.
  */
 import type { Priority } from '@litebus/core'
-import { claimantOf, defaultGroup, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
+import type { ContractSelector, LeaseRequest } from '@litebus/core/adapter'
+import { claimantOf, defaultGroup } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { Line, priorityLines } from '../schema/tables.ts'
 import { isSessionDead } from '../signal/owner-session.ts'

@@ -15,15 +15,9 @@
  * Invariant: a key with waiting rows has a leased row, a row in `ended` or `handover`, or a waiting row that is not
  * asleep. A call that finds no such row would leave the key stranded.
  */
-import {
-  keyParked,
-  leaseExpired,
-  matchesFilter,
-  maxPerKeyOf,
-  type LeaseRequest,
-  type ParkedMessage,
-} from '@litebus/core/adapter'
 import type { Failure } from '@litebus/core'
+import type { LeaseRequest, ParkedMessage } from '@litebus/core/adapter'
+import { keyParked, leaseExpired, matchesFilter, maxPerKeyOf } from '@litebus/core/internal'
 import { isAsleep, type QueueRow } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { Line, State } from '../schema/tables.ts'

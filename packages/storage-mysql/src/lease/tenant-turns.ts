@@ -6,7 +6,8 @@
  * skips to the next tenant, however many rows the last one has. Tenants that are at their limits are skipped altogether.
  */
 import type { Priority } from '@litebus/core'
-import { defaultGroup, type LeaseRequest } from '@litebus/core/adapter'
+import type { LeaseRequest } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
 import { readerOf, type Context } from '../database/context.ts'
 import { Line } from '../schema/tables.ts'
 import { isAmong, literal, now } from '../sql/literals.ts'

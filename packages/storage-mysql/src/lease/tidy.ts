@@ -1,6 +1,7 @@
 /* Finishes what other transactions have left: rows that the application has completed, notes, and leases that are lost. */
 import { isLiteBusError } from '@litebus/core'
-import { errorFields, leaseExpired, type ParkedMessage } from '@litebus/core/adapter'
+import { errorFields, type ParkedMessage } from '@litebus/core/adapter'
+import { leaseExpired } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { errnoOf, explainError, isBusy } from '../errors/server-errors.ts'
 import { expiryOf, type QueueRow } from '../database/queue-row.ts'

@@ -1,12 +1,6 @@
 /* The audit of what operators have changed. A batch is a row of the table `action`, with its messages in `subject`. */
-import {
-  controlRetentionMs,
-  type ActionRecord,
-  type ErasureSelection,
-  type Listed,
-  type TracedErasure,
-  type WorkStore,
-} from '@litebus/core/adapter'
+import type { ActionRecord, ErasureSelection, Listed, TracedErasure, WorkStore } from '@litebus/core/adapter'
+import { controlRetentionMs } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'

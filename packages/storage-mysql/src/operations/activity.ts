@@ -1,4 +1,5 @@
-import { cancelledByOperator, type ActivityWindow, type Cohort } from '@litebus/core/adapter'
+import type { ActivityWindow, Cohort } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import { weightedQueue, weightOf, wholeQueue } from '../admin/weighted-queue.ts'
 import { isCancelled, isDone } from '../database/selection-sql.ts'

@@ -1,14 +1,14 @@
 /* Lists and counts messages. */
-import {
-  selectionOfWork,
-  type Axis,
-  type GroupLoad,
-  type ListRange,
-  type WorkCount,
-  type WorkFilter,
-  type WorkItem,
-  type WorkStore,
+import type {
+  Axis,
+  GroupLoad,
+  ListRange,
+  WorkCount,
+  WorkFilter,
+  WorkItem,
+  WorkStore,
 } from '@litebus/core/adapter'
+import { selectionOfWork } from '@litebus/core/internal'
 import {
   firstMessages,
   operatorsReader,

@@ -1,15 +1,12 @@
 /* Runs, cancels, skips, purges and corrects the messages that an operator selects. */
+import type { ActionNote, ListRange, MessageChange, WorkStore } from '@litebus/core/adapter'
 import {
   auditedAction,
   auditedIds,
   filterOfChange,
   isNewestFirst,
   selectionOfWork,
-  type ActionNote,
-  type ListRange,
-  type MessageChange,
-  type WorkStore,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { requeue } from '../admin/change-messages.ts'
 import { forget } from '../admin/forget.ts'
 import { firstMessages, operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'

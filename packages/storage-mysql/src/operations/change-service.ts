@@ -1,11 +1,6 @@
 /* Changes a timer, a saga instance, a schedule or a subscription for an operator. */
-import {
-  timerOfSaga,
-  type ActionNote,
-  type SagaKey,
-  type SagaRecord,
-  type ServiceChange,
-} from '@litebus/core/adapter'
+import type { ActionNote, SagaKey, SagaRecord, ServiceChange } from '@litebus/core/adapter'
+import { timerOfSaga } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import { lockCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'

@@ -1,14 +1,6 @@
 /* The table `control`, which has the pauses and the changes of limits. The last row of each scope is in effect. */
-import {
-  completeControlLog,
-  controlRetentionMs,
-  definedOptions,
-  type ControlChange,
-  type ControlLog,
-  type LimitChange,
-  type Listed,
-  type ListRange,
-} from '@litebus/core/adapter'
+import type { ControlChange, ControlLog, LimitChange, Listed, ListRange } from '@litebus/core/adapter'
+import { completeControlLog, controlRetentionMs, definedOptions } from '@litebus/core/internal'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
 import { allOf, beyond, jsonLiteral, literal, micros, nameOf, now } from '../sql/literals.ts'

@@ -1,4 +1,13 @@
 /* Erases the content of messages, timers and sagas. SQL finds the candidates, and the rules of core decide. */
+import type {
+  ActionNote,
+  Axis,
+  ErasureCounts,
+  NewMessage,
+  SagaRecord,
+  TracedErasure,
+  WorkStore,
+} from '@litebus/core/adapter'
 import {
   addedIdsOf,
   erasedSaga,
@@ -8,15 +17,8 @@ import {
   keyIdOf,
   keyIdsOf,
   unreadableContract,
-  type ActionNote,
-  type Axis,
-  type ErasureCounts,
   type ErasureKind,
-  type NewMessage,
-  type SagaRecord,
-  type TracedErasure,
-  type WorkStore,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { lockMessages } from '../admin/forget.ts'
 import {
   headBytes,

@@ -1,15 +1,7 @@
 /* Lets operators see and change parents and their child jobs together. */
 import { isDeepStrictEqual } from 'node:util'
-import {
-  isAbortedStep,
-  isUuid,
-  type ActionNote,
-  type FamilyMember,
-  type FamilyStore,
-  type Rewind,
-  type StepRecord,
-} from '@litebus/core/adapter'
-import { onCancelOf } from '@litebus/core/internal'
+import type { ActionNote, FamilyMember, FamilyStore, Rewind, StepRecord } from '@litebus/core/adapter'
+import { isAbortedStep, isUuid, onCancelOf } from '@litebus/core/internal'
 import { requeue } from '../admin/change-messages.ts'
 import { firstMessages, operatorsReader } from '../admin/seen-messages.ts'
 import { hasJson } from '../database/selection-sql.ts'

@@ -1,11 +1,6 @@
 /* Searches messages by an id or a key. Each field is read from its own index, which yields the newest messages first. */
-import {
-  isUuid,
-  type Listed,
-  type ListRange,
-  type MessageSummary,
-  type OperationsStore,
-} from '@litebus/core/adapter'
+import type { Listed, ListRange, MessageSummary, OperationsStore } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import type { NamedColumn } from '../admin/access-paths.ts'
 import { bareSummaryOf, operatorsReader, readFound, withOutcome } from '../admin/seen-messages.ts'
 import { hasJson } from '../database/selection-sql.ts'

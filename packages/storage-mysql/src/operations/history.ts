@@ -2,7 +2,8 @@
  * Counts what has happened in each minute. No handler writes a counter, since all would wait for its lock. Instead,
  * `record` counts the rows that have ended before a mark, and moves that mark. Readers add the rows after the mark.
  */
-import { cancelledByOperator, historyRetentionMs, type Axis, type WorkStore } from '@litebus/core/adapter'
+import type { Axis, WorkStore } from '@litebus/core/adapter'
+import { cancelledByOperator, historyRetentionMs } from '@litebus/core/internal'
 import { groupsOf } from '../admin/groups.ts'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import { isCancelled, isDead, isDone } from '../database/selection-sql.ts'

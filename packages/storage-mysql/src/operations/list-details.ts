@@ -1,5 +1,6 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
-import { isUuid, selectionOfWork, type Axis, type RowSelection, type WorkStore } from '@litebus/core/adapter'
+import type { Axis, WorkStore } from '@litebus/core/adapter'
+import { isUuid, selectionOfWork, type RowSelection } from '@litebus/core/internal'
 import { Paths } from '../admin/access-paths.ts'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import type { Context } from '../database/context.ts'

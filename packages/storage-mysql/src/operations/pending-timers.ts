@@ -1,13 +1,13 @@
 /* Lists and changes timers and schedules for operators. The lists do not merge triggers, so they need no right to write. */
-import {
-  keyIdOf,
-  type Listed,
-  type ListPosition,
-  type ListRange,
-  type NewMessage,
-  type PendingTimer,
-  type ScheduleRow,
+import type {
+  Listed,
+  ListPosition,
+  ListRange,
+  NewMessage,
+  PendingTimer,
+  ScheduleRow,
 } from '@litebus/core/adapter'
+import { keyIdOf } from '@litebus/core/internal'
 import { operatorsReader } from '../admin/seen-messages.ts'
 import type { Context } from '../database/context.ts'
 import type { OwnTransaction } from '../database/database.ts'

@@ -1,16 +1,7 @@
 /* Runs succeeded messages of the inbox again, as copies. The original then names its latest copy as `movedTo`. */
 import type { StoredMessage } from '@litebus/core'
-import {
-  isUuid,
-  rerunCopy,
-  selectionOfWork,
-  timerLimits,
-  type ActionNote,
-  type Rerun,
-  type RerunCandidate,
-  type RerunCopies,
-  type RerunStore,
-} from '@litebus/core/adapter'
+import type { ActionNote, Rerun, RerunCandidate, RerunCopies, RerunStore } from '@litebus/core/adapter'
+import { isUuid, rerunCopy, selectionOfWork, timerLimits } from '@litebus/core/internal'
 import { firstMessages, operatorsReader, type SeenMessage } from '../admin/seen-messages.ts'
 import { conditionOf, sourceOf } from '../database/selection-sql.ts'
 import { readerOf, type Context } from '../database/context.ts'

@@ -1,13 +1,7 @@
 /* Follows the messages of an erasure to their copies and follow-ups, by the indexes on their ids. */
 import type { StoredMessage } from '@litebus/core'
-import {
-  isSelected,
-  startsTrail,
-  trailIdsOf,
-  type Axis,
-  type ErasureSelection,
-  type ErasureTrail,
-} from '@litebus/core/adapter'
+import type { Axis, ErasureSelection, ErasureTrail } from '@litebus/core/adapter'
+import { isSelected, startsTrail, trailIdsOf } from '@litebus/core/internal'
 import type { Path, Paths } from '../admin/access-paths.ts'
 import { operatorsReader, scanMessages, type Scan } from '../admin/seen-messages.ts'
 import { hasJson, isOrCopies } from '../database/selection-sql.ts'

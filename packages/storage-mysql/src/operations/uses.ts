@@ -1,5 +1,6 @@
 /* Counts the stored content by its encryption key, and by its contract version. */
-import { keyIdOf, keyIdsOf, type Axis, type KeyUse, type VersionUse } from '@litebus/core/adapter'
+import type { Axis, KeyUse, VersionUse } from '@litebus/core/adapter'
+import { keyIdOf, keyIdsOf } from '@litebus/core/internal'
 import { headBytes, headOfMember, operatorsReader, scanMessages } from '../admin/seen-messages.ts'
 import { hasJson, isDead, isDone } from '../database/selection-sql.ts'
 import type { Context } from '../database/context.ts'

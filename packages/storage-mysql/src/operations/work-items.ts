@@ -1,12 +1,6 @@
 /* Adds to messages the facts that decide whether they can run. */
-import {
-  keyIdOf,
-  keyIdsOf,
-  keyParked,
-  payloadOf,
-  type MessageSummary,
-  type WorkItem,
-} from '@litebus/core/adapter'
+import type { MessageSummary, WorkItem } from '@litebus/core/adapter'
+import { keyIdOf, keyIdsOf, keyParked, payloadOf } from '@litebus/core/internal'
 import {
   bareSummaryOf,
   operatorsReader,

@@ -1,5 +1,6 @@
 import { StoreUnavailableError, systemClock } from '@litebus/core'
-import { asStoreNotReached, withTimeoutOr } from '@litebus/core/adapter'
+import { withTimeoutOr } from '@litebus/core/adapter'
+import { asStoreNotReached } from '@litebus/core/internal'
 import { isClosed, type DriverConnection } from './driver.ts'
 
 /** What a pool holds. */

@@ -1,5 +1,6 @@
 /* Locks, reads and writes the row of a saga instance. */
-import { keyIdOf, type SagaJob, type SagaKey, type SagaRecord } from '@litebus/core/adapter'
+import type { SagaKey, SagaRecord } from '@litebus/core/adapter'
+import { keyIdOf, type SagaJob } from '@litebus/core/internal'
 import { laneOf } from '../append/slots.ts'
 import { assertFits } from '../append/write-batch.ts'
 import type { Context } from '../database/context.ts'

@@ -2,14 +2,8 @@
  * A saga instance is one row, which its lock creates. A key without an instance thus has a row without a document, which
  * `prune` deletes. A job of a saga names its instance in its side row.
  */
-import {
-  isUuid,
-  lacksSagaKey,
-  type ListRange,
-  type SagaFilter,
-  type SagaRecord,
-  type SagaStore,
-} from '@litebus/core/adapter'
+import type { ListRange, SagaFilter, SagaRecord, SagaStore } from '@litebus/core/adapter'
+import { isUuid, lacksSagaKey } from '@litebus/core/internal'
 import { laneOf } from '../append/slots.ts'
 import { deleteNamed } from '../admin/forget.ts'
 import { unfinishedLines } from '../database/selection-sql.ts'

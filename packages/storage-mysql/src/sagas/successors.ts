@@ -1,4 +1,5 @@
-import { keyOwnerOf, keyParked, type ParkedMessage } from '@litebus/core/adapter'
+import type { ParkedMessage } from '@litebus/core/adapter'
+import { keyOwnerOf, keyParked } from '@litebus/core/internal'
 import type { Metadata } from '../database/queue-row.ts'
 import type { Unit } from '../database/unit.ts'
 import { State } from '../schema/tables.ts'

@@ -4,15 +4,14 @@
  * a success, so the store wakes it: at once if another row may be waiting, and otherwise soon, so that one call serves many rows.
  */
 import { systemClock } from '@litebus/core'
+import { withTimeoutOr, type Lease, type MessageLeaser, type OpenCompletion } from '@litebus/core/adapter'
 import {
   reportTo,
-  withTimeoutOr,
   type CausedMessage,
-  type Lease,
-  type MessageLeaser,
-  type OpenCompletion,
-} from '@litebus/core/adapter'
-import { completingOne, withCompletions, type CompletedLease } from '@litebus/core/internal'
+  completingOne,
+  withCompletions,
+  type CompletedLease,
+} from '@litebus/core/internal'
 import { assertFits, assertWritable, writeBatch } from '../append/write-batch.ts'
 import { withFreeIds } from '../jobs/caused-messages.ts'
 import { readerOf, type Context } from '../database/context.ts'

@@ -4,7 +4,8 @@
  * once per `idlePollMs`. It sums the numbers of the rows that have become due lately, and wakes a group whose sum has changed.
  * Rows that the processor cannot lease thus wake it only once.
  */
-import { clampTimerMs, defaultGroup, inFreshContext, type Axis } from '@litebus/core/adapter'
+import { inFreshContext, type Axis } from '@litebus/core/adapter'
+import { clampTimerMs, defaultGroup } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { priorityLines } from '../schema/tables.ts'
 import { endsAtItsBound, isAmong, literal, micros, now } from '../sql/literals.ts'

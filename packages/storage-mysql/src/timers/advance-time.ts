@@ -1,4 +1,4 @@
-import { cancelledByOperator } from '@litebus/core/adapter'
+import { cancelledByOperator } from '@litebus/core/internal'
 import type { Context } from '../database/context.ts'
 import { limitCellOf, type Buckets } from '../lease/group-limits.ts'
 import { turnsCellOf, type Turns } from '../lease/rate-store.ts'

@@ -1,12 +1,6 @@
 /* Moves due timers to the inbox. */
-import { uuidV7 } from '@litebus/core'
-import {
-  appendTimers,
-  timerLimits,
-  type FireOptions,
-  type NewMessage,
-  type TimerStore,
-} from '@litebus/core/adapter'
+import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
+import { uuidV7, appendTimers, timerLimits } from '@litebus/core/internal'
 import { findDuplicates } from '../append/find-duplicates.ts'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'

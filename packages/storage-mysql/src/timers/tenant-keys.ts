@@ -1,5 +1,5 @@
 /* Finds the timers of a business key without knowing their tenants, which the names of the rows hide. */
-import { uniqueSendPrefix } from '@litebus/core/adapter'
+import { uniqueSendPrefix } from '@litebus/core/internal'
 import { readRows } from '../database/job-rows.ts'
 import { binary, isAmong, literal } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'

@@ -1,14 +1,7 @@
 /* Sets, cancels and triggers timers, in the application's transaction or in one of the store. */
 import type { CancelOutcome } from '@litebus/core'
-import {
-  isOutdatedCall,
-  uniqueSendPrefix,
-  type NewTimer,
-  type RecordedCall,
-  type TimerCall,
-  type TimerKey,
-  type TimerStore,
-} from '@litebus/core/adapter'
+import type { NewTimer, TimerCall, TimerKey, TimerStore } from '@litebus/core/adapter'
+import { isOutdatedCall, uniqueSendPrefix, type RecordedCall } from '@litebus/core/internal'
 import { assertFits } from '../append/write-batch.ts'
 import { lockCell } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'

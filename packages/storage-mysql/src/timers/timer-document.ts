@@ -3,16 +3,14 @@
  * pure functions, so they can run in a transaction of the application. Times are milliseconds, by the server's clock.
  */
 import type { CancelOutcome } from '@litebus/core'
+import type { NewMessage, NewTimer, TimerKey } from '@litebus/core/adapter'
 import {
   assertStorable,
   isPastDeadline,
   joinedTimer,
   withTimes,
-  type NewMessage,
-  type NewTimer,
-  type TimerKey,
   type TimerTimes,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { nameOf } from '../sql/literals.ts'
 
 /** A message whose body is in base64. */

@@ -2,12 +2,12 @@
 import { systemClock } from '@litebus/core'
 import {
   sleep,
-  timerLimits,
   type JobRecord,
   type ScheduleRow,
   type TimerInbox,
   type TimerStore,
 } from '@litebus/core/adapter'
+import { timerLimits } from '@litebus/core/internal'
 import { expireCells } from '../admin/senders.ts'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'

@@ -1,5 +1,6 @@
 /* Reads and writes the table `timer`, and the cells that remember calls, reserved ids and ended jobs. */
-import { isUniqueJob, timerLimits, uniqueSendPrefix, type JobRecord } from '@litebus/core/adapter'
+import type { JobRecord } from '@litebus/core/adapter'
+import { isUniqueJob, timerLimits, uniqueSendPrefix } from '@litebus/core/internal'
 import { assertFits } from '../append/write-batch.ts'
 import { rowsNamed } from '../database/cells.ts'
 import type { Context } from '../database/context.ts'

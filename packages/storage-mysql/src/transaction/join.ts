@@ -1,7 +1,6 @@
 /* Performs the calls of LiteBus in the transactions of one library. */
 import { InvalidOperationError, StoreUnavailableError, type Logger } from '@litebus/core'
-import { isTransactionEnded } from '@litebus/core/adapter'
-import { announceRollbacks } from '@litebus/core/internal'
+import { isTransactionEnded, announceRollbacks } from '@litebus/core/internal'
 import { isConnectionLost } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import type { Connections } from '../pool/connections.ts'

@@ -1,7 +1,7 @@
 /* Prepares the transactions that LiteBus opens for the application, before their work begins. */
 import { isLiteBusError, StoreUnavailableError, type Logger } from '@litebus/core'
-import { isTransactionEnded, untilAborted } from '@litebus/core/adapter'
-import { callingGroup } from '@litebus/core/internal'
+import { untilAborted } from '@litebus/core/adapter'
+import { isTransactionEnded, callingGroup } from '@litebus/core/internal'
 import type { ResolvedOptions } from '../options.ts'
 import type { Connections } from '../pool/connections.ts'
 import type { Session } from '../pool/sessions.ts'

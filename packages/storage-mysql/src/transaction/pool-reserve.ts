@@ -13,7 +13,7 @@
  *   connections for longer than `connectTimeoutMs`, a group that has none gets the last one. In a pool of two, any group does.
  * - A pool of two serves two groups that each run one transaction at a time. Each of them then has its own connection.
  */
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import type { ApplicationPool } from './library.ts'
 
 /** The terms on which a handler asks for its turn. */

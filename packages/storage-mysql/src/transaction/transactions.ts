@@ -1,13 +1,8 @@
 /* The transactions of the application: those that it passes to a call, and those that LiteBus opens and lends to it. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { isLiteBusError, StoreUnavailableError, systemClock } from '@litebus/core'
-import {
-  errorType,
-  isTransactionEnded,
-  NestedTransactions,
-  untilAborted,
-  withTimeoutOr,
-} from '@litebus/core/adapter'
+import { untilAborted, withTimeoutOr } from '@litebus/core/adapter'
+import { errorType, isTransactionEnded, NestedTransactions } from '@litebus/core/internal'
 import { isBusy } from '../errors/server-errors.ts'
 import { translateError } from '../errors/translate-error.ts'
 import { isolationOf } from '../pool/isolation.ts'

@@ -3,7 +3,7 @@
  * InnoDB skips by itself, because they are deleted or fail a condition. So the tests count pages too.
  */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { LeaseRequest, NewMessage } from '@litebus/core/adapter'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { mysqlStorage } from '../../src/index.ts'

@@ -1,6 +1,6 @@
 /* Counts what the statements of a list read, on a server that does nothing else. */
 import { describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'
 import { queryMysql } from '../../../../integration-tests/support/services/mysql/query-mysql.ts'
 import { mysqlStorage } from '../../src/index.ts'

@@ -1,6 +1,6 @@
 /* What needs a server of its own: its settings, its counters and its restart. The tests share one, since a start is slow. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import { selfSigned, writeCertificate } from '../../../../integration-tests/support/services/certificate.ts'
 import { describeWithServices } from '../../../../integration-tests/support/services/describe-with-services.ts'

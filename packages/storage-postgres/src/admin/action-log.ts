@@ -1,6 +1,6 @@
 /* The audit of actions. Each batch writes a row in its own transaction, and the rows of one action share their id. */
-import { isUuid, type ActionRecord, type Axis, type WorkStore } from '@litebus/core/adapter'
-import { controlRetentionMs } from '@litebus/core/internal'
+import type { ActionRecord, Axis, WorkStore } from '@litebus/core/adapter'
+import { isUuid, controlRetentionMs } from '@litebus/core/internal'
 import { fromMicros, micros } from '../schema/current/function-parts.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

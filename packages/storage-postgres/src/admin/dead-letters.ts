@@ -1,11 +1,5 @@
-import {
-  isStorableText,
-  type DeadLetterCount,
-  type DeadLetterReader,
-  type DeadLetterSearch,
-  type ErrorCount,
-} from '@litebus/core/adapter'
-import { defaultGroup, selectionOfSearch } from '@litebus/core/internal'
+import type { DeadLetterCount, DeadLetterReader, DeadLetterSearch, ErrorCount } from '@litebus/core/adapter'
+import { isStorableText, defaultGroup, selectionOfSearch } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionWatch } from '../partition/watch.ts'

@@ -1,11 +1,6 @@
 import type { MessagePage, MessageRecord } from '@litebus/core'
-import {
-  failureCategories,
-  type FailureRecord,
-  type MessageState,
-  type ResolvedMessageQuery,
-} from '@litebus/core/adapter'
-import { selectionOfFilter } from '@litebus/core/internal'
+import type { FailureRecord, MessageState } from '@litebus/core/adapter'
+import { failureCategories, type ResolvedMessageQuery, selectionOfFilter } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Row } from '../sql/statement.ts'

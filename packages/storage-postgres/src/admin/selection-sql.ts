@@ -1,12 +1,12 @@
 /* A selection as SQL on a message `m`, its queue row `q`, its done row `d` and its dead letter `x`. */
+import type { MessageOutcome, MessageState } from '@litebus/core/adapter'
 import {
   failureCategories,
   isStorableText,
   isUuid,
-  type MessageOutcome,
-  type MessageState,
-} from '@litebus/core/adapter'
-import { cancelledByOperator, type RowSelection } from '@litebus/core/internal'
+  cancelledByOperator,
+  type RowSelection,
+} from '@litebus/core/internal'
 import { groupOf, hasAnyId, hasId } from '../schema/current/message-columns.ts'
 import { needsKey } from '../schema/encrypted-sql.ts'
 import { literal, type AxisNames } from '../sql/names.ts'

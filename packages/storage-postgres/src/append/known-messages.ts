@@ -1,4 +1,5 @@
-import { repeatsPayload, type KnownMessage, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
+import { repeatsPayload, type NewMessage, type StoredReceipt } from '@litebus/core/adapter'
+import type { KnownMessage } from '@litebus/core/internal'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import { storedDigest } from '../schema/encrypted-sql.ts'
 import type { AxisNames } from '../sql/names.ts'

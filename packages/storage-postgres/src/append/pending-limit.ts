@@ -1,4 +1,4 @@
-import { assertRoom } from '@litebus/core/adapter'
+import { assertRoom } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
 

@@ -1,5 +1,5 @@
 import { noTelemetry, type Telemetry } from '@litebus/core'
-import { unrecorded, unrecordedWhile } from '@litebus/core/adapter'
+import { unrecorded, unrecordedWhile } from '@litebus/core/internal'
 import type { Database } from './database.ts'
 
 /** The storage's background queries, which `pg` instrumentation should not record. */

@@ -6,7 +6,7 @@
  */
 import type pg from 'pg'
 import { systemClock } from '@litebus/core'
-import { withTimeout } from '@litebus/core/internal'
+import { withTimeout } from '@litebus/core/adapter'
 import { connectionOf } from '../pool/connection-config.ts'
 import { createClient } from '../pool/driver.ts'
 import { isWaitingForPassword } from '../pool/failed-logins.ts'

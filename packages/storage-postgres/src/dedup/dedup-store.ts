@@ -1,10 +1,5 @@
-import {
-  assertDedupClaim,
-  resolveDedupRetention,
-  type DedupClaim,
-  type DedupStore,
-  type SettleResult,
-} from '@litebus/core/adapter'
+import type { DedupClaim, DedupStore, SettleResult } from '@litebus/core/adapter'
+import { assertDedupClaim, resolveDedupRetention } from '@litebus/core/internal'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'
 import type { SchemaCheck } from '../schema/schema-check.ts'

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
-import { isUuid, type ErasureSelection, type ErasureTrail } from '@litebus/core/adapter'
+import type { ErasureSelection, ErasureTrail } from '@litebus/core/adapter'
+import { isUuid } from '@litebus/core/internal'
 import { fieldsOf, hasFieldText, hasId, hasIdPrefix } from '../schema/current/message-columns.ts'
 import type { MetadataId } from '../schema/current/search-indexes.ts'
 import type { AxisNames, Names } from '../sql/names.ts'

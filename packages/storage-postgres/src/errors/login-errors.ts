@@ -1,5 +1,5 @@
 /* Recognizes the errors of logins that failed for their credentials. */
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 
 const passwordFailures = processWide('passwordFailures', () => new WeakSet<object>())
 

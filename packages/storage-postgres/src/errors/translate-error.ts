@@ -4,7 +4,7 @@ import {
   isLiteBusError,
   StoreUnavailableError,
 } from '@litebus/core'
-import { errorType } from '@litebus/core/adapter'
+import { errorType } from '@litebus/core/internal'
 import { LibraryTransactionOver, asAfterSwitchOver, SequenceBehindError } from './internal-errors.ts'
 import { isFailedLogin, isPasswordFailure } from './login-errors.ts'
 

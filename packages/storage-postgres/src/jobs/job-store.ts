@@ -1,10 +1,5 @@
-import {
-  cancelledByOperator,
-  isUuid,
-  type JobRecord,
-  type JobState,
-  type JobStore,
-} from '@litebus/core/adapter'
+import type { JobRecord, JobState, JobStore } from '@litebus/core/adapter'
+import { cancelledByOperator, isUuid } from '@litebus/core/internal'
 import { cancelWithCleanup, lockChangedRows } from '../admin/change-messages.ts'
 import { failuresOf } from '../admin/query.ts'
 import { anyOf, isHeld, stateOfMessage } from '../admin/selection-sql.ts'

@@ -1,4 +1,5 @@
-import { outputPageOf, type OutputStore } from '@litebus/core/adapter'
+import type { OutputStore } from '@litebus/core/adapter'
+import { outputPageOf } from '@litebus/core/internal'
 import { rowByRow } from '../schema/current/function-parts.ts'
 import { plainArray, textArray } from '../sql/statement.ts'
 import type { JobParts } from './job-store.ts'

@@ -50,8 +50,14 @@
  * table lock. A commit of unknown outcome is treated as a lost response (`lost-responses.ts`). A release notifies the
  * group, since no other process has heard of a claimed row.
  */
-import type { LeaseBatch, LeaseGuard, LeaseRequest, NewMessage } from '@litebus/core/adapter'
-import { inFreshContext, matchesFilter } from '@litebus/core/internal'
+import {
+  type LeaseBatch,
+  type LeaseGuard,
+  type LeaseRequest,
+  type NewMessage,
+  inFreshContext,
+} from '@litebus/core/adapter'
+import { matchesFilter } from '@litebus/core/internal'
 import type { NotificationBudget } from '../signal/notification-budget.ts'
 import type { GroupSignal } from '../signal/work-signal.ts'
 import { textArray, type Row } from '../sql/statement.ts'

@@ -3,8 +3,8 @@
  * number of slots, and each leased row occupies one slot. `rateLimit` gives the group a bucket of tokens, and
  * leasing a row uses up one token.
  */
-import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
-import { allowedCount, limitedBatch } from '@litebus/core/internal'
+import type { LeaseBatch, LeaseRequest } from '@litebus/core/adapter'
+import { assertLeaseRequest, allowedCount, limitedBatch } from '@litebus/core/internal'
 import type { AxisNames } from '../sql/names.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import { limitValues } from './lease-context.ts'

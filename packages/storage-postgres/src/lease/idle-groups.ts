@@ -1,5 +1,5 @@
-import { assertLeaseRequest, type LeaseBatch, type LeaseRequest } from '@litebus/core/adapter'
-import { coalesce, defaultGroup } from '@litebus/core/internal'
+import type { LeaseBatch, LeaseRequest } from '@litebus/core/adapter'
+import { assertLeaseRequest, coalesce, defaultGroup } from '@litebus/core/internal'
 import { lanePrefix } from '../schema/current/group-parts.ts'
 import { storedGroup } from '../sql/stored-message.ts'
 import type { LeaseContext } from './lease-context.ts'

@@ -1,7 +1,7 @@
 /* What polls and claims share: the arguments of their SQL functions, and the reading of the leased rows. */
 import type { Priority, TenantLimit, TenantLimits } from '@litebus/core'
-import { leaseRequestDefaults, type ContractSelector, type LeaseRequest } from '@litebus/core/adapter'
-import { burstOf, limitOfTenant } from '@litebus/core/internal'
+import type { ContractSelector, LeaseRequest } from '@litebus/core/adapter'
+import { leaseRequestDefaults, burstOf, limitOfTenant } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { knowsLifetime, knowsWorkflows } from '../schema/current/line.ts'
 import { release } from '../settle/held-leases.ts'

@@ -27,7 +27,6 @@
  */
 import {
   gateSuspects,
-  sqlRequests,
   type Lease,
   type LeaseBatch,
   type LeaseRequest,
@@ -36,7 +35,7 @@ import {
   type SeparateLeaser,
   type SuspectGate,
 } from '@litebus/core/adapter'
-import { defaultGroup, hasGroupLimit, PriorityTurns } from '@litebus/core/internal'
+import { sqlRequests, defaultGroup, hasGroupLimit, PriorityTurns } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { ResolvedOptions } from '../options.ts'
 import type { SchemaCheck } from '../schema/schema-check.ts'

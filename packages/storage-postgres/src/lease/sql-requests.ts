@@ -9,12 +9,8 @@
  *   wait.
  */
 import type { MessageStore } from '@litebus/core'
-import {
-  sqlRequests,
-  type LeasedEnvelope,
-  type LeaseRequest,
-  type SeparateLease,
-} from '@litebus/core/adapter'
+import type { LeasedEnvelope, LeaseRequest, SeparateLease } from '@litebus/core/adapter'
+import { sqlRequests } from '@litebus/core/internal'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import { lineOrder, place } from '../schema/current/line.ts'
 import type { AxisNames } from '../sql/names.ts'

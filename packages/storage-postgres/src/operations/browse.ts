@@ -1,14 +1,5 @@
-import {
-  isStorableText,
-  keyParked,
-  type CurrentStep,
-  type WorkCount,
-  type WorkFilter,
-  type WorkItem,
-  type WorkStore,
-  type Timing,
-} from '@litebus/core/adapter'
-import { defaultGroup, selectionOfWork } from '@litebus/core/internal'
+import type { CurrentStep, WorkCount, WorkFilter, WorkItem, WorkStore, Timing } from '@litebus/core/adapter'
+import { isStorableText, keyParked, defaultGroup, selectionOfWork } from '@litebus/core/internal'
 import {
   currentStepOf,
   isBacklog,

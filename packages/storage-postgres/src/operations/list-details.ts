@@ -1,6 +1,6 @@
 /* What a list shows besides its rows. The cost of these statements does not grow with the tables. */
-import { isUuid, type Axis, type WorkStore } from '@litebus/core/adapter'
-import { selectionOfWork } from '@litebus/core/internal'
+import type { Axis, WorkStore } from '@litebus/core/adapter'
+import { isUuid, selectionOfWork } from '@litebus/core/internal'
 import { currentStepOf, isHeld, selectionSql, tablesOf } from '../admin/selection-sql.ts'
 import { lineOrder } from '../schema/current/line.ts'
 import type { Names } from '../sql/names.ts'

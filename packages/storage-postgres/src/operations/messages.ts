@@ -1,14 +1,13 @@
-import {
-  isUuid,
-  type Axis,
-  type BlockedKey,
-  type Listed,
-  type ListRange,
-  type MessageSummary,
-  type OperationsStore,
-  type SearchField,
+import type {
+  Axis,
+  BlockedKey,
+  Listed,
+  ListRange,
+  MessageSummary,
+  OperationsStore,
+  SearchField,
 } from '@litebus/core/adapter'
-import { summaryOf } from '@litebus/core/internal'
+import { isUuid, summaryOf } from '@litebus/core/internal'
 import { recordColumns, recordOf } from '../admin/query.ts'
 import { joinsOf } from '../admin/selection-sql.ts'
 import { hasId } from '../schema/current/message-columns.ts'

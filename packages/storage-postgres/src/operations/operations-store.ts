@@ -1,12 +1,11 @@
-import {
-  definedOptions,
-  type OperationsStore,
-  type PendingTimer,
-  type ServiceInstance,
-  type SignalOutcome,
-  type WorkStore,
+import type {
+  OperationsStore,
+  PendingTimer,
+  ServiceInstance,
+  SignalOutcome,
+  WorkStore,
 } from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { definedOptions, defaultGroup } from '@litebus/core/internal'
 import { audit, createActionLists } from '../admin/action-log.ts'
 import { awaitStandbyAlone } from '../sql/await-standby.ts'
 import { weightedQueue, weightOf } from '../admin/weighted-queue.ts'

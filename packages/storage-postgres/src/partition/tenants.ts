@@ -1,4 +1,5 @@
-import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
+import type { PartitionRecord } from '@litebus/core/adapter'
+import { unplacedMessages } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { place, tenantOfRow } from '../schema/current/line.ts'
 import { literal, type Names } from '../sql/names.ts'

@@ -15,7 +15,7 @@
  * the network has lost gives no answer at all, which is why the whole procedure has a time limit.
  */
 import { clearTimeout, setTimeout } from 'node:timers'
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
 import { isCancellable, requestCancel, type CancellableClient } from './cancel-request.ts'
 import { isBusy } from './client-state.ts'

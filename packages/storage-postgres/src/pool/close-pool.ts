@@ -1,5 +1,5 @@
 import { StoreUnavailableError } from '@litebus/core'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import type { ResolvedOptions } from '../options.ts'
 import type { openPools } from './driver.ts'
 import { hasConnected } from './own-connection.ts'

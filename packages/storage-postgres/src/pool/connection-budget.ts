@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { StoreUnavailableError } from '@litebus/core'
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import type { PostgresPool } from '../sql/postgres-client.ts'
 import { startTimeout, type WaitLimit } from './own-connection.ts'
 import { PoolGate } from './pool-gate.ts'

@@ -2,7 +2,7 @@
  * Converts the connection strings that hosting providers print into the URLs that `pg` reads. `pg` resolves any other text
  * as a relative URL, and then looks for a host named "base". No message quotes the text, which may contain a password.
  */
-import { unquoted } from '@litebus/core/internal'
+import { unquoted } from '@litebus/core/adapter'
 
 /** A connection string as `pg` can read it, or else the trimmed text with the reason why it cannot be used. */
 export interface ConnectionString {

@@ -1,7 +1,8 @@
 /* Creates the pools and clients of `pg`. */
 import pg from 'pg'
 import { StoreUnavailableError } from '@litebus/core'
-import { limitHalfClose, processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
+import { limitHalfClose } from '@litebus/core/internal'
 import type { ResolvedOptions } from '../options.ts'
 import type { PostgresPool } from '../sql/postgres-client.ts'
 import { abandonStatement } from './abandon-statement.ts'

@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers'
 import type pg from 'pg'
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import { markPasswordFailure } from '../errors/login-errors.ts'
 import type { PostgresPool } from '../sql/postgres-client.ts'
 

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } from 'node:timers'
 import type pg from 'pg'
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import { isFailedLogin } from '../errors/login-errors.ts'
 import { isServerFull } from '../errors/translate-error.ts'
 import type { PostgresPool, PostgresPoolClient } from '../sql/postgres-client.ts'

@@ -1,10 +1,5 @@
-import {
-  addToSurvey,
-  receiverTopic,
-  type ReplayFilter,
-  type ReplaySurvey,
-  type SurveyedMessages,
-} from '@litebus/core/adapter'
+import type { ReplayFilter, ReplaySurvey } from '@litebus/core/adapter'
+import { addToSurvey, receiverTopic, type SurveyedMessages } from '@litebus/core/internal'
 import { fieldsOf } from '../schema/current/message-columns.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

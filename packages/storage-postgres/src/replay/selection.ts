@@ -1,5 +1,5 @@
-import { receiverTopic, type ReplayFilter } from '@litebus/core/adapter'
-import { defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
+import type { ReplayFilter } from '@litebus/core/adapter'
+import { receiverTopic, defaultGroup, failurePrefix, sagaPrefix, streamTopic } from '@litebus/core/internal'
 import {
   groupOf,
   hasField,

@@ -1,12 +1,5 @@
-import {
-  isUuid,
-  type SagaKey,
-  type SagaProgress,
-  type SagaRecord,
-  type SagaStatus,
-  type SagaStore,
-} from '@litebus/core/adapter'
-import { sagaPrefix } from '@litebus/core/internal'
+import type { SagaKey, SagaProgress, SagaRecord, SagaStatus, SagaStore } from '@litebus/core/adapter'
+import { isUuid, sagaPrefix } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import { blockingLetters, rowsOfLane } from '../schema/current/function-parts.ts'
 import { groupOf, hasField, hasFieldText, hasSagaKey } from '../schema/current/message-columns.ts'

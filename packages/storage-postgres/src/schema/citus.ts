@@ -1,6 +1,5 @@
 import { StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
-import { errorFields, type Finding } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { errorFields, type Finding, createLogThrottle } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import { literal, type Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

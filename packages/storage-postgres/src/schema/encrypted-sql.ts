@@ -1,5 +1,5 @@
-import { unplacedMessages } from '@litebus/core/adapter'
 import {
+  unplacedMessages,
   envelopePrefix,
   keyedDigestBytes,
   maxHeaderBytes,

@@ -1,11 +1,6 @@
 import { silentLogger, StoreUnavailableError } from '@litebus/core'
-import {
-  definedOptions,
-  optional,
-  resolveOptions,
-  type OptionShape,
-  type SchemaInfo,
-} from '@litebus/core/adapter'
+import { optional, resolveOptions, type OptionShape, type SchemaInfo } from '@litebus/core/adapter'
+import { definedOptions } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

@@ -1,6 +1,5 @@
 import { StoreUnavailableError, systemClock, type Logger } from '@litebus/core'
-import { sleep } from '@litebus/core/adapter'
-import { createLogThrottle } from '@litebus/core/internal'
+import { sleep, createLogThrottle } from '@litebus/core/adapter'
 import type { Database } from '../database/database.ts'
 import type { Run } from '../sql/statement.ts'
 import { readHolders, tryToLock, type LockHolder } from './table-locks.ts'

@@ -1,11 +1,6 @@
 /* The statements on leases that record no outcome: renew, check, release, and count a run that uses no attempt. */
-import {
-  boundedDelayMs,
-  type Lease,
-  type RefundedRun,
-  type RenewResult,
-  type LeaseState,
-} from '@litebus/core/adapter'
+import type { Lease, RefundedRun, RenewResult, LeaseState } from '@litebus/core/adapter'
+import { boundedDelayMs } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { Lifeline } from '../database/lifeline.ts'
 import { isStopping } from '../schema/current/lifetime-parts.ts'

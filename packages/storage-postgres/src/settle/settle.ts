@@ -1,11 +1,5 @@
-import {
-  boundedDelayMs,
-  failureCode,
-  type Lease,
-  type SettleOutcome,
-  type SettleResult,
-} from '@litebus/core/adapter'
-import type { CompletedLease } from '@litebus/core/internal'
+import type { Lease, SettleOutcome, SettleResult } from '@litebus/core/adapter'
+import { boundedDelayMs, failureCode, type CompletedLease } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { AxisNames } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { Clock, Logger } from '@litebus/core'
-import { errorFields, untilAborted, type Timer } from '@litebus/core/adapter'
-import { withTimeout, withTimeoutOr } from '@litebus/core/internal'
+import { errorFields, untilAborted, type Timer, withTimeout, withTimeoutOr } from '@litebus/core/adapter'
 import { isFailedLogin } from '../errors/login-errors.ts'
 import { fullServerRemedy, isServerFull, loginFault } from '../errors/translate-error.ts'
 import { longestLoginPauseMs } from '../pool/login-backoff.ts'

@@ -1,13 +1,7 @@
 /* Converts the fields of a message to the values of its columns, and back. */
 import type { Priority, StoredMessage, TraceContext } from '@litebus/core'
-import {
-  isStorableText,
-  shortLived,
-  type MessageMetadata,
-  type Mutable,
-  type NewMessage,
-} from '@litebus/core/adapter'
-import { defaultGroup } from '@litebus/core/internal'
+import { shortLived, type MessageMetadata, type Mutable, type NewMessage } from '@litebus/core/adapter'
+import { isStorableText, defaultGroup } from '@litebus/core/internal'
 import type { Row } from './statement.ts'
 
 /** The name of a group in SQL, where the default group is the empty string. */

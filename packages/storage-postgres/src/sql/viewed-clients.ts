@@ -1,5 +1,5 @@
 /* Remembers which client stands behind each view that `transaction/client-views.ts` has made. */
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 
 /** The client, or the inner view, of each view. */
 export const clientsOfViews: WeakMap<object, object> = processWide(

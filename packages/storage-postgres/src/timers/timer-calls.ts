@@ -1,6 +1,7 @@
 /* The statements that change timers. All values are sent as text, which every library passes on unchanged. */
 import type { TimerReceipt } from '@litebus/core'
-import { assertStorable, isUuid, type NewTimer, type TimerCall, type TimerKey } from '@litebus/core/adapter'
+import type { NewTimer, TimerCall, TimerKey } from '@litebus/core/adapter'
+import { assertStorable, isUuid } from '@litebus/core/internal'
 import { allWorkers } from '../schema/current/timer-tables.ts'
 import type { Names } from '../sql/names.ts'
 import { textArray } from '../sql/statement.ts'

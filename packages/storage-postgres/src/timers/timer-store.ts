@@ -1,12 +1,12 @@
 import type { CancelOutcome } from '@litebus/core'
+import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
 import {
   uniqueSendPrefix,
-  type NewMessage,
-  type NewTimer,
-  type ScheduleRow,
-  type TimerStore,
-} from '@litebus/core/adapter'
-import { andThen, appendTimers, createKeyedQueue, timerLimits } from '@litebus/core/internal'
+  andThen,
+  appendTimers,
+  createKeyedQueue,
+  timerLimits,
+} from '@litebus/core/internal'
 import { lastEndOf } from '../schema/current/senders.ts'
 import { awaitStandby, standbyColumn } from '../sql/await-standby.ts'
 import type { Database } from '../database/database.ts'

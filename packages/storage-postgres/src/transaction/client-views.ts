@@ -1,5 +1,5 @@
 /* A client of `pg` serves many transactions, so it cannot have a scope. Each of its users gets a view of it that has one. */
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import { clientsOfViews } from '../sql/viewed-clients.ts'
 import { scopeKey, type Scope } from './scope.ts'
 

@@ -1,5 +1,5 @@
 import { isLiteBusError } from '@litebus/core'
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import { LibraryTransactionOver } from '../errors/internal-errors.ts'
 import type { PostgresQuery, PostgresResult, PostgresTransaction } from '../sql/postgres-client.ts'
 import { textArray } from '../sql/statement.ts'

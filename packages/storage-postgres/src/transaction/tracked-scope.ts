@@ -15,7 +15,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { InvalidOperationError, systemClock } from '@litebus/core'
-import { processWide, withTimeout } from '@litebus/core/internal'
+import { processWide, withTimeout } from '@litebus/core/adapter'
 import { scopeOf, type Scope } from './scope.ts'
 
 /** The savepoints in whose callbacks the current code was started, the innermost last. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import { silentLogger, systemClock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { eventually, startTcpProxy } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'
 import { migrateToRelease } from '../../../../integration-tests/support/compatibility/released-schema.ts'

@@ -3,7 +3,8 @@ import { Socket } from 'node:net'
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { manualClock } from '@litebus/conformance'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import {
   selfSigned,
   writeCertificate,

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import { silentLogger, systemClock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import type { Migration } from '../../src/schema/migration.ts'

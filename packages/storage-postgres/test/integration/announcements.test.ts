@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals'
 import pg from 'pg'
-import { systemClock, uuidV7 } from '@litebus/core'
+import { systemClock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '../../src/index.ts'
 import { namesOf } from '../../src/sql/names.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'

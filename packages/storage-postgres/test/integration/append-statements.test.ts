@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { Lease } from '@litebus/core/adapter'
 import pg from 'pg'
 import { postgresStorage } from '../../src/index.ts'

@@ -1,6 +1,7 @@
 import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { isLiteBusError, uuidV7 } from '@litebus/core'
+import { isLiteBusError } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import { until } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'

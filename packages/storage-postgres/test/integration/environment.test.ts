@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { NewMessage } from '@litebus/core/adapter'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'

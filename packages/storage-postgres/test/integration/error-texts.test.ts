@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
-import { normalizeError } from '@litebus/core/adapter'
-import { statusCodePattern } from '@litebus/core/internal'
+import { normalizeError, statusCodePattern } from '@litebus/core/internal'
 import pg from 'pg'
 import { fc } from '../../../../integration-tests/support/random/fast-check.ts'
 import { normalized, roughlyMasked } from '../../src/admin/error-text-sql.ts'

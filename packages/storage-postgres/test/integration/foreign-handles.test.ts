@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage, type PostgresTransaction } from '../../src/index.ts'
 import { databaseUrl } from '../postgres-fixture.ts'
 

@@ -1,7 +1,7 @@
 import { afterAll, expect, it, jest } from '@jest/globals'
 import pg from 'pg'
 import { manualClock } from '@litebus/conformance'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 

@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
 import { eventually } from '../../../../integration-tests/support/services/index.ts'
 import { postgresStorage } from '../../src/index.ts'

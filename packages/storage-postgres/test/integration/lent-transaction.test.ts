@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, uuidV7 } from '@litebus/core'
-import { classifyFailure, type Lease } from '@litebus/core/adapter'
+import { silentLogger } from '@litebus/core'
+import { uuidV7, classifyFailure } from '@litebus/core/internal'
+import type { Lease } from '@litebus/core/adapter'
 import { postgresStorage, type PostgresStorage, type PostgresTransaction } from '../../src/index.ts'
 import { databaseUrl, dropSchema, freshSchema } from '../postgres-fixture.ts'
 

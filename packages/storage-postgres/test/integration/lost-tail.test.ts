@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '../../src/index.ts'
 import { poolWith } from '../pool-with.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { migratedDatabase, migratedSchema as schema } from '../postgres-fixture.ts'
 import type { TestDatabase } from '../../../../integration-tests/support/services/index.ts'

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage, type PostgresStorage } from '../../src/index.ts'
 import { namesOf } from '../../src/sql/names.ts'
 import { until } from '../../../../integration-tests/support/services/index.ts'

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, systemClock, uuidV7 } from '@litebus/core'
+import { silentLogger, systemClock } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { createDatabase } from '../../src/database/database.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { namesOf } from '../../src/sql/names.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { databaseClock } from '../../../../integration-tests/support/services/postgres/database-clock.ts'
 import { postgresStorage } from '../../src/index.ts'
 import { messagesOf } from '../gated-lease.ts'

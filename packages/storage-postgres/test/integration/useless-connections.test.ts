@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import pg from 'pg'
-import { silentLogger, uuidV7 } from '@litebus/core'
+import { silentLogger } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { postgresStorage } from '../../src/index.ts'
 import { databaseUrl, migratedSchema as schema } from '../postgres-fixture.ts'
 

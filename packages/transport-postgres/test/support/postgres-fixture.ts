@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Scope, TransportFixture, TransportProfile } from '@litebus/conformance'
 import { silentLogger } from '@litebus/core'
-import { headerText } from '@litebus/core/adapter'
+import { headerText } from '@litebus/core/internal'
 import pg from 'pg'
 import { startTcpProxy } from '../../../../integration-tests/support/services/tcp-proxy.ts'
 import { postgresTransport } from '../../src/index.ts'

@@ -1,7 +1,7 @@
 /* Notices waits for a job that cannot run: it is not committed yet, or it needs the slot of the waiting handler. */
 import type { Clock, SendReceipt } from '@litebus/core'
-import { isolateLogger } from '@litebus/core/adapter'
-import { callingGroup, createLogThrottle, isJob } from '@litebus/core/internal'
+import { createLogThrottle } from '@litebus/core/adapter'
+import { isolateLogger, callingGroup, isJob } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { Outgoing } from '../../send/outgoing.ts'
 

@@ -1,7 +1,7 @@
 /* Finds a job by the idempotency key with which it was sent. */
 import { ArgumentError } from '@litebus/core'
-import { isStorableText, optionFaults, type JobStore } from '@litebus/core/adapter'
-import { defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
+import { optionFaults, type JobStore } from '@litebus/core/adapter'
+import { isStorableText, defaultGroup, keyOfGroupCopy } from '@litebus/core/internal'
 import { missingTenant, withoutEmptyTenant } from '../../send/missing-tenant.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import type { JobKey, TenantJobId } from './job.ts'

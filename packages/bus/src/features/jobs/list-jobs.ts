@@ -1,8 +1,6 @@
 /* One page of the jobs of a tenant. */
 import { ArgumentError, type MessageContract, type MessageRecord } from '@litebus/core'
 import {
-  createContractRegistry,
-  isStorableText,
   optional,
   optionFaults,
   rangeFaults,
@@ -12,7 +10,7 @@ import {
   type OptionShape,
   type WorkItem,
 } from '@litebus/core/adapter'
-import type { Cipher } from '@litebus/core/internal'
+import { createContractRegistry, isStorableText, type Cipher } from '@litebus/core/internal'
 import type { BusStorage } from '../../plan/bus-options.ts'
 
 /** Options of `listJobs`. */

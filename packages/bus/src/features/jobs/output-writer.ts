@@ -2,12 +2,13 @@
 import type { Clock, Logger } from '@litebus/core'
 import {
   errorFields,
-  isolateLogger,
   type OutputBatch,
   type OutputStore,
   type Timer,
+  createLogThrottle,
+  inFreshContext,
 } from '@litebus/core/adapter'
-import { createLogThrottle, inFreshContext } from '@litebus/core/internal'
+import { isolateLogger } from '@litebus/core/internal'
 
 const pauseMs = 100
 

@@ -1,6 +1,5 @@
 import type { Clock } from '@litebus/core'
-import type { Timer } from '@litebus/core/adapter'
-import { inFreshContext } from '@litebus/core/internal'
+import { type Timer, inFreshContext } from '@litebus/core/adapter'
 
 /**
  * Calls `poll` again and again, one call at a time. `pauseMs` returns the time between the end of a call and the next, or

@@ -13,7 +13,8 @@
  * A hold is a debt that lasts for its duration, which lease calls respect as they do any other.
  */
 import type { RateLimit } from '@litebus/core'
-import { burstOf, nextTokenInMs, type RateBucket } from '@litebus/core/adapter'
+import type { RateBucket } from '@litebus/core/adapter'
+import { burstOf, nextTokenInMs } from '@litebus/core/internal'
 
 const longestLingerMs = 1000
 

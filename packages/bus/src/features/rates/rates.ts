@@ -1,7 +1,7 @@
 /* The rate limits of groups, for steps and holds. `bucket.ts` has the rules. */
 import { retry, type RateLimit } from '@litebus/core'
-import { errorFields, failureOfResult, isolateLogger, type RetryResult } from '@litebus/core/adapter'
-import { createKeyedQueue, createLogThrottle } from '@litebus/core/internal'
+import { errorFields, type RetryResult, createLogThrottle } from '@litebus/core/adapter'
+import { failureOfResult, isolateLogger, createKeyedQueue } from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import { hold, take, type BucketRule, type Claim, type Refusal } from './bucket.ts'

@@ -1,6 +1,6 @@
 import type { RetentionRequest } from '@litebus/core'
-import { readRetention, type StreamNotes } from '@litebus/core/adapter'
-import { readRecordedRetention, retentionNotePrefix } from '@litebus/core/internal'
+import type { StreamNotes } from '@litebus/core/adapter'
+import { readRetention, readRecordedRetention, retentionNotePrefix } from '@litebus/core/internal'
 import type { Task } from '../../background/tasks.ts'
 
 /** How long payloads and identities are kept. */

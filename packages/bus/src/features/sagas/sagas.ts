@@ -1,6 +1,6 @@
 import { ArgumentError } from '@litebus/core'
-import { optionFaults, readSagaInstance, type WriterOptions } from '@litebus/core/adapter'
-import { cipherOf, decryptedSagas } from '@litebus/core/internal'
+import { optionFaults, type WriterOptions } from '@litebus/core/adapter'
+import { readSagaInstance, cipherOf, decryptedSagas } from '@litebus/core/internal'
 import type { MessageBus } from '../../bus-types.ts'
 import type { Feature } from '../../background/feature.ts'
 import { retentionTask } from '../../background/tasks.ts'

@@ -1,6 +1,6 @@
 import type { AnyMessageHandler, Logger } from '@litebus/core'
-import { errorFields, sqlRequestFacts, sqlRequests } from '@litebus/core/adapter'
-import { createLogThrottle, inFreshContext } from '@litebus/core/internal'
+import { errorFields, createLogThrottle, inFreshContext } from '@litebus/core/adapter'
+import { sqlRequestFacts, sqlRequests } from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { SqlRequest } from './request-handler.ts'

@@ -11,7 +11,7 @@ import {
   type MessageSender,
   type Priority,
 } from '@litebus/core'
-import { sqlRequests } from '@litebus/core/adapter'
+import { sqlRequests } from '@litebus/core/internal'
 import { roundingOf, type Rounding } from './rounded-number.ts'
 
 /** The body that `enqueue` stores. Its other arguments are in the metadata of the row. */

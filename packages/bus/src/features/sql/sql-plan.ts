@@ -1,6 +1,5 @@
 import { defineContract } from '@litebus/core'
-import { isolateLogger, sqlRequests } from '@litebus/core/adapter'
-import { cipherOf } from '@litebus/core/internal'
+import { isolateLogger, sqlRequests, cipherOf } from '@litebus/core/internal'
 import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import { distinct, type BusPlan, type PlanRule } from '../../plan/plan.ts'
 import type { Route } from '../../send/route.ts'

@@ -4,8 +4,10 @@ import {
   type OutboundMessage,
   type PublishOutcome,
   type TransportPublisher,
+  createLogThrottle,
+  withTimeoutOr,
 } from '@litebus/core/adapter'
-import { createLogThrottle, unroutedInstrument, withTimeoutOr } from '@litebus/core/internal'
+import { unroutedInstrument } from '@litebus/core/internal'
 import { recountMs, type PublishedStream } from './published-stream.ts'
 
 interface Guard {

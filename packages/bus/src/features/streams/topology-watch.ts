@@ -5,8 +5,9 @@ import {
   type Finding,
   type ServiceInstance,
   type TransportPublisher,
+  isMissingPermission,
+  withTimeoutOr,
 } from '@litebus/core/adapter'
-import { isMissingPermission, withTimeoutOr } from '@litebus/core/internal'
 import { startTasks, tickMs, type Task } from '../../background/tasks.ts'
 import { valuesOf, type BusPlan } from '../../plan/plan.ts'
 import { findAbandonedStreams } from './abandoned-streams.ts'

@@ -1,5 +1,5 @@
 import type { Clock, Logger, Transport } from '@litebus/core'
-import { withTimeoutOr } from '@litebus/core/internal'
+import { withTimeoutOr } from '@litebus/core/adapter'
 import type { Ingress } from '@litebus/ingress'
 
 /**

@@ -5,16 +5,11 @@ import {
   type NewMessage,
   type ServiceInstance,
   type TimerState,
-} from '@litebus/core/adapter'
-import {
-  copyForGroup,
-  createKeyedQueue,
   createLogThrottle,
   inFreshContext,
-  scheduleDigest,
-  stackFrames,
   withTimeoutOr,
-} from '@litebus/core/internal'
+} from '@litebus/core/adapter'
+import { copyForGroup, createKeyedQueue, scheduleDigest, stackFrames } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
 import type { Task } from '../../background/tasks.ts'
 import type { BusPlan } from '../../plan/plan.ts'

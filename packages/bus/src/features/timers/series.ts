@@ -1,5 +1,6 @@
 import { ArgumentError, type TimerReceipt } from '@litebus/core'
-import { liteBusNamespace, timerOrderingKey, uuidV5, type FireOptions } from '@litebus/core/adapter'
+import type { FireOptions } from '@litebus/core/adapter'
+import { liteBusNamespace, timerOrderingKey, uuidV5 } from '@litebus/core/internal'
 import { cronFault, cronTicks } from './cron.ts'
 import { graceMs } from './schedule-history.ts'
 import { assertDuration, type Timing } from './timing.ts'

@@ -4,7 +4,7 @@ import {
   type TimerReceipt,
   type WriteItem,
 } from '@litebus/core'
-import { uniqueSendPrefix } from '@litebus/core/adapter'
+import { uniqueSendPrefix } from '@litebus/core/internal'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { Write, Written } from '../../send/outgoing.ts'
 import { writeThrough, type SendWriter } from '../../send/route.ts'

@@ -1,5 +1,10 @@
-import { isolateLogger } from '@litebus/core/adapter'
-import { isJob, readableVersions, unreadVersions, type ContractVersion } from '@litebus/core/internal'
+import {
+  isolateLogger,
+  isJob,
+  readableVersions,
+  unreadVersions,
+  type ContractVersion,
+} from '@litebus/core/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 

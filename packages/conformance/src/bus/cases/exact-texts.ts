@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
 import type { SagaRecord } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { similarTexts } from '../../store/similar-texts.ts'
 import { aMessage } from '../../store/support.ts'
 import { aLease, allOf, having, type BusCase } from '../support.ts'

@@ -1,12 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { defineContract, failureOf, type InboxStore } from '@litebus/core'
-import {
-  createContractRegistry,
-  type JobRecord,
-  type JobState,
-  type Lease,
-  type Completion,
-} from '@litebus/core/adapter'
+import type { JobRecord, JobState, Lease, Completion } from '@litebus/core/adapter'
+import { createContractRegistry } from '@litebus/core/internal'
 import { aMessage, at, deadLettered, idsOf, leaseAll, messages, only, retried } from '../../store/support.ts'
 import { aLease, allOf, hourMs, type BusCase } from '../support.ts'
 

@@ -1,5 +1,6 @@
 import { deepStrictEqual, rejects, strictEqual } from 'node:assert/strict'
-import { unplacedMessages, type PartitionRecord } from '@litebus/core/adapter'
+import type { PartitionRecord } from '@litebus/core/adapter'
+import { unplacedMessages } from '@litebus/core/internal'
 import { aMessage } from '../../store/support.ts'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { aLease, allOf, having, hourMs, statesOf, type BusCase } from '../support.ts'

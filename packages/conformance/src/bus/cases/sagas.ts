@@ -1,6 +1,6 @@
 import { deepStrictEqual, rejects } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
 import type { LeasedEnvelope, NewMessage, SagaFilter, SagaRecord } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage, deadLettered, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, having, hourMs, type BusCase } from '../support.ts'

@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
-import { OptionsError, uuidV7 } from '@litebus/core'
+import { OptionsError } from '@litebus/core'
 import type { ServiceInstance } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import type { Scope } from '../../frame/scope.ts'
 import { aMessage, idsOf, leaseAll } from '../../store/support.ts'
 import type { BusStorageFixture, StorageUnderTest } from '../bus-storage-fixture.ts'

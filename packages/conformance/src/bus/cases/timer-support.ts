@@ -1,6 +1,6 @@
 import { ok } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
 import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { StorageUnderTest } from '../bus-storage-fixture.ts'
 import { hourMs } from '../support.ts'

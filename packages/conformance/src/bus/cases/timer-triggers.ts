@@ -1,5 +1,6 @@
 import { deepStrictEqual, ok, rejects } from 'node:assert/strict'
-import { timerOrderingKey, uniqueSendPrefix, type NewTimer } from '@litebus/core/adapter'
+import type { NewTimer } from '@litebus/core/adapter'
+import { timerOrderingKey, uniqueSendPrefix } from '@litebus/core/internal'
 import { aMessage, leaseAll, only } from '../../store/support.ts'
 import type { BusStorageFixture } from '../bus-storage-fixture.ts'
 import { allOf, hourMs, type BusCase } from '../support.ts'

@@ -1,6 +1,6 @@
 import { deepStrictEqual, rejects as rejectsAny } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
 import type { NewMessage } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage, idsOf, leaseAll, only, staysPending } from '../../store/support.ts'
 import { aLease, allOf, having, hourMs, type BusCase } from '../support.ts'
 import { aTimer, fired, later, timerKey, unchanged } from './timer-support.ts'

@@ -1,5 +1,5 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { uuidV7 } from '@litebus/core'
+import { uuidV7 } from '@litebus/core/internal'
 import { aMessage, aRequest, at, leaseAll, messages, only, rejects, type StoreCase } from '../support.ts'
 
 const concern = 'append'

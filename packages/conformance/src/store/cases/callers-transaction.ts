@@ -1,6 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { DuplicateInFlightError, uuidV7 } from '@litebus/core'
-import { uuidV5, type NewMessage } from '@litebus/core/adapter'
+import { DuplicateInFlightError } from '@litebus/core'
+import type { NewMessage } from '@litebus/core/adapter'
+import { uuidV7, uuidV5 } from '@litebus/core/internal'
 import type { CallersTransaction, StoreFixture } from '../store-fixture.ts'
 import {
   aMessage,

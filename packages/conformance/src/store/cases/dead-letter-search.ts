@@ -1,11 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import type { MessageStore } from '@litebus/core'
-import {
-  normalizeError,
-  type DeadLetterRecord,
-  type DeadLetterSearch,
-  type NewMessage,
-} from '@litebus/core/adapter'
+import type { DeadLetterRecord, DeadLetterSearch, NewMessage } from '@litebus/core/adapter'
+import { normalizeError } from '@litebus/core/internal'
 import { aMessage, at, deadLettered, leaseAll, messages, only, retried, type StoreCase } from '../support.ts'
 
 const common: Pick<StoreCase, 'concern'> = {

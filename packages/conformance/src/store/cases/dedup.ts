@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { IdempotencyConflictError, uuidV7 } from '@litebus/core'
-import { uuidV5 } from '@litebus/core/adapter'
+import { IdempotencyConflictError } from '@litebus/core'
+import { uuidV7, uuidV5 } from '@litebus/core/internal'
 import { aMessage, at, idsOf, leaseAll, only, rejects, succeeded, type StoreCase } from '../support.ts'
 
 const concern = 'dedup'

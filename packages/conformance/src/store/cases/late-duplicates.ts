@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
-import { isLiteBusError, uuidV7 } from '@litebus/core'
-import { uuidV5, type AppendResult, type NewMessage } from '@litebus/core/adapter'
+import { isLiteBusError } from '@litebus/core'
+import type { AppendResult, NewMessage } from '@litebus/core/adapter'
+import { uuidV7, uuidV5 } from '@litebus/core/internal'
 import type { CallersTransaction, StoreFixture } from '../store-fixture.ts'
 import { aMessage, idsOf, leaseAll, only, type StoreCase } from '../support.ts'
 

@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert/strict'
-import { uuidV7, type MessageStore } from '@litebus/core'
+import type { MessageStore } from '@litebus/core'
 import type { AppendResult, NewMessage } from '@litebus/core/adapter'
+import { uuidV7 } from '@litebus/core/internal'
 import type { CallersTransaction } from '../store-fixture.ts'
 import { aMessage, idsOf, leaseAll, messages, succeeded, type StoreCase } from '../support.ts'
 

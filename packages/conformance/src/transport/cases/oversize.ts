@@ -1,4 +1,4 @@
-import { readText } from '@litebus/core/adapter'
+import { readText } from '@litebus/core/internal'
 import { concern, type TransportCase } from '../support/define.ts'
 import { expectCount, expectEqual } from '../support/expect.ts'
 import { message } from '../support/messages.ts'

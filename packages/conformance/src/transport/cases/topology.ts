@@ -1,5 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
-import { isMissingResource, type ServiceTopology } from '@litebus/core/adapter'
+import type { ServiceTopology } from '@litebus/core/adapter'
+import { isMissingResource } from '@litebus/core/internal'
 import type { TransportFixture } from '../fixture.ts'
 import { concern, type TransportCase } from '../support/define.ts'
 import { eventually } from '../support/eventually.ts'

@@ -3,7 +3,8 @@
  * take now, for example because another transaction has locked it, and the next step begins with that message.
  */
 import { DuplicateInFlightError, IdempotencyConflictError } from '@litebus/core'
-import { replayedCopy, type NewMessage } from '@litebus/core/adapter'
+import type { NewMessage } from '@litebus/core/adapter'
+import { replayedCopy } from '@litebus/core/internal'
 import { lockMessages } from '../../admin/forget.ts'
 import { findDuplicates } from '../../append/find-duplicates.ts'
 import { keyNameOf, laneOf } from '../../append/slots.ts'

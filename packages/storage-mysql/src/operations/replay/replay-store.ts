@@ -1,14 +1,6 @@
 /* The replays of a service. Each is one row of the table `replay`, which its steps lock in turn. */
-import {
-  addToSurvey,
-  isUuid,
-  type Axis,
-  type Replay,
-  type ReplayFilter,
-  type ReplayStep,
-  type ReplayStore,
-  type ReplaySurvey,
-} from '@litebus/core/adapter'
+import type { Axis, Replay, ReplayFilter, ReplayStep, ReplayStore, ReplaySurvey } from '@litebus/core/adapter'
+import { addToSurvey, isUuid } from '@litebus/core/internal'
 import { operatorsReader } from '../../admin/seen-messages.ts'
 import { isDead, isDone } from '../../database/selection-sql.ts'
 import type { Context } from '../../database/context.ts'

@@ -1,13 +1,13 @@
 /* Reads the messages of a replay, without locks and without bodies. SQL finds the candidates, and the rules of core decide. */
+import type { ReplayFilter } from '@litebus/core/adapter'
 import {
   closestReplayRows,
   isReplayedToGroups,
   replayRivalsOf,
   replayVerdictOf,
-  type ReplayFilter,
   type ReplayRow,
   type SurveyedMessages,
-} from '@litebus/core/adapter'
+} from '@litebus/core/internal'
 import { Paths } from '../../admin/access-paths.ts'
 import { conditionOf, hasJson, isDead, isDone, isOrCopies } from '../../database/selection-sql.ts'
 import { messageOf } from '../../database/queue-row.ts'

@@ -1,4 +1,4 @@
-import { headerBounds, sqlRequestFacts, sqlRequests, storeLimits } from '@litebus/core/adapter'
+import { headerBounds, sqlRequestFacts, sqlRequests, storeLimits } from '@litebus/core/internal'
 import { dollarQuoted, literal, type Names } from '../../sql/names.ts'
 import { laneIdSql, priorityCodes, utf16Length } from '../../sql/stored-message.ts'
 import { block, sql } from './blocks.ts'

@@ -1,4 +1,4 @@
-import { uniqueSendPrefix } from '@litebus/core/adapter'
+import { uniqueSendPrefix } from '@litebus/core/internal'
 import { literal, type Names } from '../../sql/names.ts'
 import { freeId } from './free-id.ts'
 import { isolationGuard } from './function-parts.ts'

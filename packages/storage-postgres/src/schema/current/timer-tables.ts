@@ -1,4 +1,4 @@
-import { uniqueSendPrefix } from '@litebus/core/adapter'
+import { uniqueSendPrefix } from '@litebus/core/internal'
 import { literal, type Names } from '../../sql/names.ts'
 
 /** The `fired_at` of a recurring timer. Packages of version 3 neither fire nor delete such a row, so they cannot end its series. */

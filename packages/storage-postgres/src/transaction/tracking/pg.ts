@@ -1,6 +1,7 @@
 /* A pool of `pg` hands out the same client again and again, so each checkout gets a view whose scope ends with `release`. */
 import type { EventEmitter } from 'node:events'
-import { announceRollbacks, processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
+import { announceRollbacks } from '@litebus/core/internal'
 import { withScope } from '../client-views.ts'
 import { has, type Handle } from '../foreign-handles.ts'
 import { once, untracked, wrap } from '../hooks.ts'

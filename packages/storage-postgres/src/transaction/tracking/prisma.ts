@@ -3,7 +3,7 @@
  * handle shows the stack of open transactions. The first call in a transaction gives a scope to each of them, and the engine
  * then reports each later begin, commit and rollback.
  */
-import { processWide } from '@litebus/core/internal'
+import { processWide } from '@litebus/core/adapter'
 import type { Handle } from '../foreign-handles.ts'
 import { endWith, once, wrap, wrapCallback } from '../hooks.ts'
 import { openScope } from '../scope.ts'

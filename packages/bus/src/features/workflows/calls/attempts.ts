@@ -1,14 +1,9 @@
 /* The retry loop of a workflow's step. */
 import type { HandlerContext } from '@litebus/core'
+import { backoffRule, optional, untilAborted, type OptionShape } from '@litebus/core/adapter'
 import {
-  backoffRule,
   boundedDelayMs,
   clampTimerMs,
-  optional,
-  untilAborted,
-  type OptionShape,
-} from '@litebus/core/adapter'
-import {
   executionOf,
   isRetryOrReject,
   reasonOfResult,

@@ -7,9 +7,9 @@
  *   have effects. For example, the `catch` of a dead letter could send a mail. `isBetweenCalls` has the one exception.
  * - The store is a snapshot of the job, which refuses every write and has no reference to the real store.
  */
-import { noTelemetry, silentLogger, systemClock, withMiddleware, type HandlerMiddleware } from '@litebus/core'
+import { noTelemetry, silentLogger, systemClock, type HandlerMiddleware } from '@litebus/core'
 import { sleep, withTimeout, type Hold } from '@litebus/core/adapter'
-import { executionOf, isRetryOrReject } from '@litebus/core/internal'
+import { withMiddleware, executionOf, isRetryOrReject } from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import type { Call } from '../calls/call.ts'
 import { expectedSteps } from '../log/expected-steps.ts'

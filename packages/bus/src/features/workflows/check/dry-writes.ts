@@ -9,8 +9,9 @@
  *   would send the function into a `catch` that no real run takes.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { InvalidOperationError, uuidV7, type MessageSender } from '@litebus/core'
-import { ambientTransactions, processWide } from '@litebus/core/internal'
+import { InvalidOperationError, type MessageSender } from '@litebus/core'
+import { processWide } from '@litebus/core/adapter'
+import { uuidV7, ambientTransactions } from '@litebus/core/internal'
 import type { MessageBus } from '../../../bus-types.ts'
 import { signalKey } from '../../../send/methods.ts'
 import { CallPromise } from '../calls/call.ts'

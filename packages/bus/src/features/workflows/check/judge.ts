@@ -1,15 +1,12 @@
 /* Decides what a release would do to one stored message. */
 import { isLiteBusError, type MessageRecord, type StoredMessage } from '@litebus/core'
+import type { OpenedJob, ServiceInstance } from '@litebus/core/adapter'
 import {
   classifyFailure,
   createHandlerRegistry,
   errorType,
   isContractUnknownHere,
   type HandlerRegistry,
-  type OpenedJob,
-  type ServiceInstance,
-} from '@litebus/core/adapter'
-import {
   cipherOf,
   decodeAccepted,
   decodeStored,

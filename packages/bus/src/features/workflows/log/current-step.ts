@@ -1,12 +1,6 @@
 /* Records for operators at which step a workflow is running, waiting or has failed. */
-import {
-  errorFields,
-  isStorableText,
-  type CurrentStep,
-  type StepRecord,
-  type Timer,
-} from '@litebus/core/adapter'
-import { isRetryOrReject } from '@litebus/core/internal'
+import { errorFields, type CurrentStep, type StepRecord, type Timer } from '@litebus/core/adapter'
+import { isStorableText, isRetryOrReject } from '@litebus/core/internal'
 import type { RunParts, StepRules } from '../run/run-parts.ts'
 
 /**

@@ -1,6 +1,5 @@
 import { isLiteBusError, type Clock, type HandlerContext } from '@litebus/core'
 import {
-  classifyFailure,
   sleep,
   type DatabaseCondition,
   type Lease,
@@ -8,7 +7,13 @@ import {
   type SettleResult,
   type StepRecord,
 } from '@litebus/core/adapter'
-import { announceCommit, idleTransactionError, isIdleTransaction, type DataKey } from '@litebus/core/internal'
+import {
+  classifyFailure,
+  announceCommit,
+  idleTransactionError,
+  isIdleTransaction,
+  type DataKey,
+} from '@litebus/core/internal'
 import type { RunStore } from '../../../plan/storage.ts'
 import { withoutAccepted } from '../children/child-results.ts'
 import { invalidStep, RunEnd } from '../run/run-end.ts'

@@ -3,8 +3,14 @@
  * a cancellation, and doing so ends the job's lease only with `onCancel: 'stop'`. Any other run has to poll the store.
  */
 import type { Clock } from '@litebus/core'
-import type { OpenedJob, Timer, WorkflowLifetime, WorkflowTerms } from '@litebus/core/adapter'
-import { abortCodes, coalesce, inFreshContext, isAbortedStep } from '@litebus/core/internal'
+import {
+  type OpenedJob,
+  type Timer,
+  type WorkflowLifetime,
+  type WorkflowTerms,
+  inFreshContext,
+} from '@litebus/core/adapter'
+import { abortCodes, coalesce, isAbortedStep } from '@litebus/core/internal'
 
 /**
  * The code of the dead letter of a child that was cancelled although neither it nor its parent has `onCancel`. It must not go on,

@@ -3,8 +3,14 @@
  * workflow code that no longer matches the stored steps.
  */
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
-import { deploymentDelayMs, errorFields, isolateLogger, type Hold } from '@litebus/core/adapter'
-import { createLogThrottle, hasCondition, missingKeyOf, withWiring } from '@litebus/core/internal'
+import { errorFields, type Hold, createLogThrottle } from '@litebus/core/adapter'
+import {
+  deploymentDelayMs,
+  isolateLogger,
+  hasCondition,
+  missingKeyOf,
+  withWiring,
+} from '@litebus/core/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { unchosenWait } from '../signals/ordering-key.ts'
 import type { Change } from './replay.ts'

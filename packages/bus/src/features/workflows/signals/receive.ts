@@ -1,6 +1,12 @@
 import type { MessageContract } from '@litebus/core'
-import { createContractRegistry, type OptionShape, type SignalRecord } from '@litebus/core/adapter'
-import { recordAccepted, restoreAccepted, withGenerated, type Accepted } from '@litebus/core/internal'
+import type { OptionShape, SignalRecord } from '@litebus/core/adapter'
+import {
+  createContractRegistry,
+  recordAccepted,
+  restoreAccepted,
+  withGenerated,
+  type Accepted,
+} from '@litebus/core/internal'
 import { callShape, checkOptions, checkTimeout } from '../calls/arguments.ts'
 import { isAborted, type Call, type StepOutcome } from '../calls/call.ts'
 import type { Named } from '../calls/methods.ts'

@@ -1,0 +1,13 @@
+/* What the other LiteBus packages need from this one. It is not meant for applications. */
+export { describeLimits } from './limits.ts'
+export { messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
+export { createListQueries, type ListQueries } from './selection/list-queries.ts'
+export { findNearby } from './selection/nearby.ts'
+export { describeGaps } from './selection/search-payloads.ts'
+export { createStepReruns } from './step-reruns/step-reruns.ts'
+export type { PlannedStep, StepRerunPlan, StepRerunRequest, StepReruns } from './step-reruns/types.ts'
+export { followMessage, type Trail, type TrailStep } from './trail.ts'
+export { describeRounding } from './typed-json/losses.ts'
+export { storedVersions } from './versions.ts'
+export { createSignals, type BulkSignals } from './workflows/signals.ts'
+export { createStepQueries, type StepQueries } from './workflows/step-queries.ts'
