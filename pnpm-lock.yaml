@@ -566,6 +566,9 @@ importers:
       '@litebus/outbox':
         specifier: workspace:^
         version: link:../outbox
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
       '@litebus/storage-memory':
         specifier: workspace:^
         version: link:../storage-memory
@@ -594,6 +597,9 @@ importers:
       '@litebus/operations':
         specifier: workspace:^
         version: link:../operations
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
@@ -655,6 +661,9 @@ importers:
       '@litebus/operations':
         specifier: workspace:^
         version: link:../operations
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
@@ -692,6 +701,9 @@ importers:
       '@litebus/delivery':
         specifier: workspace:^
         version: link:../delivery
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
     devDependencies:
       '@litebus/conformance':
         specifier: workspace:^
@@ -756,6 +768,9 @@ importers:
       '@litebus/delivery':
         specifier: workspace:^
         version: link:../delivery
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
     devDependencies:
       '@litebus/conformance':
         specifier: workspace:^
@@ -778,6 +793,9 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
     devDependencies:
       '@litebus/conformance':
         specifier: workspace:^
@@ -852,6 +870,9 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
       '@litebus/redrive':
         specifier: workspace:^
         version: link:../redrive
@@ -916,6 +937,9 @@ importers:
       '@litebus/core':
         specifier: workspace:^
         version: link:../core
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
     devDependencies:
       '@litebus/bus':
         specifier: workspace:^
@@ -984,6 +1008,9 @@ importers:
       '@litebus/conformance':
         specifier: workspace:^
         version: link:../conformance
+      '@litebus/processing':
+        specifier: workspace:^
+        version: link:../processing
       '@mikro-orm/postgresql':
         specifier: 7.2.5
         version: 7.2.5(@mikro-orm/core@7.2.5)

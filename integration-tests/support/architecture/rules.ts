@@ -47,10 +47,10 @@ export const architectureRules: ArchitectureRules = {
       // For the temporary file of a redrive.
       builtins: [...pureBuiltins, 'node:fs', 'node:os', 'node:path', 'node:v8'],
     },
-    saga: domain('contracts'),
-    'operations-api': domain('contracts', 'operations'),
+    saga: domain('contracts', 'engine'),
+    'operations-api': domain('contracts', 'engine', 'operations'),
     console: {
-      mayDependOn: ['contracts', 'operations', 'operations-api'],
+      mayDependOn: ['contracts', 'engine', 'operations', 'operations-api'],
       builtins: [...pureBuiltins, 'node:http', 'node:net'],
     },
     'command-line': {
@@ -58,6 +58,7 @@ export const architectureRules: ArchitectureRules = {
         'composition',
         'console',
         'contracts',
+        'engine',
         'operations',
         'operations-api',
         'storage-adapter',
@@ -76,7 +77,7 @@ export const architectureRules: ArchitectureRules = {
       ],
     },
     composition: {
-      mayDependOn: ['contracts', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
+      mayDependOn: ['contracts', 'engine', 'axis', 'axis-bridge', 'lifecycle', 'storage-adapter'],
       // For the host and process id in the list of workers.
       builtins: [...pureBuiltins, 'node:os', 'node:process'],
     },
@@ -89,7 +90,7 @@ export const architectureRules: ArchitectureRules = {
     'storage-transport': domain('contracts', 'storage-adapter'),
     'partitioned-storage': domain('contracts', 'composition', 'storage-adapter'),
     'telemetry-adapter': adapter,
-    'framework-adapter': domain('contracts', 'composition'),
+    'framework-adapter': domain('contracts', 'engine', 'composition'),
     'test-kit': { mayDependOn: ['contracts'], builtins: [...pureBuiltins, 'node:assert/strict'] },
   },
   typeOnly: { '@litebus/core': ['@standard-schema/spec'] },

@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals'
-import { cipherOf, keyIdsOf } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
+import { keyIdsOf } from '@litebus/core/internal'
 import { partitionFixture, placed, storeOf, task } from './partition-fixture.ts'
 
 const outage = { duringOutage: 'keepInHome' } as const

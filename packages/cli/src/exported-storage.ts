@@ -1,6 +1,7 @@
 import type { Partitions, ServiceClaim, ServiceProfile } from '@litebus/core/adapter'
-import { portFaults, storageMembers } from '@litebus/core/internal'
+import { portFaults } from '@litebus/core/internal'
 import type { OperationsStorage } from '@litebus/operations'
+import { storageMembers } from '@litebus/processing/internal'
 import { loadExport } from './load-export.ts'
 import type { PartitionStore } from './partitions/storage.ts'
 import { UsageError } from './usage-error.ts'

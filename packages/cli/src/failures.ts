@@ -1,6 +1,6 @@
 /* Explains why a command has failed. The advice of a storage is written for the application, and can be wrong for an operator. */
-import { hasCondition } from '@litebus/core/internal'
 import type { Command } from 'commander'
+import { hasCondition } from '@litebus/processing/internal'
 import { otherInstallations, unselectedInstallations } from './catalog.ts'
 import type { Settings } from './settings.ts'
 import { openStorage } from './storages.ts'

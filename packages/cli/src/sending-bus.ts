@@ -1,5 +1,5 @@
-import { internalsOf } from '@litebus/core/internal'
 import type { SendsOptions } from '@litebus/operations'
+import { internalsOf } from '@litebus/processing/internal'
 import { divertOutput } from './divert-output.ts'
 import { withIdleBus } from './load-bus.ts'
 

@@ -23,7 +23,6 @@ import {
   type TransportCapabilities,
 } from '@litebus/core/adapter'
 import {
-  guardClassifier,
   isolateErrorListener,
   isolateLogger,
   portRules,
@@ -41,6 +40,7 @@ import {
   trustFaults,
   type CopyPlaces,
 } from '@litebus/delivery/internal'
+import { guardClassifier } from '@litebus/processing/internal'
 import { assumedCapabilities } from './assumed-capabilities.ts'
 import { resolveDedup, type ConsumerDedupOptions, type ResolvedDedup } from './dedup-options.ts'
 import { ignoredOptionFaults } from './ignored-options.ts'

@@ -8,8 +8,8 @@ import {
   type DedupStore,
   withTimeout,
 } from '@litebus/core/adapter'
-import type { HandlerRegistry } from '@litebus/core/internal'
 import { answerMs, type StoreOutage } from '@litebus/delivery/internal'
+import type { HandlerRegistry } from '@litebus/processing/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 import type { ResolvedDedup } from './dedup-options.ts'
 import { runHandler, type HandlerOutcome, type HandlerRun, type InTransaction } from './run-handler.ts'

@@ -11,17 +11,15 @@ import {
 import { sleep, type Delivery, withTimeoutOr } from '@litebus/core/adapter'
 import {
   classifyFailure,
-  classifyHandlerFailure,
   executionBudgetExceeded,
   failureOfResult,
-  isNewerVersion,
   type DecodedMessage,
-  type HandlerRegistry,
   type WireMetadata,
   isPostponed,
   startExecution,
   type DataKey,
 } from '@litebus/core/internal'
+import { classifyHandlerFailure, isNewerVersion, type HandlerRegistry } from '@litebus/processing/internal'
 import type { ResolvedConsumerOptions } from './consumer-options.ts'
 
 /**

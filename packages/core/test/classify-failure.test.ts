@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals'
 import { InvocationError, PayloadError, StoreUnavailableError, type Failure } from '../src/index.ts'
-import { classifyFailure } from '../src/engine-kit/policies/classify-failure.ts'
-import { failureCode } from '../src/engine-kit/policies/failure.ts'
+import { classifyFailure } from '../src/policies/classify-failure.ts'
+import { failureCode } from '../src/policies/failure.ts'
 
 const coded = (code: string): Error => Object.assign(new Error('password=hunter2'), { code })
 

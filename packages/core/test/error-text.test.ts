@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals'
 import { ArgumentError } from '../src/index.ts'
-import { errorText } from '../src/engine-kit/policies/error-text.ts'
+import { errorText } from '../src/policies/error-text.ts'
 
 const thrownBy = (work: () => unknown): unknown => {
   try {

@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { jsonLosses } from '../src/api/contracts/json-losses.ts'
 import { validateNow } from '../src/api/contracts/contract-registry.ts'
-import { errorText } from '../src/engine-kit/policies/error-text.ts'
+import { errorText } from '../src/policies/error-text.ts'
 import { encodePayload } from '../src/api/payloads/encode-payload.ts'
 import { defineContract } from '../src/index.ts'
 

@@ -8,7 +8,7 @@ import {
   type SettlementResult,
   withTimeoutOr,
 } from '@litebus/core/adapter'
-import { createCommonLimit } from '@litebus/core/internal'
+import { createCommonLimit } from './common-limit.ts'
 import type { Handoff, HandoffResult } from './handoff.ts'
 import type { LaneEvents } from './lanes.ts'
 import type { SettlementTerminal } from './ledger.ts'

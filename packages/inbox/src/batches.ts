@@ -16,14 +16,14 @@ import {
   type Completion,
   inFreshContext,
 } from '@litebus/core/adapter'
+import { isTransactionEndedByHandler } from '@litebus/core/internal'
+import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
 import {
   classifyHandlerFailure,
   type HandlerRegistry,
   type RegisteredHandler,
-  isTransactionEndedByHandler,
   type DecodedRow,
-} from '@litebus/core/internal'
-import type { BatchDispatcher, DispatchContext, DispatchOutcome } from '@litebus/processing'
+} from '@litebus/processing/internal'
 import type { Admit } from './admission.ts'
 import type { HandlerCall } from './handler-call.ts'
 import { completionOf } from './completions.ts'

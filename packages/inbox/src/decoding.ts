@@ -1,16 +1,15 @@
 import { isLiteBusError, type FailureClassifier, type InboxStore } from '@litebus/core'
 import type { LeasedEnvelope } from '@litebus/core/adapter'
+import { classifyFailure, missingKeyOf } from '@litebus/core/internal'
+import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
 import {
-  classifyFailure,
   isContractUnknownHere,
   type HandlerRegistry,
   decodeAccepted,
   decodeStored,
-  missingKeyOf,
   type Cipher,
   type DecodedRow,
-} from '@litebus/core/internal'
-import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+} from '@litebus/processing/internal'
 import type { Outcome } from './dispatch-in-transaction.ts'
 import type { UnknownContractPolicy } from './unknown-contracts.ts'
 

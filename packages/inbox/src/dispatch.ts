@@ -14,8 +14,9 @@ import {
   type LeasedEnvelope,
   type Completion,
 } from '@litebus/core/adapter'
-import { decodeStored, isJob, isPromiseLike, timerCallsOf, type DecodedRow } from '@litebus/core/internal'
+import { isJob, isPromiseLike } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { decodeStored, timerCallsOf, type DecodedRow } from '@litebus/processing/internal'
 import { createAdmission } from './admission.ts'
 import { createBatches } from './batches.ts'
 import {

@@ -1,6 +1,6 @@
 import type { LeasedEnvelope } from '@litebus/core/adapter'
-import type { RegisteredHandler, DecodedRow } from '@litebus/core/internal'
 import type { DispatchContext } from '@litebus/processing'
+import type { RegisteredHandler, DecodedRow } from '@litebus/processing/internal'
 
 /** A message that is about to reach its handler. */
 export interface HandlerCall<TTransaction> {

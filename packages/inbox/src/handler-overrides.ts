@@ -1,6 +1,6 @@
 import type { AnyMessageHandler, StoredMessage } from '@litebus/core'
-import type { HandlerRegistry, RegisteredHandler } from '@litebus/core/internal'
 import type { Dispatcher } from '@litebus/processing'
+import type { HandlerRegistry, RegisteredHandler } from '@litebus/processing/internal'
 
 /** The handlers' own attempts, backoff and timeout. An older version of a message gets those of the handler that it is upcast to. */
 export function handlerOverrides<TTransaction>(

@@ -1,7 +1,7 @@
 import type { StoredMessage, Telemetry } from '@litebus/core'
 import { transportInstruments, type ContractSelector, type LeasedEnvelope } from '@litebus/core/adapter'
-import { hasVersionOf, type ContractVersion } from '@litebus/core/internal'
 import type { Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { hasVersionOf, type ContractVersion } from '@litebus/processing/internal'
 
 const retryMs = 1000
 

@@ -1,6 +1,6 @@
 import type { Inbox, InboxReceipt } from '@litebus/core'
-import { shareAbsence, type AppendResult, type WriterOptions } from '@litebus/core/adapter'
-import { createMessageWriter, receiptOf, toCaller } from '@litebus/core/internal'
+import { shareAbsence, type AppendResult } from '@litebus/core/adapter'
+import { type WriterOptions, createMessageWriter, receiptOf, toCaller } from '@litebus/processing/internal'
 
 /** Options of {@link createInbox}. */
 export type InboxOptions<TTransaction> = WriterOptions<TTransaction>

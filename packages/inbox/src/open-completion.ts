@@ -1,7 +1,7 @@
 import { InvalidOperationError, isLiteBusError, type MessageStore } from '@litebus/core'
 import type { Lease, OpenCompletion, Completion } from '@litebus/core/adapter'
-import { classifyHandlerFailure, toCaller } from '@litebus/core/internal'
 import type { DispatchContext, DispatchOutcome } from '@litebus/processing'
+import { classifyHandlerFailure, toCaller } from '@litebus/processing/internal'
 
 /** What a handler needs to complete its message itself. */
 export interface CompletionTerms<TTransaction> {

@@ -1,5 +1,5 @@
 import type { Clock, Logger, MessageStore } from '@litebus/core'
-import { type RegisteredHandler, hasCondition } from '@litebus/core/internal'
+import { type RegisteredHandler, hasCondition } from '@litebus/processing/internal'
 
 type Handler = Pick<RegisteredHandler<never>, 'contract'> & { readonly batch?: unknown }
 

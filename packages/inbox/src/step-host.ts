@@ -1,7 +1,8 @@
 import { postpone, type Clock } from '@litebus/core'
 import type { GivenUpLog, Hold, LeasedEnvelope } from '@litebus/core/adapter'
-import { deploymentDelayMs, withWiring, type StepHost } from '@litebus/core/internal'
+import { withWiring, type StepHost } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
+import { deploymentDelayMs } from '@litebus/processing/internal'
 import type { Outcome } from './dispatch-in-transaction.ts'
 import type { HandlerCall } from './handler-call.ts'
 

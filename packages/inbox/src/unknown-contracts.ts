@@ -6,8 +6,9 @@ import {
   type LeasedEnvelope,
   type NewMessage,
 } from '@litebus/core/adapter'
-import { deploymentDelayMs, forwardedCopy } from '@litebus/core/internal'
+import { forwardedCopy } from '@litebus/core/internal'
 import type { DispatchOutcome } from '@litebus/processing'
+import { deploymentDelayMs } from '@litebus/processing/internal'
 import type { WaitedMs } from './waits.ts'
 
 /** Decides on a stored message whose contract or version has no handler in this process. */

@@ -7,7 +7,8 @@ import {
   type HandlerResult,
   silentLogger,
 } from '@litebus/core'
-import { createGivenUpLog, createHandlerRegistry, cipherOf } from '@litebus/core/internal'
+import { createGivenUpLog } from '@litebus/core/internal'
+import { createHandlerRegistry, cipherOf } from '@litebus/processing/internal'
 import { effectful, effects } from './effects.ts'
 import { createDispatcher } from '../src/dispatch.ts'
 import { createInbox, defineTransactionalHandler } from '../src/index.ts'

@@ -1,6 +1,7 @@
 import { isLiteBusError, type LogFields } from '@litebus/core'
 import type { DeliveryPart } from '@litebus/core/adapter'
-import { definedOptions, IngressAckPolicy, isListedHeader } from '@litebus/core/internal'
+import { definedOptions, isListedHeader } from '@litebus/core/internal'
+import { IngressAckPolicy } from './ingress-ack-policy.ts'
 
 const parts: Readonly<Record<DeliveryPart, true>> = {
   size: true,

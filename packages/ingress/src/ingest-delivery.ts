@@ -7,14 +7,7 @@ import {
   type Delivery,
   withTimeout,
 } from '@litebus/core/adapter'
-import {
-  classifyFailure,
-  IngressAckPolicy,
-  isNewerVersion,
-  isStoreOutage,
-  missingKeyOf,
-  unreadableContract,
-} from '@litebus/core/internal'
+import { classifyFailure, isStoreOutage, missingKeyOf, unreadableContract } from '@litebus/core/internal'
 import {
   settleDelivery,
   type KeyPosition,
@@ -22,6 +15,8 @@ import {
   type SettlementTerminal,
 } from '@litebus/delivery'
 import { isOversize, type DeploymentWait, type QueueEnd, type StoreOutage } from '@litebus/delivery/internal'
+import { isNewerVersion } from '@litebus/processing/internal'
+import { IngressAckPolicy } from './ingress-ack-policy.ts'
 import type { Accepting, Acceptor } from './accepting.ts'
 import { acknowledge, type Acknowledging } from './acknowledge.ts'
 import type { Discarder } from './discard.ts'

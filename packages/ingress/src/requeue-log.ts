@@ -1,7 +1,8 @@
 import type { Logger } from '@litebus/core'
 import type { BoundedLines, Delivery } from '@litebus/core/adapter'
-import { errorType, IngressAckPolicy } from '@litebus/core/internal'
+import { errorType } from '@litebus/core/internal'
 import { messageIdOf } from '@litebus/delivery/internal'
+import { IngressAckPolicy } from './ingress-ack-policy.ts'
 import { CallbackFault } from './callback-fault.ts'
 
 /** Logs deliveries that the ack policy requeues. */

@@ -18,7 +18,6 @@ import {
   definedOptions,
   errorText,
   findHeader,
-  IngressAckPolicy,
   isReservedHeader,
   applicationHeaders,
   isEncrypted,
@@ -27,6 +26,7 @@ import {
   unreadableContract,
 } from '@litebus/core/internal'
 import { failureOfRefusal, keepsTenant, orderingKeyOf } from '@litebus/delivery/internal'
+import { IngressAckPolicy } from './ingress-ack-policy.ts'
 import { acceptOne } from './acceptor.ts'
 import type { ResolvedIngressOptions } from './ingress-options.ts'
 import type { MapDelivery, Received } from './map-delivery.ts'

@@ -1,6 +1,6 @@
 import type { SendMiddleware } from '@litebus/bus'
 import type { Clock, HandlerResult, HandlerReturn, Logger, TransactionalWriteOptions } from '@litebus/core'
-import { commitOf, createTransactionScope } from '@litebus/core/internal'
+import { commitOf, createTransactionScope } from '@litebus/processing/internal'
 
 type SendDefaults = Pick<TransactionalWriteOptions<unknown>, 'from' | 'transaction'>
 

@@ -1,4 +1,4 @@
-import { busInternalsKey, type BusInternals } from '@litebus/core/internal'
+import { busInternalsKey, type BusInternals } from '@litebus/processing/internal'
 import type { BusRuntime } from './runtime.ts'
 
 /** The internals of the injectable bus. The CLI uses the first two before the application is initialized. */

@@ -1,7 +1,4 @@
 /* eslint-disable @typescript-eslint/no-extraneous-class -- Nest identifies modules and providers by their class */
-import { createBus } from '@litebus/bus'
-import { OptionsError } from '@litebus/core'
-import { busInternalsKey } from '@litebus/core/internal'
 import type {
   DynamicModule,
   OnApplicationBootstrap,
@@ -10,6 +7,9 @@ import type {
   OnModuleInit,
 } from '@nestjs/common'
 import { ModulesContainer } from '@nestjs/core'
+import { createBus } from '@litebus/bus'
+import { OptionsError } from '@litebus/core'
+import { busInternalsKey } from '@litebus/processing/internal'
 import { forwardedInternals } from './forwarded-internals.ts'
 import { LiteBusHealthIndicator } from './health.ts'
 import { busFactoryToken, BusRuntime, type BusFactory } from './runtime.ts'

@@ -1,5 +1,6 @@
 import { InvalidOperationError } from '@litebus/core'
-import { contractOfScope, defaultGroup, describePause, pauseOf } from '@litebus/core/internal'
+import { contractOfScope, defaultGroup, pauseOf } from '@litebus/core/internal'
+import { describePause } from '@litebus/processing/internal'
 import { createRedrive, storePlace, type Redrive, type RedrivePlan } from '@litebus/redrive'
 import { axes } from './arguments.ts'
 import { withFamilies } from './families/redrive.ts'

@@ -1,6 +1,6 @@
 /* What `runNow` would start before its time. Its selection alone does not show that a job for next month is among the messages. */
 import type { MessageChange, MessageSummary } from '@litebus/core/adapter'
-import { portionsOf, stepWaitOf, type Family } from '@litebus/core/internal'
+import { portionsOf, stepWaitOf, type Family } from '@litebus/processing/internal'
 import { askFamilies } from './families/family.ts'
 import { isDenial, noteOnOmitted } from './families/notes.ts'
 import type { ServiceContext } from './options.ts'

@@ -21,11 +21,9 @@ export type {
   GroupLoad,
   HistoryPoint,
   PastFailure,
-  ScheduleState,
-  Stall,
-  WaitReason,
   WorkCount,
 } from '@litebus/core/adapter'
+export type { ScheduleState, Stall, WaitReason } from '@litebus/processing/internal'
 export type { ErasureOperations, ErasureRequest as Erasure, ErasureResult } from './erasure-types.ts'
 export type { LimitEntry, LimitOperations, LimitRequest, LimitStatus } from './limits.ts'
 export { createOperations } from './operations.ts'

@@ -1,5 +1,7 @@
 /* What the other LiteBus packages need from this one. It is not meant for applications. */
+export { nameOfEntry } from './action-name.ts'
 export { describeLimits } from './limits.ts'
+export { isPadded } from './padded.ts'
 export { messageOutcomes, waitReasons, whyOf } from './selection/criteria.ts'
 export { createListQueries, type ListQueries } from './selection/list-queries.ts'
 export { findNearby } from './selection/nearby.ts'

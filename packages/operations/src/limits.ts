@@ -9,13 +9,8 @@ import {
   type LiveInstance,
   type ProcessorLimits,
 } from '@litebus/core/adapter'
-import {
-  definedOptions,
-  describeTenantLimits,
-  isServedBy,
-  leaseFeatureShape,
-  processorsOf,
-} from '@litebus/core/internal'
+import { definedOptions, describeTenantLimits, leaseFeatureShape } from '@litebus/core/internal'
+import { isServedBy, processorsOf } from '@litebus/processing/internal'
 import type { AlarmEntry } from './alarms.ts'
 import { readShape, textRule } from './arguments.ts'
 import type { Context } from './options.ts'

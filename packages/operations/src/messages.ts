@@ -5,24 +5,26 @@ import type {
   StepOutline,
   StepRecord,
   WorkItem,
-  WaitReason,
 } from '@litebus/core/adapter'
 import {
   definedOptions,
   isUuid,
   cancelledByOperator,
   defaultGroup,
-  describeDeadLetter,
   isAbortedStep,
+  keyOfGroupCopy,
+  streamTopic,
+} from '@litebus/core/internal'
+import {
+  type WaitReason,
+  describeDeadLetter,
   isFinalFailure,
   isWorkflow,
-  keyOfGroupCopy,
   laterSteps,
   readSituation,
   reasonOf,
   repairOf,
-  streamTopic,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import { axes, readRequest } from './arguments.ts'
 import { splitReason } from './audit.ts'
 import type { Context } from './options.ts'

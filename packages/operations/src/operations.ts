@@ -1,6 +1,7 @@
 import type { StoredMessage, StatusCounts } from '@litebus/core'
 import type { Axis, BlockedKey, LiveInstance } from '@litebus/core/adapter'
-import { isUuid, findProblems, skipsDeadLetters, type Cipher } from '@litebus/core/internal'
+import { isUuid } from '@litebus/core/internal'
+import { findProblems, skipsDeadLetters, type Cipher } from '@litebus/processing/internal'
 import { intervals, pointsOf } from './activity.ts'
 import { axes, readRequest } from './arguments.ts'
 import { auditLists } from './audit.ts'

@@ -12,7 +12,8 @@ import {
   type RedriveAudit,
   processWide,
 } from '@litebus/core/adapter'
-import { cipherOf, encryptionRule, type Cipher, storageMembers } from '@litebus/core/internal'
+import { encryptionRule } from '@litebus/core/internal'
+import { cipherOf, type Cipher, storageMembers } from '@litebus/processing/internal'
 import { memoryAudit, type Credentials, type DeadLetterPlace } from '@litebus/redrive'
 import { withReadableErrors } from './encryption/readable-errors.ts'
 import { withHiddenErrors } from './hidden-errors.ts'

@@ -1,17 +1,16 @@
 import type { Axis, WorkItem } from '@litebus/core/adapter'
+import { pauseOf, contractOfScope } from '@litebus/core/internal'
 import {
   canHandle,
   isServedBy,
-  pauseOf,
   processorsOf,
   readSituation,
   reasonOf,
   scheduleDigest,
   scheduleStateOf,
   skipsDeadLetters,
-  contractOfScope,
   type Situation,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import { axes, readRequest } from './arguments.ts'
 import { limitStatusOf } from './limits.ts'
 import type { ServiceContext } from './options.ts'

@@ -8,7 +8,8 @@ import type {
   WorkFilter,
   SagaStore,
 } from '@litebus/core/adapter'
-import { timerOfSaga, decryptedSagas } from '@litebus/core/internal'
+import { timerOfSaga } from '@litebus/core/internal'
+import { decryptedSagas } from '@litebus/processing/internal'
 import type { ServiceContext } from './options.ts'
 import { readPage } from './pages.ts'
 import { readRequest } from './arguments.ts'

@@ -1,5 +1,6 @@
 import type { ActionRecord, Axis } from '@litebus/core/adapter'
-import { createContractRegistry, nameOfEntry } from '@litebus/core/internal'
+import { createContractRegistry } from '@litebus/core/internal'
+import { nameOfEntry } from './action-name.ts'
 import { createActions } from './actions.ts'
 import { intervals } from './activity.ts'
 import { alarmList, createAlarmOperations, type AlarmEntry } from './alarms.ts'

@@ -3,7 +3,8 @@
  * for a failure that a saga has been told of. The audit tells the two apart, whichever release has made the skip.
  */
 import type { Axis, ListPosition } from '@litebus/core/adapter'
-import { cancelledByOperator, controlRetentionMs, portionsOf } from '@litebus/core/internal'
+import { cancelledByOperator, controlRetentionMs } from '@litebus/core/internal'
+import { portionsOf } from '@litebus/processing/internal'
 import type { DeadLetter, DeadLetterPlace } from '@litebus/redrive'
 import type { Context } from './options.ts'
 

@@ -12,8 +12,8 @@ import type {
   RedriveRecord,
   SearchField,
   Timing,
-  WaitReason,
 } from '@litebus/core/adapter'
+import type { WaitReason } from '@litebus/processing/internal'
 import type { Redrive } from '@litebus/redrive'
 import type { Criteria, TimerCriteria } from './selection/criteria.ts'
 

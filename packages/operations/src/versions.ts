@@ -1,4 +1,4 @@
-import { type StoredVersion, summarizeVersions, versionUsesOf } from '@litebus/core/internal'
+import { type StoredVersion, summarizeVersions, versionUsesOf } from '@litebus/processing/internal'
 import { readOptions, type OperationsOptions } from './options.ts'
 import { onlyStoreOf } from './partitions/each-store.ts'
 

@@ -2,12 +2,12 @@ import { ArgumentError } from '@litebus/core'
 import type { LiveInstance } from '@litebus/core/adapter'
 import {
   definedOptions,
-  isServedBy,
   pauseOf,
   contractOfScope,
   contractScope,
   pausedContractsOf,
 } from '@litebus/core/internal'
+import { isServedBy } from '@litebus/processing/internal'
 import { readRequest, axes } from './arguments.ts'
 import type { Context } from './options.ts'
 import type { GroupStatus, PauseRequest, Workers } from './types.ts'

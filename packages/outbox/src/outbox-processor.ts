@@ -13,12 +13,12 @@ import {
   isolateLogger,
   portRules,
   storeRule,
-  cipherOf,
   encryptionRule,
   warnOfUndefinedProcessorFilters,
 } from '@litebus/core/internal'
 import type { Dispatcher, Processor, ProcessorTuning } from '@litebus/processing'
 import {
+  cipherOf,
   processorStoreRule,
   processorTuningShape,
   createWiredProcessor,

@@ -1,6 +1,6 @@
 import type { Outbox, OutboxReceipt } from '@litebus/core'
-import type { AppendResult, WriterOptions } from '@litebus/core/adapter'
-import { createMessageWriter, receiptOf, toCaller } from '@litebus/core/internal'
+import type { AppendResult } from '@litebus/core/adapter'
+import { type WriterOptions, createMessageWriter, receiptOf, toCaller } from '@litebus/processing/internal'
 
 /** Options of {@link createOutbox}. */
 export type OutboxOptions<TTransaction> = WriterOptions<TTransaction>

@@ -21,8 +21,6 @@ import {
 import {
   classifyFailure,
   createGivenUpLog,
-  deploymentDelayMs,
-  isContractUnknownHere,
   nonRetryableCategories,
   recordedPublisher,
   reportMissingBroker,
@@ -33,9 +31,9 @@ import {
   encryptedContentType,
   isEncrypted,
   missingKeyOf,
-  type Cipher,
 } from '@litebus/core/internal'
 import type { DispatchContext, Dispatcher, DispatchOutcome } from '@litebus/processing'
+import { deploymentDelayMs, isContractUnknownHere, type Cipher } from '@litebus/processing/internal'
 import type { ResolvedBreakerOptions } from './breaker-options.ts'
 import { createBrokerWatch } from './broker-watch.ts'
 import type { DestinationBreaker } from './destination-breaker.ts'

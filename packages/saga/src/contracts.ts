@@ -1,6 +1,7 @@
 /* The contracts that a saga has besides those of its steps. */
 import { defineContract, failureOf, isLiteBusError, type MessageContract } from '@litebus/core'
-import { createContractRegistry, decodeResult, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { createContractRegistry, sagaPrefix, type JobReport } from '@litebus/core/internal'
+import { decodeResult } from '@litebus/processing/internal'
 import type { JobEnd } from './types.ts'
 
 /** A message of an instance to itself. It counts only while the instance has its token. */

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { MessageContract, InboxStore, SagaInstance } from '@litebus/core'
-import { readSagaInstance, cipherOf, decryptedSagas, internalsOf, missingKeyOf } from '@litebus/core/internal'
+import { readSagaInstance, missingKeyOf } from '@litebus/core/internal'
+import { cipherOf, decryptedSagas, internalsOf } from '@litebus/processing/internal'
 
 /** A bus has its internals and this method. A decorator of a bus has at most the method. */
 interface SagaReader<TState> {

@@ -1,6 +1,6 @@
 import { postpone, type HandlerResult } from '@litebus/core'
 import type { Hold } from '@litebus/core/adapter'
-import { deploymentDelayMs } from '@litebus/core/internal'
+import { deploymentDelayMs } from '@litebus/processing/internal'
 
 /** Ends a step. Its message becomes a dead letter, and nothing that the step has written remains. */
 export class Refusal extends Error {

@@ -1,13 +1,8 @@
 /* The state of an instance as bytes. */
 import { isLiteBusError, jsonSerializer, PayloadError, type MessageContract } from '@litebus/core'
 import type { SagaRecord } from '@litebus/core/adapter'
-import {
-  createContractRegistry,
-  jsonLosses,
-  jsonRefusals,
-  notJson,
-  storedValueLosses,
-} from '@litebus/core/internal'
+import { createContractRegistry, jsonLosses, jsonRefusals, storedValueLosses } from '@litebus/core/internal'
+import { notJson } from '@litebus/processing/internal'
 import type { Definition } from './options.ts'
 import { Refusal } from './refusal.ts'
 

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals'
 import { StoreUnavailableError } from '@litebus/core'
-import { withStoreErrors } from '@litebus/core/internal'
+import { withStoreErrors } from '@litebus/processing/internal'
 import { explainError } from '../src/errors/explain-error.ts'
 
 const answer = (code: string) => ({ severity: 'ERROR', code })

@@ -9,7 +9,7 @@ import {
   type MessageContract,
   type SendOptions,
 } from '@litebus/core'
-import { cipherOf } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
 import { createOperations, createSends, createServiceOperations } from '@litebus/operations'
 import { memoryAudit } from '@litebus/redrive'
 import { memoryStorage } from '@litebus/storage-memory'

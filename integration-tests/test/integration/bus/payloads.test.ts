@@ -11,7 +11,8 @@ import {
   reject,
   silentLogger as logger,
 } from '@litebus/core'
-import { uuidV7, cipherOf } from '@litebus/core/internal'
+import { uuidV7 } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
 import { createSends } from '@litebus/operations'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'

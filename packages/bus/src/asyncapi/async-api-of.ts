@@ -1,6 +1,7 @@
 import { ArgumentError, jsonSerializer } from '@litebus/core'
 import { optionFaults } from '@litebus/core/adapter'
-import { descriptionFormat, internalsOf, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
+import { descriptionFormat, type ChannelKind, type ServiceFacts } from '@litebus/core/internal'
+import { internalsOf } from '@litebus/processing/internal'
 import type { LiteBus } from '../bus-types.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { jsonSchemaOf } from './json-schema.ts'

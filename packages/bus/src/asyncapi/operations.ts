@@ -2,15 +2,13 @@
 import type { MessageContract } from '@litebus/core'
 import {
   receiverTopic,
-  defaultMaxMessageBytes,
   isJob,
-  readableVersions,
   sagaPrefix,
-  sourceContractOf,
   streamTopic,
   type ChannelKind,
   type OperationFacts,
 } from '@litebus/core/internal'
+import { defaultMaxMessageBytes, readableVersions, sourceContractOf } from '@litebus/processing/internal'
 import { distinct, type BusPlan } from '../plan/plan.ts'
 import { maxBytesOf } from '../send/route.ts'
 

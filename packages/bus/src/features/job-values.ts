@@ -1,14 +1,7 @@
 /* Results and progress as stored: JSON text, or the empty text for `undefined`. */
 import { InvalidOperationError, isLiteBusError, type MessageContract } from '@litebus/core'
-import {
-  decodeResult,
-  defaultMaxMessageBytes,
-  encodeJobValue,
-  jsonLosses,
-  notJson,
-  stepValueLosses,
-  storedValueLosses,
-} from '@litebus/core/internal'
+import { jsonLosses, stepValueLosses, storedValueLosses } from '@litebus/core/internal'
+import { decodeResult, defaultMaxMessageBytes, encodeJobValue, notJson } from '@litebus/processing/internal'
 
 /** Larger progress is skipped. */
 export const maxProgressBytes = 65_536

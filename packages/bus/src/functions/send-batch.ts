@@ -8,7 +8,7 @@ import type {
   SendOptions,
   SendReceipt,
 } from '@litebus/core'
-import { toCaller } from '@litebus/core/internal'
+import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from '../send/batch.ts'
 
 /**

@@ -4,23 +4,25 @@ import {
   type ControlLog,
   type Finding,
   type ServiceInstance,
-  type Stall,
   type TimingSum,
 } from '@litebus/core/adapter'
 import {
   isolateLogger,
   controlsOf,
-  findProblems,
-  findStalls,
   groupTimingInstruments,
-  liveProblems,
-  onWaitRemedy,
   problemsInstrument,
-  readSituation,
-  stallCauses,
   stalledInstrument,
 } from '@litebus/core/internal'
 import type { HealthReport, HostedPart } from '@litebus/host'
+import {
+  type Stall,
+  findProblems,
+  findStalls,
+  liveProblems,
+  onWaitRemedy,
+  readSituation,
+  stallCauses,
+} from '@litebus/processing/internal'
 import type { BusPlan } from '../plan/plan.ts'
 import type { Task } from '../background/tasks.ts'
 

@@ -7,7 +7,8 @@ import {
   type WriteItem,
 } from '@litebus/core'
 import { createLogThrottle, withTimeoutOr } from '@litebus/core/adapter'
-import { isolateLogger, cipherOf, coalesce, isStoreOutage } from '@litebus/core/internal'
+import { isolateLogger, coalesce, isStoreOutage } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
 import { createAvailability, type Availability } from './availability.ts'
 import { entryOf } from './directory.ts'
 import { createKeptQueue } from './kept-queue.ts'

@@ -1,6 +1,6 @@
 import type { Inbox, InboxReceipt, WriteItem } from '@litebus/core'
-import { cipherOf } from '@litebus/core/internal'
 import { createInbox } from '@litebus/inbox'
+import { cipherOf } from '@litebus/processing/internal'
 import { pick } from '../plan/bus-options.ts'
 import { entryOf } from './directory.ts'
 import type { PartitionPlan } from './partition-plan.ts'

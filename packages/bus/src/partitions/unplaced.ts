@@ -8,8 +8,9 @@ import {
   type InboxStore,
 } from '@litebus/core'
 import { errorFields, createLogThrottle } from '@litebus/core/adapter'
-import { deploymentDelayMs, isolateLogger, readableVersions } from '@litebus/core/internal'
+import { isolateLogger } from '@litebus/core/internal'
 import { createInboxProcessor } from '@litebus/inbox'
+import { deploymentDelayMs, readableVersions } from '@litebus/processing/internal'
 import { pick, type ResolvedBusOptions } from '../plan/bus-options.ts'
 import type { Worker } from '../runtime/engines.ts'
 import type { BusPlan } from '../plan/plan.ts'

@@ -17,8 +17,8 @@ import {
   keyIdOf,
   wiringOf,
   withWiring,
-  type cipherOf,
 } from '@litebus/core/internal'
+import type { cipherOf } from '@litebus/processing/internal'
 
 /** What the row cannot carry as its own metadata. */
 export interface Wrapped {

@@ -1,17 +1,19 @@
 import { OptionsError, type AnyMessageHandler } from '@litebus/core'
 import { rangeFaults } from '@litebus/core/adapter'
 import {
-  createHandlerRegistry,
   copyHandler,
   defaultGroup,
   handlerFaults,
   ignoredNames,
   ignoreRule,
   leaseFeatureShape,
+} from '@litebus/core/internal'
+import {
+  createHandlerRegistry,
   unreadVersions,
   versionListRule,
   type ContractVersion,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import {
   withoutUndefined,
   type GroupOptions,

@@ -13,9 +13,9 @@ import type {
   SubscriptionStore,
   WorkflowLifetime,
   WorkflowStore,
-  WriterOptions,
   StreamNotes,
 } from '@litebus/core/adapter'
+import type { WriterOptions } from '@litebus/processing/internal'
 import type { BusStorage } from './bus-options.ts'
 
 /** The part of a step store that the run of a workflow uses. */

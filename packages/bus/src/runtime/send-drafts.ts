@@ -1,7 +1,13 @@
 /* Tells the tools of an operator what `send` would write, so that they can write the same rows under their own login. */
 import { InvalidOperationError, type MessageContract } from '@litebus/core'
-import type { NewMessage, ServiceInstance, WriterOptions } from '@litebus/core/adapter'
-import { cipherOf, defaultGroup, defaultMaxMessageBytes, type SendDrafts } from '@litebus/core/internal'
+import type { NewMessage, ServiceInstance } from '@litebus/core/adapter'
+import { defaultGroup } from '@litebus/core/internal'
+import {
+  type WriterOptions,
+  cipherOf,
+  defaultMaxMessageBytes,
+  type SendDrafts,
+} from '@litebus/processing/internal'
 import { inboxWithSagaKeys } from '../features/sagas/saga-keys.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { createSubscriptions, type Subscriptions } from '../subscriptions/subscriptions.ts'

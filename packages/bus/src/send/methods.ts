@@ -9,7 +9,7 @@ import {
   type SendOptions,
   type SendReceipt,
 } from '@litebus/core'
-import { toCaller } from '@litebus/core/internal'
+import { toCaller } from '@litebus/processing/internal'
 import { sendAll } from './batch.ts'
 import { joinBatchKey, type MaybeInBatch } from './outgoing.ts'
 import type { Send } from './send.ts'

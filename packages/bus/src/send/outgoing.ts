@@ -3,7 +3,8 @@
  */
 import { ArgumentError, type Clock, type SendOptions, type SendReceipt } from '@litebus/core'
 import type { AppendResult } from '@litebus/core/adapter'
-import { isStorableText, type MessageWriter } from '@litebus/core/internal'
+import { isStorableText } from '@litebus/core/internal'
+import type { MessageWriter } from '@litebus/processing/internal'
 import type { OutgoingMessage } from '../plan/bus-options.ts'
 
 /** A message that was passed to a method such as `send`, and is not stored yet. */

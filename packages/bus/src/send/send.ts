@@ -7,7 +7,8 @@
  * transaction could commit first, without the message.
  */
 import { ArgumentError, type SendReceipt } from '@litebus/core'
-import { uuidV7, copyOptions } from '@litebus/core/internal'
+import { uuidV7 } from '@litebus/core/internal'
+import { copyOptions } from '@litebus/processing/internal'
 import type { SendMiddleware } from '../plan/bus-options.ts'
 import type { BusPlan } from '../plan/plan.ts'
 import { checkUniqueKey, normalizeDelay, uniqueKeyOf, type Outgoing, type Write } from './outgoing.ts'

@@ -1,4 +1,4 @@
-import { definedOptions, isUuid, nameOfEntry } from '@litebus/core/internal'
+import { definedOptions, isUuid } from '@litebus/core/internal'
 import type {
   ActionRecord,
   AuditCriteria,
@@ -6,7 +6,7 @@ import type {
   MessageDetails,
   PageRequest,
 } from '@litebus/operations'
-import { describeLimits } from '@litebus/operations/internal'
+import { nameOfEntry, describeLimits } from '@litebus/operations/internal'
 import { dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { plain } from '../terminal.ts'

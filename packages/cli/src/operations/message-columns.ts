@@ -1,6 +1,7 @@
-import { sendersKeyOf, stepWaitOf } from '@litebus/core/internal'
+import { sendersKeyOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageOutcome, MessageSummary, WaitReason } from '@litebus/operations'
 import { whyOf } from '@litebus/operations/internal'
+import { stepWaitOf } from '@litebus/processing/internal'
 import { partitionColumn } from '../partitions/column.ts'
 import type { Column } from '../terminal.ts'
 import { timeOf } from './invocation.ts'

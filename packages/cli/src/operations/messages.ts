@@ -1,4 +1,4 @@
-import { definedOptions, nameOfEntry } from '@litebus/core/internal'
+import { definedOptions } from '@litebus/core/internal'
 import type {
   FindRequest,
   MessageDetails,
@@ -6,7 +6,7 @@ import type {
   MessageSummary,
   PageRequest,
 } from '@litebus/operations'
-import { createStepQueries } from '@litebus/operations/internal'
+import { nameOfEntry, createStepQueries } from '@litebus/operations/internal'
 import { commandLine, dashed } from '../command-line.ts'
 import { partitionColumn } from '../partitions/column.ts'
 import { json as toJson, plain, table, type Column, type Terminal, ageOf } from '../terminal.ts'

@@ -6,8 +6,9 @@
  * - It has `--dry-run`, and so prints the plan of a change that needs a decision.
  * - It has a placeholder such as `STEP`, and changes nothing until the operator has replaced that.
  */
-import { sqlRequests, repairOf, stepWaitOf } from '@litebus/core/internal'
+import { sqlRequests } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageDetails } from '@litebus/operations'
+import { repairOf, stepWaitOf } from '@litebus/processing/internal'
 import { commandLine, planLine, type Flags } from '../command-line.ts'
 import { plain } from '../terminal.ts'
 import type { Service } from './invocation.ts'

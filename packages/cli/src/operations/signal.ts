@@ -1,5 +1,4 @@
-import { isPadded } from '@litebus/core/internal'
-import { createSignals } from '@litebus/operations/internal'
+import { isPadded, createSignals } from '@litebus/operations/internal'
 import { plain } from '../terminal.ts'
 import type { Invocation } from './invocation.ts'
 import { selectionOf } from './near-match.ts'

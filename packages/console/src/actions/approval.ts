@@ -1,6 +1,6 @@
 /* The URL of a confirmation has what its preview has counted, so that any replica can perform it. */
-import { nameOfEntry } from '@litebus/core/internal'
 import type { ActionApproval } from '@litebus/operations'
+import { nameOfEntry } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { reasonOf } from '../http/form.ts'
 import { pageSize, type Visit } from '../visit.ts'

@@ -1,7 +1,6 @@
 /* A form has no second step. Input that is legal, but probably a mistake, is therefore refused until its user insists on it. */
 import { createHash } from 'node:crypto'
-import { isPadded } from '@litebus/core/internal'
-import { describeRounding } from '@litebus/operations/internal'
+import { isPadded, describeRounding } from '@litebus/operations/internal'
 import { HttpError } from '../http/errors.ts'
 import { element, tag, tooltip, type Content } from '../ui/elements.ts'
 

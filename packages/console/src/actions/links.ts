@@ -1,5 +1,5 @@
-import { repairOf, stepWaitOf } from '@litebus/core/internal'
 import type { ExplainedMessage, MessageDetails, MessageSelection, MessageSummary } from '@litebus/operations'
+import { repairOf, stepWaitOf } from '@litebus/processing/internal'
 import { button, notice, urlOf, type Query } from '../ui/components.ts'
 import { element, tag, type Content } from '../ui/elements.ts'
 import { counted } from '../ui/format.ts'

@@ -1,4 +1,4 @@
-import { definedOptions, nameOfEntry } from '@litebus/core/internal'
+import { definedOptions } from '@litebus/core/internal'
 import {
   actionPermissions,
   type ActionRecord,
@@ -8,7 +8,7 @@ import {
   type LimitEntry,
   type ReplayEntry,
 } from '@litebus/operations'
-import { describeLimits } from '@litebus/operations/internal'
+import { nameOfEntry, describeLimits } from '@litebus/operations/internal'
 import { actionNames, labelOf } from '../actions/catalog.ts'
 import { resultNotice } from '../actions/links.ts'
 import { readSelection } from '../actions/selection.ts'

@@ -1,5 +1,5 @@
 import type { MessageDetails, MessageSummary, WaitReason } from '@litebus/operations'
-import { nameOfEntry } from '@litebus/core/internal'
+import { nameOfEntry } from '@litebus/operations/internal'
 import { labelOf } from '../actions/catalog.ts'
 import { keptSignalLink, messageActions, offer, readOutcomes, resultNotice } from '../actions/links.ts'
 import { copyLink, repeatNotice } from '../actions/send.ts'

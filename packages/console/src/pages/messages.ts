@@ -1,6 +1,7 @@
-import { isUuid, contractScope, repairOf, sendersKeyOf } from '@litebus/core/internal'
+import { isUuid, contractScope, sendersKeyOf } from '@litebus/core/internal'
 import type { MessageSelection, WorkCount } from '@litebus/operations'
 import { describeGaps, findNearby } from '@litebus/operations/internal'
+import { repairOf } from '@litebus/processing/internal'
 import { rowActions, selectionActions } from '../actions/links.ts'
 import { readSelection, selectionBy, selectionUrl, type Filters } from '../actions/selection.ts'
 import { redriveAllLink } from '../redrive/selection-of-list.ts'

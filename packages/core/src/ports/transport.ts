@@ -1,5 +1,5 @@
 import type { ServiceDescription, ServiceTopology } from './service-topology.ts'
-import type { Failure } from '../engine-kit/policies/failure.ts'
+import type { Failure } from '../policies/failure.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutboundMessage } from './transport-message.ts'
 import type { Logger } from './logger.ts'

@@ -1,6 +1,7 @@
 /* Error texts are decrypted where they leave the storage, so that no list, plan or finding has to know of encryption. */
 import type { DeadLetterReader } from '@litebus/core/adapter'
-import { keyIdOf, type Cipher } from '@litebus/core/internal'
+import { keyIdOf } from '@litebus/core/internal'
+import type { Cipher } from '@litebus/processing/internal'
 import type { OperationsStorage } from '../storage.ts'
 import { searchingDecrypted } from './search-errors.ts'
 

@@ -3,7 +3,8 @@
  * steps that a later repair would need. An order that was charged would then get neither its goods nor a refund.
  */
 import type { Erasure, FamilyMember } from '@litebus/core/adapter'
-import { isDead, isQueued, isSelected, isWorkflow, portionsOf, type Family } from '@litebus/core/internal'
+import { isSelected } from '@litebus/core/internal'
+import { isDead, isQueued, isWorkflow, portionsOf, type Family } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 import { select } from '../selection/select-messages.ts'
 import { noteOnLostSteps } from './fallout.ts'

@@ -1,16 +1,16 @@
 /* An erasure takes the children of a workflow along, and the copies of their results in parents. */
 import type { Erasure, FamilyMember, StepRecord } from '@litebus/core/adapter'
+import { isSelected } from '@litebus/core/internal'
 import {
   endsWithParent,
   idsOf,
   isDead,
   isQueued,
-  isSelected,
   isWorkflow,
   type ChildEnd,
   type ChildEnds,
   type Family,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 import { openJobsOf, openWorkOf, partialWarning, warnOfOpenWork } from './erased-work.ts'
 import { endNotes } from './fallout.ts'

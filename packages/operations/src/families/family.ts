@@ -1,4 +1,4 @@
-import { Family } from '@litebus/core/internal'
+import { Family } from '@litebus/processing/internal'
 import type { Context, StoreContext } from '../options.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'
 

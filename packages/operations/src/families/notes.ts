@@ -1,5 +1,5 @@
 import type { FamilyMember } from '@litebus/core/adapter'
-import { hasCondition } from '@litebus/core/internal'
+import { hasCondition } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 
 const maxNames = 20

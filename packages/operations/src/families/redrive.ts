@@ -7,7 +7,7 @@ import {
   reopenedParents,
   revivalOf,
   type Family,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import type { DeadLetter, DeadLetterPlace, Relatives } from '@litebus/redrive'
 import type { Context } from '../options.ts'
 import { falloutOf, relativesOf } from './fallout.ts'

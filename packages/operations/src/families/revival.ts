@@ -11,7 +11,7 @@ import {
   type Link,
   type Refusal,
   type Revival,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import { noteOn, noteOnSteps } from './notes.ts'
 
 /** Why a dead letter may not run, and what to do instead. */

@@ -1,6 +1,7 @@
 /* Progress in one partition would hide a standstill in another, so each is judged on its own. */
-import type { Finding, Stall } from '@litebus/core/adapter'
-import { controlsOf, findProblems, findStalls, readSituation } from '@litebus/core/internal'
+import type { Finding } from '@litebus/core/adapter'
+import { controlsOf } from '@litebus/core/internal'
+import { type Stall, findProblems, findStalls, readSituation } from '@litebus/processing/internal'
 import type { Context, Partitioned } from '../options.ts'
 import { labelled, mergeBy } from './merge.ts'
 import { onlyStoreOf } from './each-store.ts'

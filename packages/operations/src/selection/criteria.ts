@@ -1,5 +1,6 @@
-import type { MessageOutcome, MessageSummary, WaitReason, WorkFilter } from '@litebus/core/adapter'
+import type { MessageOutcome, MessageSummary, WorkFilter } from '@litebus/core/adapter'
 import { cancelledByOperator, errorContains, statesOfOutcomes } from '@litebus/core/internal'
+import type { WaitReason } from '@litebus/processing/internal'
 
 /** The `code` or `detail` of a reason, or `cancelled`. Minor releases add values. */
 export type Why = WaitReason['code'] | NonNullable<WaitReason['detail']> | 'cancelled'

@@ -10,14 +10,8 @@ import type {
   WorkItem,
   WorkStore,
 } from '@litebus/core/adapter'
-import {
-  filterOfChange,
-  isNewestFirst,
-  readSituation,
-  reasonOf,
-  statesOfOutcomes,
-  type Situation,
-} from '@litebus/core/internal'
+import { filterOfChange, isNewestFirst, statesOfOutcomes } from '@litebus/core/internal'
+import { readSituation, reasonOf, type Situation } from '@litebus/processing/internal'
 import { noteOnOmitted } from '../families/notes.ts'
 import type { Context, ServiceContext } from '../options.ts'
 import { explain } from '../overviews.ts'

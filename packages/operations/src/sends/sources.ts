@@ -10,14 +10,8 @@ import {
   type InboxStore,
 } from '@litebus/core'
 import type { NewMessage, ServiceInstance, SubscriptionSnapshot } from '@litebus/core/adapter'
-import {
-  createMessageWriter,
-  cipherOf,
-  copyForGroup,
-  internalsOf,
-  sagaPrefix,
-  type SendDrafts,
-} from '@litebus/core/internal'
+import { copyForGroup, sagaPrefix } from '@litebus/core/internal'
+import { createMessageWriter, cipherOf, internalsOf, type SendDrafts } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 import type { SendableContract, SendsOptions } from './types.ts'
 import { onlyStoreOf } from '../partitions/each-store.ts'

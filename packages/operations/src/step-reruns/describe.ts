@@ -1,5 +1,5 @@
 import type { WorkCount } from '@litebus/core/adapter'
-import { isDead, isQueued } from '@litebus/core/internal'
+import { isDead, isQueued } from '@litebus/processing/internal'
 import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
 import {
   noteOnRepeatedWrites,

@@ -1,16 +1,16 @@
 /* Decides what a rerun from a step changes in one workflow. */
 import type { FamilyMember, RepeatedStep, Rewind, StepOutline } from '@litebus/core/adapter'
+import { isAbortedStep } from '@litebus/core/internal'
 import {
   endsWithParent,
   hasFailed,
-  isAbortedStep,
   isDead,
   isFinalFailure,
   isWorkflow,
   laterSteps,
   returnsWithParent,
   type Family,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import type { PlannedStep, StepRerunRequest } from './types.ts'
 
 /** A selected workflow. */

@@ -2,7 +2,7 @@
  * Keeps a repair away from a job that is held because its workflow has changed. That hold is all that keeps a renamed step from
  * running a second time, and both a rerun from a step and a correction would end it.
  */
-import { readSituation, reasonOf } from '@litebus/core/internal'
+import { readSituation, reasonOf } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 
 /** Those of up to 1000 jobs that wait because the deployed function no longer calls one of their stored steps. */

@@ -1,6 +1,6 @@
 /* The child jobs of steps, for display. */
 import type { JobRecord, MessageSummary, StepRecord } from '@litebus/core/adapter'
-import { keepsWorkflowWaiting, readJobs, type ChildEnds } from '@litebus/core/internal'
+import { keepsWorkflowWaiting, readJobs, type ChildEnds } from '@litebus/processing/internal'
 import type { Context } from '../options.ts'
 import { parseStored } from './stored-value.ts'
 

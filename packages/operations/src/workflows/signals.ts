@@ -1,6 +1,7 @@
 import { ArgumentError, InvalidOperationError, type MessageContract } from '@litebus/core'
 import type { NewSignal, WorkStore } from '@litebus/core/adapter'
-import { uuidV7, liteBusNamespace, uuidV5, isEncrypted, isUnfinished, readJobs } from '@litebus/core/internal'
+import { uuidV7, liteBusNamespace, uuidV5, isEncrypted } from '@litebus/core/internal'
+import { isUnfinished, readJobs } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import { checkPayload } from '../correction.ts'
 import { noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'

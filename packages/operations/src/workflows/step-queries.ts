@@ -1,6 +1,7 @@
 import { InvalidOperationError } from '@litebus/core'
 import type { StepRecord, WorkCount } from '@litebus/core/adapter'
-import { isUuid, keyIdOf, type ChildEnds } from '@litebus/core/internal'
+import { isUuid, keyIdOf } from '@litebus/core/internal'
+import type { ChildEnds } from '@litebus/processing/internal'
 import { readRequest } from '../arguments.ts'
 import { operationsOf } from '../operations.ts'
 import { readOptions, type Context, type OperationsOptions } from '../options.ts'

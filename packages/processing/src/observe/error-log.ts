@@ -7,7 +7,8 @@ import {
   createLogThrottle,
   withTimeout,
 } from '@litebus/core/adapter'
-import { timerOrderingKey, createGivenUpLog, stackFrames } from '@litebus/core/internal'
+import { timerOrderingKey, createGivenUpLog } from '@litebus/core/internal'
+import { stackFrames } from '../policies/stack-frames.ts'
 
 /** The store operations of a processor. */
 export type StoreOperation =

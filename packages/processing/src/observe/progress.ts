@@ -8,7 +8,9 @@ import {
   type ProcessorReport,
   createLogThrottle,
 } from '@litebus/core/adapter'
-import { deploymentDelayMs, overdueMs, missingKeyOf } from '@litebus/core/internal'
+import { missingKeyOf } from '@litebus/core/internal'
+import { deploymentDelayMs } from '../policies/deployment-delay.ts'
+import { overdueMs } from '../diagnosis/situation.ts'
 import type { HeldLeases } from '../held-leases.ts'
 
 /** Keeps what a processor reports to operators. */

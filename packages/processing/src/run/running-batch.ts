@@ -1,4 +1,5 @@
-import { classifyHandlerFailure, isTransactionEndedByHandler } from '@litebus/core/internal'
+import { isTransactionEndedByHandler } from '@litebus/core/internal'
+import { classifyHandlerFailure } from '../policies/classify-handler-failure.ts'
 import type { BatchDispatcher, DispatchOutcome } from '../dispatcher.ts'
 import type { HeldWork } from '../held-work.ts'
 import type { KeyRun, RunQueue } from './run-queue.ts'

@@ -6,13 +6,8 @@ import {
   type LeasedEnvelope,
   type SettleOutcome,
 } from '@litebus/core/adapter'
-import {
-  boundedDelayMs,
-  errorText,
-  nonRetryableCategories,
-  definedOptions,
-  cipherOf,
-} from '@litebus/core/internal'
+import { boundedDelayMs, errorText, nonRetryableCategories, definedOptions } from '@litebus/core/internal'
+import { cipherOf } from '../encryption/cipher.ts'
 import type { DispatchOutcome, Dispatcher, DispatchOverride } from '../dispatcher.ts'
 
 /**

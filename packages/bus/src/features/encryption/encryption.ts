@@ -1,5 +1,5 @@
 import type { Logger } from '@litebus/core'
-import { cipherOf } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 

@@ -6,7 +6,7 @@
  */
 import { isLiteBusError, type Clock, type InboxStore } from '@litebus/core'
 import type { JobRecord, JobStore, OutputPage } from '@litebus/core/adapter'
-import { readJobs } from '@litebus/core/internal'
+import { readJobs } from '@litebus/processing/internal'
 import { createPoller } from './poller.ts'
 
 /** The pauses between reads: for a caller that is new or behind, while a job runs, and between the reads of states. */

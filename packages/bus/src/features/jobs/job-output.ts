@@ -7,7 +7,8 @@
  */
 import { PayloadError, reject, StoreUnavailableError, type Clock } from '@litebus/core'
 import type { Lease, OutputBatch, OutputEntry } from '@litebus/core/adapter'
-import { encodeJobValue, jsonLosses, type AttemptOutput } from '@litebus/core/internal'
+import { jsonLosses, type AttemptOutput } from '@litebus/core/internal'
+import { encodeJobValue } from '@litebus/processing/internal'
 import type { OutputSource, OutputWriter } from './output-writer.ts'
 
 const maxValueBytes = 65_536

@@ -5,17 +5,8 @@ import {
   type MessageContract,
 } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
-import {
-  cipherOf,
-  coalesce,
-  declaresOnCancel,
-  isJob,
-  isUnfinished,
-  onCancelRemedy,
-  parseJobValue,
-  readJobs,
-  workflowTerms,
-} from '@litebus/core/internal'
+import { coalesce, declaresOnCancel, isJob, onCancelRemedy } from '@litebus/core/internal'
+import { cipherOf, isUnfinished, parseJobValue, readJobs, workflowTerms } from '@litebus/processing/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { MessageBus } from '../../bus-types.ts'
 import type { BusPlan } from '../../plan/plan.ts'

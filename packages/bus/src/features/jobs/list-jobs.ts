@@ -10,7 +10,8 @@ import {
   type OptionShape,
   type WorkItem,
 } from '@litebus/core/adapter'
-import { createContractRegistry, isStorableText, type Cipher } from '@litebus/core/internal'
+import { createContractRegistry, isStorableText } from '@litebus/core/internal'
+import type { Cipher } from '@litebus/processing/internal'
 import type { BusStorage } from '../../plan/bus-options.ts'
 
 /** Options of `listJobs`. */

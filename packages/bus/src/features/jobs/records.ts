@@ -1,15 +1,8 @@
 /* Finds the row of a job, and decodes it. */
 import type { MessageContract } from '@litebus/core'
 import type { JobRecord, JobStore, SagaStore } from '@litebus/core/adapter'
-import {
-  cancelledByOperator,
-  decodeResult,
-  idOfGroupCopy,
-  isJob,
-  isUnfinished,
-  parseJobValue,
-  type Cipher,
-} from '@litebus/core/internal'
+import { cancelledByOperator, idOfGroupCopy, isJob } from '@litebus/core/internal'
+import { decodeResult, isUnfinished, parseJobValue, type Cipher } from '@litebus/processing/internal'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'
 import type { JobStatus } from './job.ts'
 

@@ -1,6 +1,6 @@
 import { isLiteBusError, type Clock } from '@litebus/core'
 import { untilAborted, type JobRecord, type JobStore, withTimeoutOr } from '@litebus/core/adapter'
-import { isUnfinished, readJobs } from '@litebus/core/internal'
+import { isUnfinished, readJobs } from '@litebus/processing/internal'
 import type { Job } from './job.ts'
 import { createPoller } from './poller.ts'
 

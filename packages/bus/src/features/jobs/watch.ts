@@ -1,7 +1,7 @@
 /* Turns the reads of `followers.ts` into the events of one caller of `watch`. */
 import { ArgumentError } from '@litebus/core'
 import { optionFaults, type JobRecord } from '@litebus/core/adapter'
-import { isUnfinished, type Cipher } from '@litebus/core/internal'
+import { isUnfinished, type Cipher } from '@litebus/processing/internal'
 import type { Follower, Followers, News } from './followers.ts'
 import type { JobEvent, JobStatus, WatchOptions } from './job.ts'
 

@@ -1,6 +1,7 @@
 import type { RetentionRequest } from '@litebus/core'
 import type { StreamNotes } from '@litebus/core/adapter'
-import { readRetention, readRecordedRetention, retentionNotePrefix } from '@litebus/core/internal'
+import { readRetention } from '@litebus/core/internal'
+import { readRecordedRetention, retentionNotePrefix } from '@litebus/processing/internal'
 import type { Task } from '../../background/tasks.ts'
 
 /** How long payloads and identities are kept. */

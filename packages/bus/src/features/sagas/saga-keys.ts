@@ -1,6 +1,7 @@
 import type { AnySaga } from '@litebus/core'
-import type { NewMessage, WriterOptions } from '@litebus/core/adapter'
-import { andThen, cipherOf } from '@litebus/core/internal'
+import type { NewMessage } from '@litebus/core/adapter'
+import { andThen } from '@litebus/core/internal'
+import { type WriterOptions, cipherOf } from '@litebus/processing/internal'
 import type { BusPlan } from '../../plan/plan.ts'
 
 /** The business key of a row, unless this process lacks its step, its contract version or its encryption key. */

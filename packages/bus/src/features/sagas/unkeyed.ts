@@ -1,6 +1,6 @@
 import type { AnySaga } from '@litebus/core'
 import type { SagaHost, SagaStore } from '@litebus/core/adapter'
-import type { cipherOf } from '@litebus/core/internal'
+import type { cipherOf } from '@litebus/processing/internal'
 import { readKey } from './saga-keys.ts'
 
 const payloadsPerRead = 10

@@ -1,5 +1,6 @@
 import { defineContract } from '@litebus/core'
-import { isolateLogger, sqlRequests, cipherOf } from '@litebus/core/internal'
+import { isolateLogger, sqlRequests } from '@litebus/core/internal'
+import { cipherOf } from '@litebus/processing/internal'
 import type { ResolvedBusOptions } from '../../plan/bus-options.ts'
 import { distinct, type BusPlan, type PlanRule } from '../../plan/plan.ts'
 import type { Route } from '../../send/route.ts'

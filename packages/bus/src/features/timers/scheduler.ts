@@ -9,8 +9,9 @@ import {
   inFreshContext,
   withTimeoutOr,
 } from '@litebus/core/adapter'
-import { copyForGroup, createKeyedQueue, scheduleDigest, stackFrames } from '@litebus/core/internal'
+import { copyForGroup, createKeyedQueue } from '@litebus/core/internal'
 import type { StopBudget } from '@litebus/host'
+import { scheduleDigest, stackFrames } from '@litebus/processing/internal'
 import type { Task } from '../../background/tasks.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 import type { Subscriptions } from '../../subscriptions/subscriptions.ts'

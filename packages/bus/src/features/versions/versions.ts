@@ -1,10 +1,5 @@
-import {
-  isolateLogger,
-  isJob,
-  readableVersions,
-  unreadVersions,
-  type ContractVersion,
-} from '@litebus/core/internal'
+import { isolateLogger, isJob } from '@litebus/core/internal'
+import { readableVersions, unreadVersions, type ContractVersion } from '@litebus/processing/internal'
 import type { Feature } from '../../background/feature.ts'
 import type { BusPlan } from '../../plan/plan.ts'
 

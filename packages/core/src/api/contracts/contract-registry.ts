@@ -8,8 +8,8 @@ import { contractFaults } from './contract-faults.ts'
 import type { MessageContract, PayloadSerializer } from './message-contract.ts'
 import { pathPart } from './path-part.ts'
 import { agrees, misfit } from './plain-data.ts'
-import { classifyFailure } from '../../engine-kit/policies/classify-failure.ts'
-import type { FailureCategory } from '../../engine-kit/policies/failure.ts'
+import { classifyFailure } from '../../policies/classify-failure.ts'
+import type { FailureCategory } from '../../policies/failure.ts'
 
 const encoder = new TextEncoder()
 

@@ -1,5 +1,5 @@
 import { errorFields } from '../errors/error-type.ts'
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { Logger } from '../../ports/logger.ts'
 import { ignoreRejection } from '../../util/time/ignore-rejection.ts'
 

@@ -1,6 +1,6 @@
 import { optional, type OptionShape } from '../../util/options/option-rules.ts'
 import { optionFaults, optionsOf, rangeFaults } from '../../util/options/read-options.ts'
-import { backoffRule } from '../../engine-kit/policies/backoff.ts'
+import { backoffRule } from '../../policies/backoff.ts'
 import type { MessageHandler } from './message-handler.ts'
 
 /** Validation rules for a handler. */

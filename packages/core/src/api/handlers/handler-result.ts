@@ -1,6 +1,6 @@
 import { wiringOf } from '../../util/options/wiring.ts'
 import { repeatedStart } from '../sagas/saga-rules.ts'
-import { failureCode, type Failure } from '../../engine-kit/policies/failure.ts'
+import { failureCode, type Failure } from '../../policies/failure.ts'
 import { boundedDelayMs } from '../../store-kit/stores/bounded-delay.ts'
 
 /** What a handler may return. No value means success; a thrown error is a failure, which the classifier categorizes. */

@@ -1,5 +1,5 @@
 import type { MessageContract } from '../contracts/message-contract.ts'
-import type { BackoffOptions } from '../../engine-kit/policies/backoff.ts'
+import type { BackoffOptions } from '../../policies/backoff.ts'
 import type { HandlerContext } from './handler-context.ts'
 import type { HandlerResult } from './handler-result.ts'
 

@@ -4,7 +4,7 @@ import { RoundedIntegerError } from '../contracts/exact-numbers.ts'
 import { jsonSerializer } from '../contracts/json.ts'
 import type { MessageContract, Upcaster } from '../contracts/message-contract.ts'
 import { ArgumentError } from '../errors/errors.ts'
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 
 /** Why a message has become a dead letter. */
 export interface FinalFailure extends Failure {

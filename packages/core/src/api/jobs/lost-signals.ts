@@ -2,7 +2,7 @@
  * A signal that its job has not received by its end becomes a dead letter. A store cannot decrypt a signal, so the body of that
  * letter is the signal's payload if it is in clear text, and otherwise its whole stored value, which the cipher unpacks.
  */
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 
 /** The contract name of such a dead letter is this prefix, followed by the name of the signal. */
 export const lostSignalPrefix = 'litebus.signal:'

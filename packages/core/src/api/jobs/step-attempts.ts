@@ -1,5 +1,5 @@
-import type { BackoffOptions } from '../../engine-kit/policies/backoff.ts'
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { BackoffOptions } from '../../policies/backoff.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { EncodedPayload } from '../contracts/accepted-payload.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import type { RejectResult, RetryResult } from '../handlers/handler-result.ts'

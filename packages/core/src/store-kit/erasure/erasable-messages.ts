@@ -4,7 +4,7 @@ import type { StoredMessage } from '../../api/messages/new-message.ts'
 import { unreadableContract } from '../../api/messages/unreadable-contract.ts'
 import { failurePrefix } from '../../api/jobs/failure-of.ts'
 import { sagaPrefix } from '../../api/sagas/saga-rules.ts'
-import { isEncrypted, keyIdsOf } from '../../engine-kit/encryption/envelope.ts'
+import { isEncrypted, keyIdsOf } from '../../encryption/envelope.ts'
 import type { ErasureSelection, TracedErasure } from '../../ports/erasure.ts'
 import { addedIdsOf, isSelected, isSelectedDelivery } from './erasure-rules.ts'
 

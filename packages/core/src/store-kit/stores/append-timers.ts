@@ -1,7 +1,7 @@
 import { isLiteBusError, type LiteBusError } from '../../api/errors/litebus-error.ts'
 import { uuidV7 } from '../../util/ids/uuid.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { FireOptions } from '../../ports/timer-store.ts'
 
 /** The inbox, within the transaction that fires timers. */

@@ -1,4 +1,4 @@
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 
 /** The failure of an attempt whose lease expired: its process ended, stalled or was cut off. */
 export const leaseExpired: Failure = Object.freeze({ category: 'UNKNOWN', code: 'LEASE_EXPIRED' })

@@ -1,4 +1,4 @@
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { ActionRecord, MessageChange, WorkFilter } from '../../ports/work-store.ts'
 
 /** How long a store keeps counts and former dead letters. */

@@ -9,7 +9,7 @@ import {
   reconnectDefaults,
   resolveReconnect,
   type BackoffOptions,
-} from '../../engine-kit/policies/backoff.ts'
+} from '../../policies/backoff.ts'
 import type { Clock, Timer } from '../../ports/clock.ts'
 import type { Delivery } from '../../ports/delivery.ts'
 import { isolateSubscriber } from '../../util/logging/isolate-subscriber.ts'

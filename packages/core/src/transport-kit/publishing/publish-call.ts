@@ -1,4 +1,4 @@
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { PublishOutcome } from '../../ports/transport.ts'
 import { publishFailures } from './publish-failures.ts'

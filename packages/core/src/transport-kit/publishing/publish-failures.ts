@@ -1,4 +1,4 @@
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 
 /**
  * Reasons why a publish was not confirmed. All adapters return these, so that other code is independent of the broker.

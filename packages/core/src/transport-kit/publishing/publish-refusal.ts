@@ -1,4 +1,4 @@
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import type { OutboundMessage } from '../../ports/transport-message.ts'
 import type { TransportCapabilities } from '../../ports/transport.ts'
 import { hasMessageShape } from './has-message-shape.ts'

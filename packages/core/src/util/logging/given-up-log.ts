@@ -1,5 +1,5 @@
 import { transportInstruments } from '../telemetry/instruments.ts'
-import type { Failure } from '../../engine-kit/policies/failure.ts'
+import type { Failure } from '../../policies/failure.ts'
 import { createBoundedLines } from './summarizing-throttle.ts'
 import type { Clock } from '../../ports/clock.ts'
 import type { LogFields, Logger } from '../../ports/logger.ts'

@@ -7,10 +7,10 @@ import {
   executionOf,
   isRetryOrReject,
   reasonOfResult,
-  timerCallsOf,
   type AttemptDecision,
   type FailedAttempt,
 } from '@litebus/core/internal'
+import { timerCallsOf } from '@litebus/processing/internal'
 import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
 import { classNamesOf, findClass, type ErrorClass } from '../definition/error-classes.ts'

@@ -1,5 +1,6 @@
 import { isLiteBusError } from '@litebus/core'
-import { encodeJobValue, isRetryOrReject, parseJobValue, stepValueLosses } from '@litebus/core/internal'
+import { isRetryOrReject, stepValueLosses } from '@litebus/core/internal'
+import { encodeJobValue, parseJobValue } from '@litebus/processing/internal'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { RunParts } from '../run/run-parts.ts'
 import type { StepOutcome } from './call.ts'

@@ -1,22 +1,18 @@
 /* Decides what a release would do to one stored message. */
 import { isLiteBusError, type MessageRecord, type StoredMessage } from '@litebus/core'
 import type { OpenedJob, ServiceInstance } from '@litebus/core/adapter'
+import { classifyFailure, errorType, defaultGroup, lineageOfRow, missingKeyOf } from '@litebus/core/internal'
 import {
-  classifyFailure,
   createHandlerRegistry,
-  errorType,
   isContractUnknownHere,
   type HandlerRegistry,
   cipherOf,
   decodeAccepted,
   decodeStored,
-  defaultGroup,
-  lineageOfRow,
-  missingKeyOf,
   workflowTerms,
   type Cipher,
   type DecodedRow,
-} from '@litebus/core/internal'
+} from '@litebus/processing/internal'
 import type { HandlerGroup } from '../../../plan/groups.ts'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { hasExemptSteps } from '../log/expected-steps.ts'

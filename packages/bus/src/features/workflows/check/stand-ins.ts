@@ -1,13 +1,8 @@
 /* The store and the context that a workflow gets in a dry run. Neither can reach the real storage. */
 import { InvalidOperationError, type HandlerContext, type MessageRecord } from '@litebus/core'
 import type { OpenedJob, WorkflowLifetime } from '@litebus/core/adapter'
-import {
-  definedOptions,
-  type RegisteredHandler,
-  startExecution,
-  type DecodedRow,
-  type StepHost,
-} from '@litebus/core/internal'
+import { definedOptions, startExecution, type StepHost } from '@litebus/core/internal'
+import type { RegisteredHandler, DecodedRow } from '@litebus/processing/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import type { RunStore } from '../../../plan/storage.ts'
 import { drySender } from './dry-writes.ts'

@@ -7,7 +7,8 @@
  * work in the same way.
  */
 import type { MessageContract } from '@litebus/core'
-import { acceptedOf, decodeResult, firstResult, withGenerated, type ChildEnd } from '@litebus/core/internal'
+import { acceptedOf, firstResult, withGenerated } from '@litebus/core/internal'
+import { decodeResult, type ChildEnd } from '@litebus/processing/internal'
 
 type Result = Extract<ChildEnd, { text: string }>
 

@@ -10,10 +10,10 @@ import {
   missingKeyOf,
   recordAccepted,
   type Accepted,
-  type Cipher,
   type DataKey,
   type StepHost,
 } from '@litebus/core/internal'
+import type { Cipher } from '@litebus/processing/internal'
 import type { RunStore } from '../../../plan/storage.ts'
 import { RunEnd } from '../run/run-end.ts'
 

@@ -9,11 +9,11 @@ import {
 } from '@litebus/core/adapter'
 import {
   classifyFailure,
-  announceCommit,
   idleTransactionError,
   isIdleTransaction,
   type DataKey,
 } from '@litebus/core/internal'
+import { announceCommit } from '@litebus/processing/internal'
 import type { RunStore } from '../../../plan/storage.ts'
 import { withoutAccepted } from '../children/child-results.ts'
 import { invalidStep, RunEnd } from '../run/run-end.ts'

@@ -4,13 +4,8 @@
  */
 import { postpone, type HandlerContext, type LogFields } from '@litebus/core'
 import { errorFields, type Hold, createLogThrottle } from '@litebus/core/adapter'
-import {
-  deploymentDelayMs,
-  isolateLogger,
-  hasCondition,
-  missingKeyOf,
-  withWiring,
-} from '@litebus/core/internal'
+import { isolateLogger, missingKeyOf, withWiring } from '@litebus/core/internal'
+import { deploymentDelayMs, hasCondition } from '@litebus/processing/internal'
 import type { BusPlan } from '../../../plan/plan.ts'
 import { unchosenWait } from '../signals/ordering-key.ts'
 import type { Change } from './replay.ts'

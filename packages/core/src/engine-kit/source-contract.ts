@@ -1,9 +1,0 @@
-import { reportPattern } from './encryption/envelope.ts'
-import { sqlRequests } from '../api/messages/sql-request.ts'
-
-/** The contract whose payload a message carries. That is its own, unless it is a failure, a job's report or a request from SQL. */
-export function sourceContractOf(name: string): string {
-  return name.startsWith(sqlRequests.prefix)
-    ? name.slice(sqlRequests.prefix.length)
-    : name.replace(new RegExp(reportPattern, 'u'), '')
-}

@@ -1,4 +1,0 @@
-import { processWide } from '../../util/process/process-wide.ts'
-
-/** The callbacks that are called whenever this process writes a message with the priority `high` to an outbox. */
-export const urgentWriteListeners: Set<() => void> = processWide('urgentWriteListeners', () => new Set())

@@ -1,0 +1,127 @@
+import type {
+  Axis,
+  ControlChange,
+  ControlLog,
+  ServiceInstance,
+  LiveInstance,
+  OperationsStore,
+  ProcessorReport,
+  TimerState,
+  TimerStore,
+} from '@litebus/core/adapter'
+import { describeScope } from '@litebus/core/internal'
+
+/** Ready work that nobody has taken for this long is stalled. */
+export const overdueMs = 60_000
+/** So is work that has waited this long for handlers that do not end. */
+export const standstillMs = 300_000
+
+/** The parts of a storage that say why work waits. */
+export interface SituationSource {
+  /** Its queries. */
+  readonly store: Pick<OperationsStore, 'system' | 'instances' | 'backlogs'>
+  /** Its pauses. */
+  readonly control: Pick<ControlLog, 'pauses'>
+  /** Its timers, which also tell the time of the store. */
+  readonly timers: Pick<TimerStore, 'state'>
+}
+
+/** The state of a service, apart from its messages. */
+export interface Situation extends TimerState {
+  /** The database system, as in `OperationsStore.system`. */
+  readonly system?: string | undefined
+  /** The running buses. */
+  readonly instances: readonly LiveInstance[]
+  /** The pauses that are in effect. */
+  readonly pauses: readonly ControlChange[]
+  /** Whether a group has a processor, including one without a bus. The first call reads the whole queue. */
+  readonly hasProcessor: (axis: Axis, group: string) => Promise<boolean>
+}
+
+/** Reads the situation. */
+export async function readSituation({ store, control, timers }: SituationSource): Promise<Situation> {
+  const backlogs: Partial<Record<Axis, ReturnType<OperationsStore['backlogs']>>> = {}
+  return {
+    system: store.system,
+    instances: await store.instances(),
+    pauses: await control.pauses(),
+    ...(await timers.state()),
+    hasProcessor: async (axis, group) =>
+      (await (backlogs[axis] ??= store.backlogs(axis))).some(
+        (one) => one.group === group && one.hasProcessor,
+      ),
+  }
+}
+
+/** Whether an instance handles the messages of an inbox group, or publishes those of an outbox group. */
+export function isServedBy(
+  { groups = [], processors = [] }: ServiceInstance,
+  axis: Axis,
+  group: string,
+): boolean {
+  if (axis === 'inbox') return groups.includes(group)
+  return processors.some((one) => one.axis === axis && one.group === group)
+}
+
+/** Whether an instance has a handler in a group for a contract, or for one version of it. */
+export function canHandle(
+  { leases = [] }: ServiceInstance,
+  group: string,
+  name: string,
+  version?: number,
+): boolean {
+  return leases.some(
+    (one) =>
+      one.group === group &&
+      one.name === name &&
+      (version === undefined || one.versions?.includes(version) !== false),
+  )
+}
+
+/** Whether an instance handles a contract version in a group, or ignores it. */
+export function canComplete(
+  instance: ServiceInstance,
+  group: string,
+  name: string,
+  version: number,
+): boolean {
+  return (
+    canHandle(instance, group, name, version) ||
+    (instance.ignores ?? []).some(
+      (one) => one.group === group && one.name === name && one.version === version,
+    )
+  )
+}
+
+/** The reports of the processors of a group. */
+export function processorsOf(
+  instances: readonly LiveInstance[],
+  { axis, group }: { readonly axis: Axis; readonly group: string },
+): readonly (ProcessorReport & { readonly instance: LiveInstance })[] {
+  return instances.flatMap((instance) =>
+    (instance.processors ?? [])
+      .filter((one) => one.axis === axis && one.group === group)
+      .map((one) => ({ ...one, instance })),
+  )
+}
+
+/** Whether the keys of a group continue after a dead letter. */
+export function skipsDeadLetters(...group: Parameters<typeof processorsOf>): boolean {
+  return processorsOf(...group).some((one) => one.skipsDeadLetters)
+}
+
+/** Says who has paused what, and why. */
+export function describePause({ actor, group, reason }: ControlChange): string {
+  return `${actor} has paused ${describeScope(group)}: ${reason}`
+}
+
+/** All messages that a processor reports as held. */
+export function holdsOf({
+  holds = [],
+  furtherHolds = [],
+}: ProcessorReport): NonNullable<ProcessorReport['holds']> {
+  return [
+    ...holds,
+    ...furtherHolds.flatMap(({ messages, ...hold }) => messages.map((one) => ({ ...hold, ...one }))),
+  ]
+}

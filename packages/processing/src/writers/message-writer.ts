@@ -1,0 +1,387 @@
+import {
+  type Logger,
+  type MessageContract,
+  OptionsError,
+  InvalidOperationError,
+  type HandlerContext,
+  type TraceContext,
+  type MessageStore,
+  type Telemetry,
+  type BatchOptions,
+  type TransactionalWriteOptions,
+  type WriteItem,
+  type EncryptionOptions,
+} from '@litebus/core'
+import {
+  type GroupsOf,
+  type Axis,
+  type NewMessage,
+  type Mutable,
+  optional,
+  type DefaultedRule,
+  type OptionShape,
+  resolveOptions,
+  isolateTelemetry,
+  type AppendResult,
+  type StoredReceipt,
+  type AppendOptions,
+  type MessageAppender,
+} from '@litebus/core/adapter'
+import {
+  createContractRegistry,
+  copyForGroup,
+  defaultGroup,
+  isolateLogger,
+  storeRule,
+  isTransactionEnded,
+  recordRepeat,
+  encryptionRule,
+} from '@litebus/core/internal'
+import {
+  batchNames,
+  assertBatchShape,
+  refuseMisspelt,
+  itemOptionNames,
+  writeNames,
+  createWarnOnce,
+  warnOfOptions,
+  warnOfRepeat,
+} from './check-write-options.ts'
+import { prepareNow, type WriterSettings } from './prepare-message.ts'
+import { urgentWriteListeners } from './urgent-writes.ts'
+import { cipherOf } from '../encryption/cipher.ts'
+
+/** Options of a writer for an inbox or an outbox. */
+export interface WriterOptions<TTransaction> {
+  /** The inbox or outbox of a storage. */
+  readonly store: Pick<MessageStore<TTransaction>, 'axis' | 'append' | 'appendWhenReady' | 'ownsTransaction'>
+  /** Contracts that may be written. */
+  readonly contracts: readonly MessageContract<unknown>[]
+  /**
+   * Whether a write may name a contract that is not in `contracts`. This applies only to writes of an already
+   * serialized body, with the write option `bodyIsValidated`. An ingress needs this to store deliveries of any
+   * contract (its option `storeEverything`).
+   * @defaultValue false
+   */
+  readonly allowUnknownContracts?: boolean
+  /**
+   * The handler group in which the writer stores its messages. With this option, a message is stored as one row that
+   * keeps the message's id. With the alternative option `groupsOf`, a row's id may be derived from the message id and
+   * a group name.
+   * @defaultValue the default group
+   */
+  readonly group?: string
+  /** Writes one row per handler group of a contract, all or none. @defaultValue one row */
+  readonly groupsOf?: GroupsOf
+  /**
+   * With `groupsOf`, the id of each group's row is derived from the message id and a group name. This function
+   * returns that name. If the contract's handler has moved to `group` from another group, it returns the original
+   * group, so that a repeated message gets the same row id as before the move.
+   * @defaultValue the name of the group
+   */
+  readonly lineageOf?: (contractName: string, group: string) => string
+  /**
+   * Called before each write, to refresh the data that `groupsOf` reads. It receives the transaction of the write.
+   * If it returns a promise, the write waits for that promise.
+   */
+  readonly refresh?: (transaction: unknown) => Promise<void> | undefined
+  /** Largest body in bytes; 0 means no limit. @defaultValue 4 MiB */
+  readonly maxMessageBytes?: number
+  /**
+   * With `commit`, transactions that write to the same ordering key wait for each other, so that their
+   * messages are handled in the order of their commits. With `happensBefore`, they do not wait.
+   * @defaultValue 'happensBefore'
+   */
+  readonly ordering?: 'happensBefore' | 'commit'
+  /**
+   * Supplies the trace context of the code that writes a message. It is used if the message has no trace context of
+   * its own.
+   * @defaultValue none
+   */
+  readonly telemetry?: Telemetry
+  /** Refuses to write without the caller's transaction, which is easy to forget. @defaultValue false */
+  readonly requireTransaction?: boolean
+  /**
+   * Refuses messages that JSON would change. If false, `JSON.stringify` converts them.
+   * @defaultValue true
+   */
+  readonly strictPayloads?: boolean
+  /** Encrypts the bodies. @defaultValue none */
+  readonly encryption?: EncryptionOptions
+  /** Where log lines go. @defaultValue warnings and errors go to the console */
+  readonly logger?: Logger
+}
+
+/** The default of `maxMessageBytes`. */
+export const defaultMaxMessageBytes: number = 4 * 1024 * 1024
+
+/** The rule of `maxMessageBytes`, shared by the writers and the ingress that feeds an inbox. */
+export const maxMessageBytesRule: DefaultedRule = optional.integer(defaultMaxMessageBytes)
+
+const writerShape = (axis: Axis): OptionShape<WriterOptions<never>> => ({
+  store: storeRule(axis, { members: ['axis', 'append', 'appendWhenReady', 'ownsTransaction'] }),
+  contracts: 'list',
+  group: 'text?',
+  groupsOf: 'function?',
+  lineageOf: 'function?',
+  refresh: 'function?',
+  allowUnknownContracts: optional.kind('boolean?', false),
+  maxMessageBytes: maxMessageBytesRule,
+  ordering: optional.oneOf('happensBefore', ['happensBefore', 'commit']),
+  telemetry: optional.telemetry,
+  requireTransaction: optional.kind('boolean?', false),
+  strictPayloads: optional.kind('boolean?', true),
+  encryption: encryptionRule,
+  logger: optional.logger,
+})
+
+/** The logic shared by inbox and outbox: prepares messages, appends them, and returns one result for each. */
+export interface MessageWriter<TTransaction> {
+  /** Writes all items or none. */
+  write(items: readonly WriteItem[], options?: BatchOptions<TTransaction>): Promise<readonly AppendResult[]>
+  /** Validates and serializes a message without writing it. Returns a promise only if its schema is asynchronous. */
+  prepare(item: WriteItem): NewMessage | Promise<NewMessage>
+  /** Writes one message. */
+  writeOne<T>(
+    contract: MessageContract<T>,
+    message: T,
+    options?: TransactionalWriteOptions<TTransaction>,
+  ): Promise<AppendResult>
+}
+
+/**
+ * Builds a writer for an inbox or an outbox.
+ *
+ * @throws OptionsError when the store is of the other axis, or options are not valid.
+ */
+export function createMessageWriter<TTransaction>(
+  axis: Axis,
+  given: WriterOptions<TTransaction>,
+): MessageWriter<TTransaction> {
+  const { options, checks } = resolveOptions<
+    typeof given,
+    'group' | 'groupsOf' | 'lineageOf' | 'refresh' | 'encryption'
+  >(axis, given, {
+    shape: writerShape(axis),
+  })
+  const { contracts, maxMessageBytes, ordering, telemetry, requireTransaction, strictPayloads, logger } =
+    options
+  const { store: appender } = options
+  if (checks.faults.length > 0) throw new OptionsError(axis, checks.faults)
+  const store = withGroups(appender, options)
+  const isolated = isolateTelemetry(telemetry)
+  const warn = createWarnOnce(isolateLogger(logger))
+  const settings: WriterSettings = {
+    registry: createContractRegistry(contracts),
+    maxMessageBytes,
+    allowUnknownContracts: options.allowUnknownContracts,
+    encryption: options.encryption && cipherOf(options.encryption).logTo(logger),
+    storesContentType: axis === 'outbox',
+    currentTrace: () => isolated.currentTrace?.(),
+    strictPayloads,
+  }
+
+  /**
+   * Returns the transaction of the handler that sends these items, if that transaction belongs to this writer's
+   * store.
+   */
+  const transactionOfHandler = (items: readonly WriteItem[]): TTransaction | undefined => {
+    for (const { contract, options } of items) {
+      const transaction = (options?.from as Partial<HandlerContext<TTransaction & object>> | undefined)
+        ?.transaction
+      if (transaction === undefined) continue
+      if (appender.ownsTransaction(transaction)) return transaction
+      warn(
+        contract,
+        "a transactional handler sends through another storage or after its commit, so the message is not part of its transaction: await the send, and pass transaction or use the handler's storage",
+      )
+    }
+    return undefined
+  }
+  const write: MessageWriter<TTransaction>['write'] = async (items, batch = {}) => {
+    refuseMisspelt(axis, batch, batchNames)
+    assertBatchShape(axis, items)
+    const { transaction = transactionOfHandler(items) } = batch
+    if (requireTransaction && transaction === undefined) {
+      throw new InvalidOperationError(
+        `expected the transaction that requireTransaction asks for, found none: nothing was written; pass { transaction } with the options of the write`,
+      )
+    }
+    for (const item of items) {
+      if (item.options !== undefined) refuseMisspelt(axis, item.options, itemOptionNames)
+    }
+    // Await nothing before calling the store: if the caller does not await this write, its transaction might end first.
+    const messages = prepareAll(
+      items.map((item) => withTransaction(item, batch.transaction)),
+      settings,
+    )
+    for (const item of items) warnOfOptions(item, warn)
+    const results = await append(messages, transaction)
+    if (axis === 'outbox' && items.some(({ options }) => options?.priority === 'high'))
+      for (const listener of urgentWriteListeners) listener()
+    for (const [index, item] of items.entries()) {
+      const from = item.options?.from
+      if (from === undefined || results[index]?.status !== 'existing') continue
+      recordRepeat(from, String((await messages)[index]?.id))
+      warnOfRepeat(item, warn)
+    }
+    return results
+  }
+  const append = async (
+    messages: ReturnType<typeof prepareAll>,
+    transaction: TTransaction | undefined,
+  ): Promise<readonly AppendResult[]> => {
+    const options = transaction === undefined ? { ordering } : { ordering, transaction }
+    if (!(messages instanceof Promise)) return messages.length === 0 ? [] : store.append(messages, options)
+    // Avoid an unhandled rejection: a store that refuses the transaction never awaits the messages.
+    messages.catch(() => undefined)
+    return transaction === undefined
+      ? store.append(await messages, options)
+      : store.appendWhenReady(messages, options)
+  }
+  return {
+    write,
+    prepare: (item) => prepareNow(item, settings),
+    async writeOne(contract, message, options = {}) {
+      refuseMisspelt(axis, options, writeNames)
+      const { transaction, ...itemOptions } = options
+      const items = [{ contract, message, options: itemOptions }]
+      const [result] = await write(items, transaction === undefined ? {} : { transaction })
+      if (result === undefined)
+        throw new OptionsError(axis, ['expected one result a message from the store, found none'])
+      return result
+    },
+  }
+}
+
+/**
+ * Wraps a store so that each message is written as one row per handler group. Returns the store unchanged if there
+ * is only the default group.
+ */
+function withGroups<TTransaction>(
+  store: Appender<TTransaction>,
+  { group = defaultGroup, groupsOf, lineageOf, refresh }: WriterOptions<TTransaction>,
+): Appender<TTransaction> {
+  if (group === defaultGroup && groupsOf === undefined) return store
+  const rowsOf = (message: NewMessage): NewMessage[] => {
+    const groups = groupsOf?.(message.contractName) ?? []
+    if (groups.length > 0)
+      return groups.map((name) => copyForGroup(message, name, lineageOf?.(message.contractName, name)))
+    return [group === defaultGroup ? message : { ...message, group }]
+  }
+  return fanOut(store, rowsOf, refresh)
+}
+
+/** The methods `append` and `appendWhenReady` of a store. */
+type Appender<TTransaction> = Omit<MessageAppender<TTransaction>, 'ownsTransaction'>
+
+/**
+ * Wraps a store so that each message is written as one row per handler group (`rowsOf`). One append writes all these
+ * rows, and returns one result per message. `refresh` reloads the list of groups, and finishes before `rowsOf` is
+ * called.
+ */
+function fanOut<TTransaction>(
+  store: Appender<TTransaction>,
+  rowsOf: (message: NewMessage) => readonly NewMessage[],
+  refresh?: (transaction: TTransaction | undefined) => Promise<void> | undefined,
+): Appender<TTransaction> {
+  const append = async (
+    messages: readonly NewMessage[] | Promise<readonly NewMessage[]>,
+    options: AppendOptions<TTransaction> = {},
+  ): Promise<AppendResult[]> => {
+    const refreshing = refresh?.(options.transaction)
+    if (refreshing === undefined && !(messages instanceof Promise)) {
+      const copies = messages.map(rowsOf)
+      return resultsOf(copies, await store.append(copies.flat(), options))
+    }
+    const copies = Promise.all([messages, refreshing]).then(([ready]) => ready.map(rowsOf))
+    const rows = copies.then((lists) => lists.flat())
+    // A store that refuses the transaction never awaits the rows.
+    rows.catch(() => undefined)
+    const results = await store.appendWhenReady(rows, options)
+    return resultsOf(await copies, results)
+  }
+  return { append, appendWhenReady: append }
+}
+
+/**
+ * Reduces the results of all rows to one result per message. A message has one row per handler group, and counts as
+ * a repeat if any of its rows already existed. A repeat can still add rows, for groups that have subscribed since
+ * the message was first sent.
+ */
+function resultsOf(
+  copies: readonly (readonly NewMessage[])[],
+  results: readonly AppendResult[],
+): AppendResult[] {
+  let end = 0
+  return copies.flatMap(({ length }) => {
+    const own = results.slice(end, (end += length))
+    return own.find(({ status }) => status === 'existing') ?? own.slice(0, 1)
+  })
+}
+
+/**
+ * Adds the transaction to the options of a message that a handler sends, so that `idOfSend` can detect a rollback.
+ * `idOfSend` numbers a handler's identical sends to give them different ids. A send that was rolled back must not
+ * count, because repeating it should give the same id.
+ */
+function withTransaction(item: WriteItem, transaction: unknown): WriteItem {
+  if (transaction === undefined || item.options?.from === undefined) return item
+  const options = { ...item.options, transaction }
+  return { ...item, options }
+}
+
+/** Returns a promise only if a message is prepared asynchronously. */
+function prepareAll(
+  items: readonly WriteItem[],
+  settings: WriterSettings,
+): readonly NewMessage[] | Promise<readonly NewMessage[]> {
+  const prepared: (NewMessage | Promise<NewMessage>)[] = []
+  const all = async (): Promise<readonly NewMessage[]> =>
+    Promise.all(prepared.map((message) => Promise.resolve(message)))
+  try {
+    for (const item of items) prepared.push(prepareNow(item, settings))
+  } catch (error) {
+    // Avoid unhandled rejections: other messages may fail too, and are no longer awaited.
+    all().catch(() => undefined)
+    throw error
+  }
+  return prepared.every(isReady) ? prepared : all()
+}
+
+function isReady(message: NewMessage | Promise<NewMessage>): message is NewMessage {
+  return !(message instanceof Promise)
+}
+
+/**
+ * Returns a promise with the same outcome as `writing`, except that a `TransactionEndedError` never causes an
+ * unhandled rejection. A caller that awaits the promise still gets the error.
+ *
+ * The store throws and logs this error if the transaction of a write has already rolled back. The error is harmless
+ * then, because the rollback would have discarded the message anyway. But if the caller has not awaited the write, an
+ * unhandled rejection would by default end the Node.js process.
+ */
+export function toCaller<T>(writing: Promise<T>): Promise<T> {
+  const answer = writing.catch((error: unknown) => {
+    if (isTransactionEnded(error)) answer.catch(() => undefined)
+    throw error
+  })
+  return answer
+}
+
+/** The part of a receipt that inbox and outbox have in common. */
+export function receiptOf(receipt: StoredReceipt): {
+  readonly id: string
+  readonly contract: { readonly name: string; readonly version: number }
+  readonly tenantId?: string
+  readonly trace?: TraceContext
+} {
+  const { id, contractName, contractVersion, tenantId, trace } = receipt
+  const shared: Mutable<ReturnType<typeof receiptOf>> = {
+    id,
+    contract: { name: contractName, version: contractVersion },
+  }
+  if (tenantId !== undefined) shared.tenantId = tenantId
+  if (trace !== undefined) shared.trace = trace
+  return shared
+}
