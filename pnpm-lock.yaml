@@ -552,25 +552,25 @@ importers:
   packages/bus:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/host':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../host
       '@litebus/inbox':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../inbox
       '@litebus/ingress':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../ingress
       '@litebus/outbox':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../outbox
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
       '@litebus/storage-memory':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-memory
       croner:
         specifier: ^11.2.0
@@ -586,28 +586,28 @@ importers:
   packages/cli:
     dependencies:
       '@litebus/bus':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../bus
       '@litebus/console':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../console
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/operations':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../operations
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
       '@litebus/redrive':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../redrive
       '@litebus/storage-memory':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-memory
       '@litebus/storage-postgres':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-postgres
       '@litebus/transport-amqp':
         specifier: workspace:^
@@ -616,7 +616,7 @@ importers:
         specifier: workspace:^
         version: link:../transport-kafka
       '@litebus/transport-postgres':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../transport-postgres
       amqplib:
         specifier: ^2.0.0
@@ -650,22 +650,22 @@ importers:
   packages/conformance:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
 
   packages/console:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/operations':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../operations
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
       '@litebus/redrive':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../redrive
       chartist:
         specifier: ^2.4.0
@@ -696,13 +696,13 @@ importers:
   packages/consumer:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/delivery':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../delivery
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/conformance':
@@ -724,7 +724,7 @@ importers:
   packages/delivery:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -737,7 +737,7 @@ importers:
   packages/host:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -747,10 +747,10 @@ importers:
   packages/inbox:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/conformance':
@@ -763,13 +763,13 @@ importers:
   packages/ingress:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/delivery':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../delivery
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/conformance':
@@ -788,13 +788,13 @@ importers:
   packages/nestjs:
     dependencies:
       '@litebus/bus':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../bus
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/conformance':
@@ -837,7 +837,7 @@ importers:
   packages/opentelemetry:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -868,13 +868,13 @@ importers:
   packages/operations:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
       '@litebus/redrive':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../redrive
     devDependencies:
       '@litebus/storage-memory':
@@ -884,10 +884,10 @@ importers:
   packages/outbox:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/conformance':
@@ -903,7 +903,7 @@ importers:
   packages/processing:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -916,10 +916,10 @@ importers:
   packages/redrive:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/delivery':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../delivery
     devDependencies:
       '@litebus/conformance':
@@ -935,10 +935,10 @@ importers:
   packages/saga:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/processing':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../processing
     devDependencies:
       '@litebus/bus':
@@ -960,10 +960,10 @@ importers:
   packages/storage-citus:
     dependencies:
       '@litebus/bus':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../bus
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/storage-postgres':
         specifier: workspace:~
@@ -979,7 +979,7 @@ importers:
   packages/storage-memory:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -989,7 +989,7 @@ importers:
   packages/storage-mysql:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -1002,7 +1002,7 @@ importers:
   packages/storage-postgres:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
     devDependencies:
       '@litebus/conformance':
@@ -1091,10 +1091,10 @@ importers:
   packages/transport-postgres:
     dependencies:
       '@litebus/core':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../core
       '@litebus/storage-postgres':
-        specifier: workspace:^
+        specifier: workspace:~
         version: link:../storage-postgres
     devDependencies:
       '@litebus/conformance':

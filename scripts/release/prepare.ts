@@ -12,31 +12,46 @@ import { readChannel } from './channels.ts'
 import { pendingChangesets, refuse, tagOf, unfrozenMigrations, unreleasedChanges } from './guards.ts'
 import { readReleasedPackages, type ReleasedPackage } from './packages.ts'
 import { runOrExit } from './run-or-exit.ts'
+import { followingBumps, recordRelease, type Bump } from './release-together.ts'
 
 const root = process.cwd()
 const changesets = join(root, '.changeset')
 const unreleased = '0.0.0'
 
-/** The packages that the changesets name. */
-async function namedInChangesets(): Promise<ReadonlySet<string>> {
+/** The packages that the changesets name, each with its bump. */
+async function namedInChangesets(): Promise<readonly (readonly [string, Bump])[]> {
   const files = (await readdir(changesets)).filter((file) => file.endsWith('.md') && file !== 'README.md')
   const texts = await Promise.all(files.map((file) => readFile(join(changesets, file), 'utf8')))
-  return new Set(
-    texts.flatMap((text) =>
-      [...text.matchAll(/^['"]?(@litebus\/[\w-]+)['"]?: \w+$/gm)].map(([, name = '']) => name),
+  return texts.flatMap((text) =>
+    [...text.matchAll(/^['"]?(@litebus\/[\w-]+)['"]?: (\w+)$/gm)].map(
+      ([, name = '', bump]) => [name, bump as Bump] as const,
     ),
   )
 }
 
+async function addChangeset(
+  file: string,
+  bumps: readonly (readonly [string, Bump])[],
+  text: string,
+): Promise<void> {
+  if (bumps.length === 0) return
+  const lines = bumps.map(([name, bump]) => `'${name}': ${bump}\n`).join('')
+  await writeFile(join(changesets, file), `---\n${lines}---\n\n${text}\n`)
+}
+
 /** A new package starts at 1.0.0, unless a changeset gives it another version. */
-async function startAtOne(): Promise<void> {
+async function addFollowingChangesets(): Promise<void> {
+  const manifests = (await readReleasedPackages(root)).map(({ manifest }) => manifest)
   const named = await namedInChangesets()
-  const names = (await readReleasedPackages(root))
-    .filter(({ manifest }) => manifest.version === unreleased && !named.has(manifest.name))
-    .map(({ manifest }) => manifest.name)
-  if (names.length === 0) return
-  const lines = names.map((name) => `'${name}': major\n`).join('')
-  await writeFile(join(changesets, 'first-versions.md'), `---\n${lines}---\n\nThe first release.\n`)
+  const first = manifests
+    .filter(({ name, version }) => version === unreleased && !named.some((one) => one[0] === name))
+    .map(({ name }) => [name, 'major'] as const)
+  await addChangeset('first-versions.md', first, 'The first release.')
+  await addChangeset(
+    'released-together.md',
+    followingBumps(manifests, [...named, ...first]),
+    'Released together with the packages whose internals it shares. Update them together.',
+  )
 }
 
 /** The root package, which installs from git get, has the version of the bus. */
@@ -49,7 +64,7 @@ async function versionRoot(packages: readonly ReleasedPackage[]): Promise<void> 
 
 const channel = readChannel(process.argv.slice(2))
 refuse(await unfrozenMigrations())
-await startAtOne()
+await addFollowingChangesets()
 const snapshot = channel === 'canary' ? ['--snapshot', 'canary'] : []
 const newChangelogs = (await readReleasedPackages(root))
   .map(({ folder }) => join(root, folder, 'CHANGELOG.md'))
@@ -61,6 +76,7 @@ if (pendingChangesets(root).length > 0)
 if (channel === 'canary') for (const file of newChangelogs) await rm(file, { force: true })
 const packages = await readReleasedPackages(root)
 await versionRoot(packages)
+await recordRelease(root, packages)
 const tagged = packages.filter(({ manifest }) => tagOf(root, manifest) !== undefined)
 refuse(unreleasedChanges(root, tagged))
 if (!process.argv.includes('--no-checks'))

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { tarballName, type Manifest } from './packages.ts'
 import { pnpmCommand } from './pnpm.ts'
 import { runOrExit } from './run-or-exit.ts'
+import { sharesInternals } from './release-together.ts'
 
 /** The packages of a release. */
 export interface Train {
@@ -14,13 +15,13 @@ export interface Train {
 }
 
 /**
- * Installs the new tarballs beside the lowest published versions that they allow, and runs messages through them. A new
- * core is also tried alone, since it reaches projects that keep the earlier versions of the train's other packages.
+ * Installs the new tarballs beside the lowest published versions that they allow, and runs messages through them. A patch
+ * of core is also tried alone, since it reaches projects that keep the earlier versions of the train's other packages.
  */
 export async function runTrialInstalls(root: string, train: Train): Promise<void> {
   const registry = `--@litebus:registry=${registryOf(root)}`
   const core = train.unpublished.filter(
-    ({ name, version }) => name === '@litebus/core' && !version.includes('-'),
+    ({ name, version }) => name === '@litebus/core' && /\.[1-9]\d*$/.test(version) && !version.includes('-'),
   )
   const trials = [train.unpublished, core]
     .filter((upgraded) => upgraded.length > 0)
@@ -59,11 +60,10 @@ function installArguments(
     const { name, version } = manifest
     const tarball = join(tarballs, tarballName(manifest))
     if (upgraded.includes(manifest)) return tarball
-    // `workspace:^` is published as a range that starts at the current version.
+    // A `workspace:` range is published as a range that starts at the current version.
     const isRequired = upgraded.some(({ dependencies = {} }) => name in dependencies)
-    const lowest = isRequired
-      ? undefined
-      : lowestPublished(`${name}@${String(parseInt(version))}.x`, registry, tarballs)
+    const line = version.split('.', sharesInternals(manifest) ? 2 : 1).join('.')
+    const lowest = isRequired ? undefined : lowestPublished(`${name}@${line}.x`, registry, tarballs)
     return lowest === undefined && unpublished.includes(manifest) ? tarball : `${name}@${lowest ?? version}`
   })
 }

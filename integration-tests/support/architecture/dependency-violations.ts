@@ -90,7 +90,7 @@ function thirdPartyViolations(one: PackageModel, rules: ArchitectureRules): read
     ),
     ...one.peerDependencies
       .filter((name) => own(name) && !peers.includes(name))
-      .map((name) => `${one.name}: ${name} must be a dependency with workspace:^, found it as a peer`),
+      .map((name) => `${one.name}: ${name} must be a dependency with a workspace: range, found it as a peer`),
   ]
 }
 

@@ -13,7 +13,7 @@ import type { PackageRegistry } from './start-registry.ts'
 /** A copy of this repository that publishes release trains to a test registry. */
 export interface ReleaseRepository {
   /** Changes a package in a way that its users can see, with the changeset for it. */
-  readonly change: (folder: string, code: string) => Promise<void>
+  readonly change: (folder: string, code: string, bump?: 'minor' | 'patch') => Promise<void>
   /** Commits an edit to a file, without a changeset. */
   readonly edit: (file: string, change: (text: string) => string) => Promise<void>
   /** Returns to the current commit when it is disposed. */
@@ -86,9 +86,9 @@ export async function createReleaseRepository(
       }
     },
     publish: () => pnpm(['release:publish'], here),
-    async change(name, code) {
+    async change(name, code, bump = 'minor') {
       await appendFile(join(folder, 'packages', name, 'src/index.ts'), code)
-      const changeset = `---\n'@litebus/${name}': minor\n---\n\nA change for the second train.\n`
+      const changeset = `---\n'@litebus/${name}': ${bump}\n---\n\nA change for the second train.\n`
       await writeFile(join(folder, '.changeset', `${name}.md`), changeset)
       await commitAll(folder, `Change ${name}`)
     },

@@ -122,7 +122,7 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     await repository.edit('packages/bus/src/plan/groups.ts', (text) =>
       text.replace('handlerFaults', 'renamed as handlerFaults'),
     )
-    for (const name of ['core', 'bus']) await repository.change(name, '')
+    for (const name of ['core', 'bus']) await repository.change(name, '', 'patch')
     await expect(repository.release('stable')).rejects.toThrow(
       "does not provide an export named 'handlerFaults'",
     )
