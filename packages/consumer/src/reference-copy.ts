@@ -2,7 +2,7 @@ import { hopHeaders, type Delivery } from '@litebus/core/adapter'
 import type { Handoff } from '@litebus/delivery'
 
 /** Header of a dead letter that omits its body: the delivery id under which the source still has the message. */
-export const referenceHeader = 'litebus-dead-letter-reference'
+const referenceHeader = 'litebus-dead-letter-reference'
 
 /**
  * A handoff for sources that keep settled messages, such as a log. If a dead letter is too large for its destination,

@@ -14,7 +14,7 @@ export type Admit = (
 ) => Outcome
 
 /** What the store has said about the messages of a dispatch. */
-export interface Admitted {
+interface Admitted {
   /** Whether a message is that of a timer which was cancelled. */
   readonly isCancelled: (envelope: LeasedEnvelope) => boolean
   /** Whether a job may have stored output. */

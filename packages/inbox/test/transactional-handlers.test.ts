@@ -221,6 +221,9 @@ describe('the signal of a handler', () => {
       stopping: never,
       givenUp: never,
       begin: () => true,
+      runMs: () => 0,
+      abortOnStopping: () => undefined,
+      keepToLease: () => undefined,
       get signal() {
         asked += 1
         return never

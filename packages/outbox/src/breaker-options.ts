@@ -27,7 +27,7 @@ export const breakerShape: OptionShape<CircuitBreakerOptions> = {
 }
 
 /** Defaults of {@link CircuitBreakerOptions}. */
-export const breakerDefaults = defaultsOf(breakerShape) as Required<CircuitBreakerOptions>
+const breakerDefaults = defaultsOf(breakerShape) as Required<CircuitBreakerOptions>
 
 /** Fills in the defaults. */
 export function resolveBreakerOptions(given: CircuitBreakerOptions = {}): ResolvedBreakerOptions {

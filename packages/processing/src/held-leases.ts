@@ -129,8 +129,7 @@ export function withoutHeld(
     (predecessor === undefined || predecessor.result === 'succeeded' || adopted.has(predecessor))
   return envelopes.filter((envelope) => {
     const work = own.get(envelope.lease.id)
-    // Another process may have replaced the output of a job, so a run that has output starts over.
-    const mayContinue = work !== undefined && work.envelope.lease.hasOutput !== true
+    const mayContinue = work !== undefined && !work.keepsToLease
     if (mayContinue && isContinuedBy(work.envelope, envelope) && keepsOrder(work)) {
       work.adoptLease(envelope.lease, deadline)
       adopted.add(work)

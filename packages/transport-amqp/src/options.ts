@@ -1,7 +1,6 @@
 import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
   backoffRule,
-  defaultsOf,
   adoptableLogger,
   isolateTelemetry,
   optional,
@@ -131,9 +130,6 @@ const shape: OptionShape<AmqpTransportOptions> = {
   clock: optional.clock,
   random: optional.random,
 }
-
-/** Defaults of {@link AmqpTransportOptions}. */
-export const amqpTransportDefaults = defaultsOf(shape) as Required<Omit<AmqpTransportOptions, Optional>>
 
 /** Fills in the defaults and reports every fault at once; no fault quotes a URL. */
 export function resolveAmqpOptions(given: AmqpTransportOptions): ResolvedAmqpOptions {

@@ -176,11 +176,6 @@ export const entityDefaults = defaultsOf(entityShape) as Required<
   Pick<ServiceBusEntity, 'maxDeliveryCount' | 'nativeDeadLetter'>
 >
 
-/** Defaults of {@link AzureServiceBusTransportOptions}. */
-export const azureServiceBusTransportDefaults: Omit<ResolvedServiceBusOptions, Access> = defaultsOf(
-  shape,
-) as Omit<ResolvedServiceBusOptions, Access>
-
 /** Fills in the defaults and reports every fault at once; no fault quotes a credential. */
 export function resolveServiceBusOptions(given: AzureServiceBusTransportOptions): ResolvedServiceBusOptions {
   const subject = 'azureServiceBusTransport'

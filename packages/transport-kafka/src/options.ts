@@ -1,7 +1,6 @@
 import { OptionsError, type BackoffOptions, type Clock, type Logger, type Telemetry } from '@litebus/core'
 import {
   backoffRule,
-  defaultsOf,
   adoptableLogger,
   isolateTelemetry,
   optional,
@@ -140,11 +139,6 @@ const kafkaShape: OptionShape<KafkaTransportOptions> = {
   clock: optional.clock,
   random: optional.random,
 }
-
-/** Defaults of {@link KafkaTransportOptions}. */
-export const kafkaTransportDefaults = defaultsOf(kafkaShape) as Required<
-  Omit<KafkaTransportOptions, Optional>
->
 
 /** Fills in the defaults and reports every fault at once; no fault quotes client options. */
 export function resolveKafkaOptions(options: KafkaTransportOptions): ResolvedKafkaOptions {

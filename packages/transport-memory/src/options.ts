@@ -1,11 +1,5 @@
 import { OptionsError, type Logger } from '@litebus/core'
-import {
-  defaultsOf,
-  adoptableLogger,
-  optional,
-  resolveOptions,
-  type OptionShape,
-} from '@litebus/core/adapter'
+import { adoptableLogger, optional, resolveOptions, type OptionShape } from '@litebus/core/adapter'
 import type { MemoryBroker } from './broker/memory-broker.ts'
 
 /** Options of {@link memoryTransport}. */
@@ -35,12 +29,6 @@ const shape: OptionShape<MemoryTransportOptions> = {
   missingSourceGraceMs: optional.duration(1000),
   logger: optional.logger,
 }
-
-/** Defaults of {@link MemoryTransportOptions}. */
-export const memoryTransportDefaults: Omit<ResolvedMemoryOptions, 'broker'> = defaultsOf(shape) as Omit<
-  ResolvedMemoryOptions,
-  'broker'
->
 
 /** Fills in the defaults and reports every fault at once. */
 export function resolveMemoryOptions(given: MemoryTransportOptions): ResolvedMemoryOptions {

@@ -2,7 +2,6 @@ import type { SQSClient, SQSClientConfig } from '@aws-sdk/client-sqs'
 import { OptionsError, type BackoffOptions, type Clock, type Headers, type Logger } from '@litebus/core'
 import {
   backoffRule,
-  defaultsOf,
   adoptableLogger,
   optional,
   readLenientText,
@@ -125,11 +124,6 @@ const shape: OptionShape<SqsTransportOptions> = {
   clock: optional.clock,
   random: optional.random,
 }
-
-/** Defaults of {@link SqsTransportOptions}. */
-export const sqsTransportDefaults: Required<Omit<SqsTransportOptions, Optional>> = defaultsOf(
-  shape,
-) as Required<Omit<SqsTransportOptions, Optional>>
 
 /** Fills in the defaults and reports every fault at once; no fault quotes options of the client. */
 export function resolveSqsOptions(given: SqsTransportOptions): ResolvedSqsOptions {

@@ -102,7 +102,7 @@ describe.each(storageKinds)('one selection in %s', (kind) => {
         const { count, notes } = await act(bus, selection).catch((error: unknown) => {
           if (!String(error).includes('no unfinished workflow in a purge')) throw error
           // A refusal leaves out everything.
-          return { count: 0, notes: [`${String(listed.length)} left out: refused`] }
+          return { count: 0, notes: [`${String(listed.length)} left out: refused`] as readonly string[] }
         })
 
         const audited = (await bus.operations.auditTrail()).items

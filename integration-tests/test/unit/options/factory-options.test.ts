@@ -2,11 +2,13 @@ import { describe, expect, it } from '@jest/globals'
 import * as consumer from '@litebus/consumer'
 import * as application from '@litebus/core'
 import * as adapter from '@litebus/core/adapter'
+import { createContractRegistry, createDeliveryLedger } from '@litebus/core/internal'
 import * as host from '@litebus/host'
 import * as inbox from '@litebus/inbox'
 import * as ingress from '@litebus/ingress'
 import * as outbox from '@litebus/outbox'
 import * as processing from '@litebus/processing'
+import { createHandlerRegistry, createMessageWriter } from '@litebus/processing/internal'
 import * as storageCitus from '@litebus/storage-citus'
 import * as storageMemory from '@litebus/storage-memory'
 import * as storagePostgres from '@litebus/storage-postgres'
@@ -16,7 +18,14 @@ import * as transportKafka from '@litebus/transport-kafka'
 import * as transportMemory from '@litebus/transport-memory'
 import * as transportPostgres from '@litebus/transport-postgres'
 
-const core = { ...application, ...adapter }
+const core = {
+  ...application,
+  ...adapter,
+  createContractRegistry,
+  createDeliveryLedger,
+  createHandlerRegistry,
+  createMessageWriter,
+}
 
 const packages: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   consumer,
@@ -154,16 +163,12 @@ const table: Readonly<Record<string, Row>> = {
 /** Factories whose parameter is not a set of options. */
 const others = [
   'createBoundedLines',
-  'createGivenUpLog',
-  'createCommonLimit',
   'createContractRegistry',
-  'createDeadline',
   'createHandlerRegistry',
   'createLinkedList',
   'createLogThrottle',
   'createPublishCall',
   'createSubscription',
-  'createTimeoutBudget',
   'createTransport',
   'createTransportConsumer',
   'defineBatchHandler',

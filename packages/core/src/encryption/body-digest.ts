@@ -10,7 +10,7 @@ import { processWide } from '../util/process/process-wide.ts'
 export const keyedDigestBytes: number = envelopePrefix.length + digestLength
 
 /** The forms of a body that is being written, in clear text. */
-export interface SentForms extends PayloadForms {
+interface SentForms extends PayloadForms {
   /** For an encrypted body: how it would start if its digest covered `input`. */
   readonly keyedInput?: string | undefined
 }

@@ -10,7 +10,7 @@ import type { MessageSelection } from '../service-types.ts'
 import { countSome } from './select-messages.ts'
 
 /** The first bytes of a stored body. */
-export interface PayloadStart {
+interface PayloadStart {
   /** The id of its message. */
   readonly id: string
   /** In a view of several partitions, the one that has it. */

@@ -26,7 +26,7 @@ const maxBodyBytes = 1_048_576
 const limits = { count: 1000, bytes: 16 * maxBodyBytes }
 
 /** A signal for a workflow that waits for it. */
-export interface SignalRequest {
+interface SignalRequest {
   /** The id of the job. */
   readonly id: string
   /** The name of the signal's contract. */
@@ -42,7 +42,7 @@ export interface SignalRequest {
 }
 
 /** The same signal for each selected workflow that waits for it. As in `messages`, `step` is their current step. */
-export interface SignalSelection extends MessageSelection, Omit<SignalRequest, 'id' | 'step'> {}
+interface SignalSelection extends MessageSelection, Omit<SignalRequest, 'id' | 'step'> {}
 
 /** Sends signals by hand. A user interface must require a permission of its own for this. */
 export interface Signals {

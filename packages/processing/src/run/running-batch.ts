@@ -76,6 +76,9 @@ export function formBatch(
           begin,
           runMs: () => first.runMs(),
           abortOnStopping: first.context.abortOnStopping.bind(first.context),
+          keepToLease() {
+            for (const work of works) work.keepsToLease = true
+          },
         })
       } catch (error) {
         return { kind: 'failed', failure: classifyHandlerFailure(error), error }

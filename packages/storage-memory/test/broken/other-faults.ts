@@ -18,7 +18,9 @@ export const otherFaults: readonly BrokenStore[] = [
     name: 'completes only the first lease of a batch',
     damage: (store) => ({
       completeBatchInTransaction: async ([first], work) =>
-        first === undefined ? 'leaseLost' : store.completeInTransaction(first, work),
+        first === undefined
+          ? 'leaseLost'
+          : store.completeInTransaction(first, async (tx) => (await work(tx))?.[0]),
     }),
     foundBy: [
       'completion in a transaction: completes a batch together with its work, and frees its ordering key',

@@ -43,7 +43,7 @@ export interface KafkaJsProducer {
 }
 
 /** Value of a header as it was fetched. */
-export type KafkaJsHeader = Uint8Array | string | null
+type KafkaJsHeader = Uint8Array | string | null
 
 /** A fetched message. */
 export interface KafkaJsFetchedMessage {
@@ -64,7 +64,7 @@ export interface KafkaJsFetchedMessage {
 }
 
 /** What is known of a record batch. */
-export interface KafkaJsRecordBatch {
+interface KafkaJsRecordBatch {
   /** Its first offset, in digits. */
   readonly firstOffset?: string
   /** Last offset minus first offset. */
@@ -94,7 +94,7 @@ export interface KafkaJsBatch {
 }
 
 /** Offsets in the form of the protocol. */
-export interface KafkaJsOffsets {
+interface KafkaJsOffsets {
   /** By topic. */
   topics: { topic: string; partitions: { partition: number; offset: string; metadata?: string }[] }[]
 }
