@@ -1,5 +1,5 @@
 /* Reads the commands of the CLI from the help that a user sees. */
-import { run } from '@litebus/cli'
+import { run } from '../../packages/cli/src/index.ts'
 
 /** An option or a subcommand, such as `--limit <n>`, with its line of help. */
 export interface Entry {

@@ -145,7 +145,7 @@ function isTooLarge({ code }: Failure): boolean {
   return code === publishFailures.messageTooLarge.code
 }
 
-/** Creates the {@link Handoff} of one source. */
+/** Creates the `Handoff` of one source. */
 export function createHandoff(given: HandoffOptions): Handoff {
   const read = readOptions('handoff', given, { shape, open: true })
   const options = {

@@ -96,7 +96,7 @@ const requestShape: OptionShape<RedriveRequest> = {
   maxRedrives: optional.integer(3, { min: 1, max: 1_000_000 }),
 }
 
-/** Defaults of a {@link RedriveRequest}. */
+/** Defaults of a `RedriveRequest`. */
 export const requestDefaults = defaultsOf(requestShape) as Required<
   Pick<RedriveRequest, 'limit' | 'forPurge' | 'maxRedrives'>
 >
@@ -120,7 +120,7 @@ const paceShape: OptionShape<RedrivePace> = {
   watchMs: optional.duration(30_000),
 }
 
-/** Defaults of a {@link RedrivePace}. */
+/** Defaults of a `RedrivePace`. */
 export const paceDefaults = defaultsOf(paceShape) as Required<RedrivePace>
 
 function refuse(faults: readonly string[]): void {

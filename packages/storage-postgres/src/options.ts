@@ -119,7 +119,7 @@ const shape: OptionShape<PostgresStorageOptions> = {
   clock: optional.clock,
 }
 
-/** Defaults of {@link PostgresStorageOptions}. */
+/** Defaults of `PostgresStorageOptions`. */
 export const postgresStorageDefaults = defaultsOf(shape) as Required<
   Omit<PostgresStorageOptions, 'pool' | 'connection' | 'maxPendingRows' | 'listen' | 'leaseOnWrite'>
 >

@@ -1,7 +1,7 @@
 /* A backlog that is too long to be counted: the counts are estimates, but stay exact for the work beside it. */
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals'
 import { createBus } from '@litebus/bus'
-import { run } from '@litebus/cli'
+import { run } from '../../../../packages/cli/src/index.ts'
 import { defineContract, defineHandler, silentLogger as logger } from '@litebus/core'
 import { createOperations, createServiceOperations } from '@litebus/operations'
 import { testDatabase, type DatabaseOfKind } from '../../../support/storages/test-database.ts'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { run } from '@litebus/cli'
+import { run } from '../../../../packages/cli/src/index.ts'
 import { openPaidOrders } from '../../../support/operations/paid-orders.ts'
 import { databaseKind } from '../../../support/storages/tested-storages.ts'
 

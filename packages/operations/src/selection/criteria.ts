@@ -42,7 +42,7 @@ export type Loose<T> = { [Name in keyof T]: T[Name] | undefined }
 export interface Criteria extends Given<WorkFilter> {
   /** The code of the last failure, or a part of its text. Lists also search a step in its backoff; actions do so only with `activity: 'retry'`. */
   readonly error?: string
-  /** Why they wait, as {@link whyOf} names it. The reasons of dead letters imply that state. */
+  /** Why they wait, as `whyOf` names it. The reasons of dead letters imply that state. */
   readonly why?: Why
 }
 

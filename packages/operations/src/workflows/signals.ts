@@ -56,7 +56,7 @@ export interface Signals {
   act(request: SignalRequest, approval: ActionApproval): Promise<ActionResult>
 }
 
-/** {@link Signals} that also take a selection. Its notes count the messages that do not wait for the signal. */
+/** `Signals` that also take a selection. Its notes count the messages that do not wait for the signal. */
 export interface BulkSignals extends Signals {
   /** Also counts the workflows. `step` is empty if they wait in different steps. */
   preview(request: SignalRequest | SignalSelection): ReturnType<Signals['preview']>

@@ -181,7 +181,7 @@ export class Cipher implements EncryptionOptions {
     return keyIdOf(stored) === undefined ? text : (await this.#keyOf(stored, 'full')).encrypt(purpose, text)
   }
 
-  /** Returns undefined for a body in clear text. Throws or rejects as {@link DataKey.decrypt} does. */
+  /** Returns undefined for a body in clear text. Throws or rejects as `DataKey.decrypt` does. */
   decryptMessage(
     message: MessageContent,
     wait: KeyWait = 'full',

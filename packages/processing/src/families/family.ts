@@ -5,13 +5,17 @@ const idsPerRead = 500
 
 /** A child, with the step of the parent that has sent it. */
 export interface Link {
+  /** The workflow that has sent the child. */
   readonly parent: FamilyMember
+  /** Its step that waits for the child. */
   readonly step: StepOutline
+  /** The job that the step has sent. */
   readonly child: FamilyMember
 }
 
 /** Reads the parents and children in one store, each once. */
 export class Family {
+  /** The store from which it reads. */
   readonly store: FamilyStore
   readonly #members = new Map<string, FamilyMember | undefined>()
 

@@ -24,7 +24,7 @@ function createRoot(): AsyncResource {
 const root = createRoot()
 
 /**
- * Whether this runtime lets {@link inFreshContext} clear the `AsyncLocalStorage` values that were set when
+ * Whether this runtime lets `inFreshContext` clear the `AsyncLocalStorage` values that were set when
  * this module was imported.
  */
 export function canClearContext(): boolean {

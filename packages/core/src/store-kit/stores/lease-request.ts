@@ -15,7 +15,7 @@ import type {
 } from '../../ports/lease.ts'
 import type { ProcessorLimits } from '../../ports/processor-report.ts'
 
-/** Defaults of a {@link LeaseRequest}. */
+/** Defaults of a `LeaseRequest`. */
 export const leaseRequestDefaults: {
   /** Maximum rows of one ordering key in one lease. */
   readonly maxPerKey: number
@@ -184,7 +184,7 @@ export function assertLeaseRequest(request: LeaseRequest): void {
   if (faults.length > 0) throw new ArgumentError(`lease request: ${faults.join('; ')}`)
 }
 
-/** Identifies a processor to a {@link SuspectGate} by its axis, owner and message filter. */
+/** Identifies a processor to a `SuspectGate` by its axis, owner and message filter. */
 export function claimantOf(axis: string, request: LeaseRequest): string {
   const { owner, group, tenants, contracts, handles, except } = request
   return JSON.stringify([axis, owner, group, tenants, contracts, handles, except])

@@ -27,7 +27,7 @@ export interface SettlementDriver<Ref> {
   isLost?(ref: Ref): boolean
 }
 
-/** Options of {@link createDeliveryLedger}. */
+/** Options of `createDeliveryLedger`. */
 export interface DeliveryLedgerOptions<Ref> {
   /** Maximum number of deliveries handed out and not yet settled. */
   readonly maxInFlight: number

@@ -71,7 +71,7 @@ export function missingResource({
   return Object.defineProperty(error, missing, { value: true })
 }
 
-/** Whether an error comes from {@link missingResource}, in any copy of this package. */
+/** Whether an error comes from `missingResource`, in any copy of this package. */
 export function isMissingResource(error: Error): boolean {
   return missing in error
 }
@@ -87,7 +87,7 @@ export function missingPermission(permission: string, name: string): TopologyMis
   return asMissingPermission(error)
 }
 
-/** Marks an error for {@link isMissingPermission}. */
+/** Marks an error for `isMissingPermission`. */
 export function asMissingPermission(error: TopologyMismatchError): TopologyMismatchError {
   return Object.defineProperty(error, denied, { value: true })
 }

@@ -187,7 +187,7 @@ function defaultFailure(error: unknown): AttachFailure {
 
 /**
  * The subscription lifecycle shared by all brokers: state, pause and resume, recovery with backoff, a watchdog, and a
- * stop with one absolute deadline and a report. A ledger tracks deliveries, see {@link createDeliveryLedger}. Waits for
+ * stop with one absolute deadline and a report. A ledger tracks deliveries, see `createDeliveryLedger`. Waits for
  * `attach`, `detach`, `close` and `isAlive` end with their connection or a timeout.
  *
  * @throws OptionsError naming every fault.

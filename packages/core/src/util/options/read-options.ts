@@ -13,7 +13,7 @@ import {
   type MemberTree,
 } from './option-rules.ts'
 
-/** Settings of {@link readOptions}. */
+/** Settings of `readOptions`. */
 export interface ReadOptions {
   /** Allows unknown names, for components that receive their parent's options. @defaultValue false */
   readonly open?: boolean
@@ -93,7 +93,7 @@ export function defaultsOf(shape: object): Readonly<Record<string, unknown>> {
 }
 
 /**
- * Validates options like {@link readOptions}, applies defaults and checks ranges. `Optional` names the options that may
+ * Validates options like `readOptions`, applies defaults and checks ranges. `Optional` names the options that may
  * stay undefined. Callers add their own checks to the returned `checks`, to report all faults at once.
  *
  * @throws OptionsError naming every option that is missing, of the wrong kind, or unknown.

@@ -25,7 +25,7 @@ export interface Wiring {
 }
 
 /**
- * The property that holds the {@link Wiring}, the internal settings that one LiteBus package passes to
+ * The property that holds the `Wiring`, the internal settings that one LiteBus package passes to
  * another. It is not a symbol, because an application's own inbox would lose a symbol if it clones or
  * serializes the options of a write.
  */
@@ -33,7 +33,7 @@ export const wiringKey = '~litebus'
 
 const none: Wiring = {}
 
-/** Returns the internal settings ({@link Wiring}) that are attached to `options`, or an empty object. */
+/** Returns the internal settings (`Wiring`) that are attached to `options`, or an empty object. */
 export function wiringOf(options: object): Wiring {
   return (options as { readonly [wiringKey]?: Wiring })[wiringKey] ?? none
 }
