@@ -21,6 +21,7 @@ export const groupFaults: readonly BrokenStore[] = [
         'groups: keeps a message in its group through retry, release, requeue and lost leases',
       ),
       'groups: blocks an ordering key only in the group of the dead letter',
+      'groups: counts each group apart, and delayed messages apart from the backlog',
       'groups: rejects an invalid group name',
     ],
   },
