@@ -139,7 +139,9 @@ function shapeFaults<TTransaction>(
   const { service, transport, handlers, sends, publishes } = options
   const isSender = sends.length + publishes.length > 0
   if (handlers.length === 0 && !isSender && sources.length === 0)
-    return ['expected handlers or sends, found neither']
+    return [
+      'expected handlers or sends, found neither; an instance that only sends or follows jobs lists their contracts in sends',
+    ]
   if (transport === undefined)
     return sources.length > 0 ? ['expected a transport for source, found none'] : []
   if (sources.length > 0 && handlers.length === 0)

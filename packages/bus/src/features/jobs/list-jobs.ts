@@ -44,7 +44,7 @@ export interface ListedJob<T> {
   readonly nextAttemptAt?: Date
   /** The id of the dead letter that holds its ordering key. */
   readonly blockedBy?: string
-  /** Its last failed attempts, oldest first. They are deleted when it succeeds. */
+  /** Its last failed attempts, oldest first. Empty once it has succeeded. */
   readonly failures: readonly Omit<FailureRecord, 'text'>[]
 }
 
@@ -68,7 +68,7 @@ const shape: OptionShape<ListJobsOptions> = {
   after: optional.that(
     optional.any(undefined),
     (given: unknown) => typeof given === 'string' && /^\d{1,15}$/u.test(given),
-    'to be the next of a page',
+    'to be the next of a page, or omitted for the first page',
   ),
   limit: optional.integer(undefined, { min: 1, max: 100 }),
 }
