@@ -3,7 +3,7 @@ import type { SendDrafts } from './send-drafts.ts'
 
 /**
  * What the LiteBus packages need from a bus, in addition to its public members. The injectable bus of NestJS forwards it.
- * The type parameters stand for types of `@litebus/bus`, which core cannot import.
+ * The type parameters stand for types of `@litebus/bus`, which this package cannot import.
  */
 export interface BusInternals<TCheck = unknown, TPlan = unknown> {
   /**
