@@ -41,7 +41,7 @@ interface UsedImport {
 
 /** Subpath entry points of the packages. */
 const entryPoints =
-  /^@litebus\/(?:bus\/testing|core\/adapter|(?:core|inbox|ingress|outbox|processing)\/internal|storage-postgres\/[a-z-]+)$/u
+  /^@litebus\/(?:bus\/testing|core\/adapter|(?:core|delivery|inbox|ingress|operations|outbox|processing|redrive)\/internal|storage-postgres\/[a-z-]+)$/u
 
 function internalsViolations(
   one: PackageModel,
