@@ -4,6 +4,7 @@ import { abortCodes } from '@litebus/core/internal'
 import { type ChildEnds, keepsWorkflowWaiting } from '@litebus/processing/internal'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from '../calls/call.ts'
 import { ChildBatch } from './child-batch.ts'
+import { onClassTest } from './class-tests.ts'
 import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
 import { formerChildren } from '../log/reruns.ts'
 import { unchosenCancellationCode } from '../run/cancellations.ts'
@@ -68,7 +69,17 @@ export async function runChild<TTransaction>(
     if (!parts.rules.stopAt)
       await parts.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
   }
-  return parts.rules.failChild(record, errorFieldsOf(given.job.name, outcome))
+  const fields = errorFieldsOf(given.job.name, outcome)
+  const failure = parts.rules.failChild(record, fields)
+  if (outcome.state === 'failed' && 'error' in failure)
+    onClassTest(failure.error as object, parts.errors ?? [], (className) => {
+      parts.run.refuse(
+        invalidStep(
+          `step "${step.name}": expected no instanceof ${className} on the error of a child job, found it; a child's failure is stored without its class, so test its code, as in isStepError(error, '${fields.code}'), and use instanceof only if the error has no childId. Then redrive this job`,
+        ),
+      )
+    })
+  return failure
 }
 
 /** The members of the `StepError` for a child that has not succeeded. */
