@@ -53,8 +53,8 @@ describe.each(['refuses', 'returns its first answer'] as const)(
         'waiting-1': 'reserve',
         'waiting-2': 'reserve',
       })
-      expect(await run(rest, '3')).toContain('exit 0\n3 workflows')
-      expect(await run(rest, '3')).toContain('exit 0\n0 workflows')
+      expect(await run(rest, '3')).toContain('exit 3\n3 workflows')
+      expect(await run(rest, '3')).toContain('exit 3\n0 workflows')
       await shop.pack('waiting-1')
       await hasBooks({
         ...untouched,

@@ -92,6 +92,30 @@ describe.each(storageKinds)('a rerun from a step in %s', (kind) => {
     expect(await service.job.status()).toEqual(expected)
   })
 
+  it.each(['from a step', 'as a whole'])('renews a step once, although the job was rerun %s', async (how) => {
+    const charges = new Set<string>()
+    await using service = await start(async ({ step }) => {
+      await step('reserve', () => 1)
+      await step('charge', ({ stepId }) => void charges.add(stepId))
+    })
+    const { rerun, job, operator } = service
+    await (how === 'as a whole' ? service.rerunWhole() : rerun('reserve'))
+    expect((await rerun('chrage')).notes).toEqual([expect.stringContaining('no such step')])
+    const repair = { alone: true, renew: ['charge'], sends: [] }
+    expect([await rerun('charge', repair), charges.size]).toEqual([expect.objectContaining({ count: 1 }), 2])
+    expect(await operator.stepReruns.preview({ ids: [job.id], fromStep: 'charge', ...repair })).toMatchObject(
+      {
+        count: 0,
+        unmatchedIds: [job.id],
+        notes: [expect.stringContaining(job.id)],
+      },
+    )
+    expect(await rerun('reserve', { renew: ['reserve', 'charge'], sends: [] })).toMatchObject({
+      count: 0,
+      notes: [expect.stringContaining('Renew only the others')],
+    })
+  })
+
   it('is not undone by a later rerun that withholds the child', async () => {
     const invoices: unknown[] = []
     let amount = 999

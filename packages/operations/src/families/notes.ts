@@ -32,6 +32,12 @@ export function noteOnOmitted(count: number, reason: string): string[] {
   return count > 0 ? [`${String(count)} left out: ${reason}.`] : []
 }
 
+/** The same, with their ids. */
+export function noteOnOmittedIds(ids: readonly string[], reason: string): string[] {
+  const more = ids.length > maxNames ? `, and ${String(ids.length - maxNames)} more` : ''
+  return noteOnOmitted(ids.length, `${reason}. Their ids: ${ids.slice(0, maxNames).join(' ')}${more}`)
+}
+
 /** A note that counts steps or signals by name, unless there are none. */
 export function noteOnSteps(
   subject: string,

@@ -1,6 +1,6 @@
 import type { WorkCount } from '@litebus/core/adapter'
 import { isDead, isQueued } from '@litebus/processing/internal'
-import { noteOn, noteOnOmitted, noteOnSteps, tally } from '../families/notes.ts'
+import { noteOn, noteOnOmitted, noteOnOmittedIds, noteOnSteps, tally } from '../families/notes.ts'
 import {
   noteOnRepeatedWrites,
   warnOfRenewedFailures,
@@ -114,6 +114,12 @@ export function describe(
         'If they overwrite data, the newer data is lost.',
       ),
       ...[...omitted].flatMap(([name, { length }]) => noteOnOmitted(length, omissions[name])),
+      ...(['repeated', 'partlyRenewed'] as const).flatMap((name) =>
+        noteOnOmittedIds(
+          plans.flatMap(({ repeatedIds }) => repeatedIds[name]),
+          omissions[name],
+        ),
+      ),
       ...describeUnselected(plans.flatMap(({ unselected }) => unselected)),
     ],
   }

@@ -48,7 +48,7 @@ export async function planRewind(
   rerunId: string,
 ): Promise<PlannedRewind> {
   const { id, source, first } = target
-  const { keepSteps = [], alone = false, sends = [], again = false } = request
+  const { keepSteps = [], alone = false, sends = [] } = request
   const children = Map.groupBy(await family.below([source]), ({ step }) => step)
   const fateOf = (step: StepOutline): PlannedStep['fate'] => {
     if (alone ? step !== first : keepSteps.includes(step.name)) return 'stays'
@@ -80,7 +80,8 @@ export async function planRewind(
     rewind: {
       id,
       source,
-      rerun: { rerunId, asNew: false, again, sends },
+      // The selection has already decided on a workflow that has a copy.
+      rerun: { rerunId, asNew: false, again: source.id !== id || request.again === true, sends },
       removed: [...removed].map(({ name }) => name),
       reopened: removed.has(first) || first.endedAt === undefined ? undefined : first.name,
       usedSignals: [...removed]

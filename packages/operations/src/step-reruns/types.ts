@@ -19,7 +19,7 @@ export interface StepRerunRequest extends MessageSelection {
    * it discards its signal, and waits for a new one. @defaultValue none
    */
   readonly renew?: readonly string[] | undefined
-  /** Includes the workflows in which an earlier rerun has repeated the step. @defaultValue false */
+  /** Includes the workflows in which an earlier rerun has repeated the step, and renewed those in `renew`. @defaultValue false */
   readonly again?: boolean | undefined
   /** Includes a finished workflow although its group and ordering key have a newer message. @defaultValue false */
   readonly overtaken?: boolean | undefined
