@@ -1,7 +1,14 @@
 import { describe, expect, it, jest } from '@jest/globals'
 import type { WorkflowOptions } from '@litebus/bus'
 import { retry, silentLogger as logger } from '@litebus/core'
-import { hour, open, succeeded, workflow, type Flow } from '../../../support/storages/workflow-service.ts'
+import {
+  child,
+  hour,
+  open,
+  succeeded,
+  workflow,
+  type Flow,
+} from '../../../support/storages/workflow-service.ts'
 import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 describe.each(storageKinds)('a changed workflow in %s', (kind) => {
@@ -41,6 +48,36 @@ describe.each(storageKinds)('a changed workflow in %s', (kind) => {
     expect(await later.status()).toEqual(succeeded(2))
     expect(effects).toEqual(['charge 1', 'ship 1', 'charge 2', 'review 2', 'ship 2'])
     expect(service.warn).not.toHaveBeenCalledWith(expect.stringContaining('has changed'), expect.anything())
+  })
+
+  it('holds a step that has become a child even with warn, until a guard on the id serves both', async () => {
+    const charged: number[] = []
+    const paying =
+      (isChild: (revision: number, id: string) => boolean): Flow =>
+      async ({ step, run, sleep, revision, messageId }, n) => {
+        if (isChild(revision, messageId)) await run('charge', child, n, { timeoutMs: 9 * hour })
+        else await step('charge', () => void charged.push(n))
+        await sleep('returns', hour)
+        return n
+      }
+    await using service = await shop(paying(() => false))
+    const earlier = await service.start(1)
+    service.deploy(
+      paying(() => true),
+      { onChange: 'warn' },
+    )
+    const later = await service.start(2)
+    await service.bus.advance((2 * hour) / 3)
+    const last = await service.start(3)
+    await service.bus.advance((2 * hour) / 3)
+    expect((await earlier.status()).state).toBe('waiting')
+    expect(service.warn).toHaveBeenCalledWith(expect.stringContaining('context.messageId'), expect.anything())
+    service.deploy(
+      paying((revision, id) => revision >= 2 || [later.id, last.id].includes(id)),
+      { revision: 2 },
+    )
+    await service.bus.advance(2 * hour)
+    expect([await earlier.status(), await last.status(), charged]).toEqual([succeeded(1), succeeded(3), [1]])
   })
 
   it('with onChange: warn, warns of an unguarded change, and names both steps', async () => {

@@ -88,13 +88,8 @@ export function createObstacles<TTransaction>({
       )
     }
     const untilDeployment = (reason: Hold): RunEnd => hold(deploymentDelayMs(createdAt, clock.now()), reason)
-    const holdChanged = (change: string): RunEnd =>
-      untilDeployment({
-        kind: 'changedWorkflow',
-        text: `Its workflow has changed: ${change}.`,
-        remedy:
-          'Deploy a function that keeps its former path for this context.revision, or roll the release back.',
-      })
+    const holdChanged = (change: string, remedy: string): RunEnd =>
+      untilDeployment({ kind: 'changedWorkflow', text: `Its workflow has changed: ${change}.`, remedy })
     return {
       warn,
       warnOnce(text, fields) {
@@ -128,9 +123,13 @@ export function createObstacles<TTransaction>({
       holdChanged: ({ step, instead }) =>
         holdChanged(
           `it does not call the stored step "${step}"${instead === undefined ? '' : `, but "${instead}"`}`,
+          'Deploy a function that keeps its former path for this context.revision, or roll the release back.',
         ),
       holdRedefined: (step, stored, found) =>
-        holdChanged(`"${step}" is stored as ${stored}, but is now ${found}`),
+        holdChanged(
+          `"${step}" is stored as ${stored}, but is now ${found}`,
+          "Deploy a function that makes the stored call for this job; onChange: 'warn' does not release it. Choose the call by context.revision, or by context.messageId if jobs of one revision have stored different calls.",
+        ),
       holdUnchosenWait: () => untilDeployment(unchosenWait),
       warnOfChange({ step, instead }) {
         isolateLogger(logger).warn(
