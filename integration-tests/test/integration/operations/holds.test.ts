@@ -150,6 +150,20 @@ it.each<Case>([
   expect([reason?.detail ?? reason?.code, ...(await service.causes())]).toEqual(names)
 })
 
+it('allows for a hold that no instance has reported', async () => {
+  await using service = await inMemory({ handlers: [workflow(waiting), idle] })
+  const { bus, clock, operations } = service
+  const { id } = await bus.send(parent, 1)
+  await clock.advance(1000)
+  await using scope = new AsyncDisposableStack()
+  await deploy(service, scope, [workflow(({ step }) => step('other', () => 1))])
+  expect((await operations.message('inbox', id))?.reason).toEqual({
+    code: 'delayed',
+    detail: 'unclaimed',
+    text: expect.stringContaining('It may be held'),
+  })
+})
+
 it('counts all workflows that are held for one reason, and lists each as held', async () => {
   await using service = await inMemory({ handlers: [workflow(waiting, { revision: 2 }), idle] })
   await using scope = new AsyncDisposableStack()

@@ -175,6 +175,13 @@ export async function reasonOf(item: WorkItem, situation: Situation): Promise<Wa
       text: `Its step "${name}" ${wait}${until ? ` until ${until.toISOString()}` : ''}.`,
     }
   }
+  // A hold is not stored, and the instance that knows of it may not have reported yet.
+  if (item.workflow !== undefined && state !== 'retryScheduled')
+    return {
+      code: 'delayed',
+      detail: 'unclaimed',
+      text: `Its workflow is put back until ${dueAt.toISOString()}. It may be held, for example because its function has changed. An instance reports a hold within 15 seconds of a run.`,
+    }
   return state === 'retryScheduled'
     ? { code: 'retry', text: `Its last attempt failed. The next one is due at ${dueAt.toISOString()}.` }
     : {
