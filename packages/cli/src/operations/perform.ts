@@ -98,7 +98,10 @@ export async function performWith(
   if (options.dryRun === true || isEmpty) {
     // An earlier run of this command may have done the work, without reaching a synchronous standby.
     if (options.dryRun !== true) await invocation.storage.operations.awaitStandby?.()
-    print({ ...plan, count }, intent)
+    print(
+      { ...plan, count },
+      plan.refusal === undefined ? intent : `${counted(count)} selected. Nothing would be changed.`,
+    )
     return { count, isComplete: hasAllIds, hasAllIds }
   }
   terminal.err(intent)

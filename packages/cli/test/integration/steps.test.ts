@@ -54,3 +54,17 @@ it('cancel lets a workflow clean up, unless --no-cleanup sets it aside', async (
   expect((await cancel('--no-cleanup')).out).not.toContain('clean up')
   expect((await inbox.get(id))?.state).toBe('parked')
 })
+
+it('the dry run of a refused cancellation promises no change', async () => {
+  await using database = await openDatabase(databaseKind)
+  const { inbox } = database.storage
+  const id = uuidV7()
+  await inbox.append([{ id, contractName: 'job', contractVersion: 1, body: Buffer.from('1') }])
+  const { envelopes } = await inbox.lease({ owner: 'w', limit: 1, leaseMs: 60_000, maxAttempts: 9 })
+  for (const { lease } of envelopes)
+    await inbox.steps.workflows.lifetime.open(lease, { terms: { onCancel: 'unchosen' } })
+  const { out, err } = await litebus([...database.options, 'cancel', id, '--dry-run'])
+  expect(out).toBe('1 message selected. Nothing would be changed.')
+  expect(err).toContain('It would be refused')
+  expect(err).not.toContain('clean up')
+})
