@@ -60,13 +60,14 @@ describe('the class of the error of a step', () => {
     const seen = Array(2).fill(classesOf(thrown))
     expect(await caught(thrown, { errors: [PaymentError, Declined] })).toEqual({
       seen,
-      warns: thrown instanceof Expired,
+      warns: false,
     })
   })
 
   it('causes a warning if it is lost, unless the list is empty', async () => {
     expect((await caught(new Declined(), {})).warns).toBe(true)
-    expect((await caught(new Declined(), { errors: [] })).warns).toBe(false)
+    expect((await caught(new Declined(), { errors: {} })).warns).toBe(false)
+    expect((await caught(new PaymentError(), { errors: { Declined } })).warns).toBe(true)
     expect((await caught(new TypeError(), {})).warns).toBe(false)
   })
 

@@ -274,10 +274,12 @@ function warnOfLostClass<TTransaction>(
   step: string,
   error: unknown,
 ): void {
-  const [className] = classNamesOf(error, errors)
-  if (errors?.length !== 0 && className !== undefined && findClass([className], errors) === undefined)
+  const names = classNamesOf(error, errors)
+  const [className] = names
+  const isListed = errors?.some(({ name }) => names.includes(name)) === true
+  if (errors?.length !== 0 && className !== undefined && !isListed && findClass([className]) === undefined)
     warn(
-      'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: [] if it never uses instanceof',
+      'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: {} if it never uses instanceof',
       { step, className },
     )
 }
