@@ -31,9 +31,12 @@ export function orAll(
   })
 }
 
+/** An empty tenant stands for none. An empty service or prefix overrides the environment and the configuration file. */
+const mayBeEmpty: ReadonlySet<string> = new Set(['--tenant', '--service', '--table-prefix'])
+
 /**
- * Refuses an option that follows one which needs a value, and different values for an option that takes one. The parser has accepted
- * both, and does not keep the order of the words.
+ * Refuses an empty value, an option that follows one which needs a value, and different values for an option that takes one. The parser
+ * has accepted them, and does not keep the order of the words.
  */
 export function checkValues(command: Command, words: readonly string[]): void {
   const options: Option[] = []
@@ -51,9 +54,18 @@ export function checkValues(command: Command, words: readonly string[]): void {
       throw new UsageError(
         `expected a value for ${flag}, found the option ${other}: check that no variable is empty, or write ${flag}=VALUE. Nothing was changed`,
       )
+    if (value === '' && !mayBeEmpty.has(flag))
+      throw new UsageError(
+        `expected a value for ${flag}, found an empty one: check that no variable is empty. Nothing was changed`,
+      )
     const isList = Array.isArray(command.optsWithGlobals()[option.attributeName()])
     if (!isList && (values.get(option) ?? value) !== value)
       throw new UsageError(`expected one value for ${flag}, found several: keep one. Nothing was changed`)
     values.set(option, value)
   }
+  const [argument] = command.registeredArguments
+  if (argument !== undefined && command.args.length > 0 && command.args.every((word) => word === ''))
+    throw new UsageError(
+      `expected a value for <${argument.name()}> that is not blank, found an empty one: check that no variable is empty. Nothing was changed`,
+    )
 }
