@@ -84,6 +84,15 @@ it('warns of deleted messages, of duplicates, and of a missing relay', async () 
   expect(await warnings(-1)).toMatch(/deleted 2 messages.*no record of published messages before 1970/u)
 })
 
+it('does not call the inbox empty if only the receiving group has messages', async () => {
+  const { operations, storage } = await arrange(1)
+  await storage.inbox.append([
+    { id: uuidV7(), contractName: 'job', contractVersion: 1, body: Buffer.from('1') },
+  ])
+  const { warnings } = await operations.planReplay({ group: 'default' })
+  expect(warnings.join()).toContain('other than default. The inbox has no record of their messages')
+})
+
 it.each<object>([
   { stream: 'orders' },
   { streams: 'orders' },
