@@ -56,7 +56,8 @@ export interface Host extends AsyncDisposable {
   /**
    * Starts, waits for one of the signals (also during the start), and stops. A second signal does not change the
    * deadline. The exit code is 1 if a part failed or left unfinished work. If the process is still alive `exitAfterMs`
-   * after the stop and the last response to an open HTTP request, it is forced to exit.
+   * after the stop and the last response to an open HTTP request, it is forced to exit. A call of `stop` ends the wait
+   * too, but forces no exit.
    */
   run(options?: readonly NodeJS.Signals[] | RunOptions): Promise<ShutdownReport>
 }
@@ -195,7 +196,6 @@ export function createHost(given: HostOptions): Host {
         // Handle a signal immediately: a part that hangs in its start must not keep the process from exiting.
         const cause = await Promise.race([running.then(() => 'started'), promise.then(() => 'signal')])
         running.catch(() => undefined)
-        if (cause === 'started') await promise
         if (beforeStop !== undefined)
           started.push({
             name: 'beforeStop',
@@ -204,9 +204,18 @@ export function createHost(given: HostOptions): Host {
             },
             stopShare: 0.5,
           })
+        const isSignalled =
+          cause === 'signal' ||
+          (await Promise.race([promise.then(() => true), stopping.promise.then(() => false)]))
         const report = await stopOnce()
         const succeeded = report.outcome === 'graceful' || report.outcome === 'forced'
-        endProcess(succeeded, { ...options, requests, leftMs: options.shutdownBudgetMs - report.elapsedMs })
+        endProcess(succeeded, {
+          ...options,
+          // A program that calls `stop` may have more to do.
+          ...(!isSignalled && { exitAfterMs: false }),
+          requests,
+          leftMs: options.shutdownBudgetMs - report.elapsedMs,
+        })
         return report
       } catch (error) {
         endProcess(false, { ...options, requests, leftMs: 0 })

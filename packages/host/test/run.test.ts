@@ -27,6 +27,16 @@ describe('run', () => {
     expect(process.listenerCount(signal)).toBe(before)
   })
 
+  it('ends with a call of stop, which runs beforeStop too', async () => {
+    const { clock, events, host, part } = bench()
+    const subject = host([part('a')])
+    const running = subject.run({ signals: [signal], beforeStop: () => void events.push('beforeStop') })
+    await clock.advance(1)
+    const report = await subject.stop()
+    expect(await running).toBe(report)
+    expect(events).toEqual(['start a', 'beforeStop', 'stop a'])
+  })
+
   it('forces the exit only after open HTTP requests are answered', async () => {
     const child = spawn(process.execPath, [
       ...onSources,
