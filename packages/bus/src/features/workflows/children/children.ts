@@ -72,7 +72,7 @@ export async function runChild<TTransaction>(
   const fields = errorFieldsOf(given.job.name, outcome)
   const failure = parts.rules.failChild(record, fields)
   if (outcome.state === 'failed' && 'error' in failure)
-    onClassTest(failure.error as object, parts.errors ?? [], (className) => {
+    onClassTest(failure.error, parts.errors ?? [], (className) => {
       parts.run.refuse(
         invalidStep(
           `step "${step.name}": expected no instanceof ${className} on the error of a child job, found it; a child's failure is stored without its class, so test its code, as in isStepError(error, '${fields.code}'), and use instanceof only if the error has no childId. Then redrive this job`,
