@@ -31,7 +31,7 @@ it.each(storageKinds)(
           defineHandler({ contract, handle: () => result }),
           workflow(async ({ run, sleep }) => {
             const early = await run('early', contract, 0)
-            if (contract === euros) await sleep('until the next release', hour)
+            await sleep('until the next release', hour)
             return [early, await run('late', contract, 0)]
           }),
         ],

@@ -24,7 +24,8 @@ it('ignores the white space around an id in every command', async () => {
   ]
   for (const words of commands) {
     const { code, out } = await run(...words)
-    expect(code).toBe(0)
+    // A dead letter of the inbox is not among the messages that can be replayed.
+    expect(code).toBe(words[0] === 'replay' ? 3 : 0)
     expect(await run(...words.with(-1, ` ${String(words.at(-1))}\r`))).toMatchObject({ code, out })
   }
   expect((await run('redrive', '--dry-run', '--message', `${id}\r`)).out).toContain(id)
