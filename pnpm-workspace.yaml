@@ -19,7 +19,7 @@ allowBuilds:
   protobufjs: false
   ssh2: false
   node: true
-nodeVersion: 24.21.0
+nodeVersion: 26.15.1
 publicHoistPattern:
   - '@changesets/cli'
   - '@jest/globals'

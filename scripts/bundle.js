@@ -22,7 +22,7 @@ async function writeCode(folder) {
     // The compiler's helper for `using` is the only code that does not come from the package.
     external: (id) => !id.startsWith('.') && !isAbsolute(id) && !id.includes('@oxc-project'),
     platform: 'node',
-    transform: { target: 'es2023' },
+    transform: { target: 'es2025' },
     // The manifests declare no side effects, which would drop the check of the Node version.
     plugins: [{ name: 'keep-side-effects', transform: () => ({ moduleSideEffects: true }) }],
     onLog: (level, log, report) => report(level === 'warn' ? 'error' : level, log),

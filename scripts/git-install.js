@@ -1,7 +1,7 @@
 /*
  * Builds what `npm install git+…` installs: one package `litebus` with an entry point for each package of the workspace.
  * npm runs this in its own clone, where the packages are not linked to each other: types are not checked here, and
- * imports between packages become imports of `litebus` itself. In JavaScript, because Node 22.12 cannot read TypeScript.
+ * imports between packages become imports of `litebus` itself. In JavaScript, so that any Node can run it.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,12 +1,16 @@
 name: Set up
-description: Installs Node, micromamba and the dependencies of the workspace
+description: Installs Node, Java, micromamba and the dependencies of the workspace
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@v6
       with:
-        node-version: 24
+        node-version: 26
         package-manager-cache: false
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none

@@ -24,7 +24,7 @@ export interface KafkaProducers {
 /** What is missing for them on this machine; `undefined` when nothing is. */
 export async function missingKafkaProducers(): Promise<string | undefined> {
   if (!(await runs('kcat', ['-V']))) return 'install kcat (Debian)'
-  return findJavaPrograms() === undefined ? 'install Java 17 and Maven' : undefined
+  return findJavaPrograms() === undefined ? 'install Java 25 and Maven 3.10' : undefined
 }
 
 export const kafkaProducers: KafkaProducers = {

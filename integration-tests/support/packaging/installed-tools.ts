@@ -8,8 +8,8 @@ import { runCommand } from '../services/run-command.ts'
 import { consoleProgram } from './console-program.ts'
 import type { InstalledProject } from './installed-project.ts'
 
-export const node22 = join(
-  dirname(createRequire(import.meta.url).resolve('node-22/package.json')),
+export const oldestNode = join(
+  dirname(createRequire(import.meta.url).resolve('node-oldest/package.json')),
   'bin/node',
 )
 
@@ -19,10 +19,10 @@ export async function serveConsoleFrom(
   scope: string,
 ): Promise<readonly string[]> {
   const run = (load: string, ...flags: readonly string[]): Promise<string> =>
-    runCommand(node22, [...flags, '--eval', consoleProgram(load, scope)], { cwd: folder })
+    runCommand(oldestNode, [...flags, '--eval', consoleProgram(load, scope)], { cwd: folder })
   return [
     await run('await import', '--input-type=module'),
-    await run('require', '--input-type=commonjs', '--no-experimental-require-module'),
+    await run('require', '--input-type=commonjs', '--no-require-module'),
   ]
 }
 
@@ -33,7 +33,7 @@ export async function checkContracts({ folder }: InstalledProject): Promise<stri
     file,
     JSON.stringify(documentOf('billing', { handlers: [handlerOf({ name: 'bill', version: 1 })] })),
   )
-  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'contracts', file])
+  return runCommand(oldestNode, [join(folder, 'node_modules/.bin/litebus'), 'contracts', file])
 }
 
 /** Runs the installed command on the oldest Node that is supported. */
@@ -43,8 +43,8 @@ export async function listDeadLetters(
 ): Promise<string> {
   await using database = await server.createDatabase()
   const litebus = [join(folder, 'node_modules/.bin/litebus'), '--database', database.url]
-  await runCommand(node22, [...litebus, 'migrate'])
-  return await runCommand(node22, [...litebus, 'dead-letters', 'groups'])
+  await runCommand(oldestNode, [...litebus, 'migrate'])
+  return await runCommand(oldestNode, [...litebus, 'dead-letters', 'groups'])
 }
 
 const releaseModule = `
@@ -62,7 +62,11 @@ export const bus = createBus({ storage: deployed.storage, handlers })
 /** Runs the command that loads the bus of the application. */
 export async function checkWorkflowsOf({ folder }: InstalledProject): Promise<string> {
   await writeFile(join(folder, 'release.mjs'), releaseModule)
-  return runCommand(node22, [join(folder, 'node_modules/.bin/litebus'), 'check-workflows', 'release.mjs'], {
-    cwd: folder,
-  })
+  return runCommand(
+    oldestNode,
+    [join(folder, 'node_modules/.bin/litebus'), 'check-workflows', 'release.mjs'],
+    {
+      cwd: folder,
+    },
+  )
 }

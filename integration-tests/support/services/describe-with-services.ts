@@ -46,11 +46,11 @@ const providers = {
   async startKafkaCluster() {
     if (findJavaPrograms() !== undefined)
       return (await import('./kafka/start-kafka-cluster.ts')).startKafkaCluster
-    throw new ServiceMissing('NOT RUN: Kafka node: install Java 17 and Maven')
+    throw new ServiceMissing('NOT RUN: Kafka node: install Java 25 and Maven 3.10')
   },
   async startElasticMq() {
     if (findJavaPrograms() !== undefined) return (await import('./sqs/start-elasticmq.ts')).startElasticMq
-    throw new ServiceMissing('NOT RUN: ElasticMQ: install Java 17 and Maven')
+    throw new ServiceMissing('NOT RUN: ElasticMQ: install Java 25 and Maven 3.10')
   },
   async startLocalStack() {
     const { hasContainerEngine } = await import('./container-engine.ts')

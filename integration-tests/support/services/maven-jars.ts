@@ -28,7 +28,7 @@ export async function mavenJars(
 ): Promise<JavaDistribution> {
   const programs = findJavaPrograms()
   if (programs === undefined)
-    throw new Error('expected java and mvn in PATH, found not both: install Java 17 and Maven')
+    throw new Error('expected java and mvn in PATH, found not both: install Java 25 and Maven 3.10')
   const cache = cacheFolder()
   const jars = join(cache, name)
   if (!existsSync(jars)) await fetchJars({ maven: programs.maven, cache, target: jars }, artifacts)

@@ -1,15 +1,13 @@
-/** The first release of Node.js with everything that the packages use; matches `engines` in their manifests. */
-const required = [22, 12] as const
+/** The first major version of Node.js that is supported; matches `engines` in the manifests. */
+const required = 26
 
-/** Describes why a Node.js version is unsupported. Returns nothing if there is no version, as in other runtimes. */
-export function nodeVersionFault(found: string | undefined): string | undefined {
-  if (found === undefined) return undefined
-  const [major = 0, minor = 0] = found.split('.').map(Number)
-  const isEnough = major > required[0] || (major === required[0] && minor >= required[1])
-  return isEnough
+/** Describes why a Node.js version is unsupported. Bun and Deno name the version that they imitate, which is not checked. */
+export function nodeVersionFault({ node, bun, deno }: Readonly<Record<string, string | undefined>> = {}):
+  string | undefined {
+  return node === undefined || (bun ?? deno) !== undefined || parseInt(node) >= required
     ? undefined
-    : `expected Node.js ${required.join('.')} or later for the packages of LiteBus, found ${found}: start the service with a newer one`
+    : `expected Node.js ${String(required)} or later for the packages of LiteBus, found ${node}: start the service with a newer one`
 }
 
-const fault = nodeVersionFault((globalThis as { readonly process?: NodeJS.Process }).process?.versions.node)
+const fault = nodeVersionFault((globalThis as { readonly process?: NodeJS.Process }).process?.versions)
 if (fault !== undefined) throw new Error(fault)

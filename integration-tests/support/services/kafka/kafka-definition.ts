@@ -13,7 +13,7 @@ export const kafkaDefinition: ServiceDefinition = {
   title: 'Kafka',
   variable: 'KAFKA_URL',
   localUrl: 'kafka://127.0.0.1:9092',
-  howToGet: 'set KAFKA_URL, start Docker, or install Java 17 and Maven',
+  howToGet: 'set KAFKA_URL, start Docker, or install Java 25 and Maven 3.10',
   probe: probeKafka,
   attach: (url) => Promise.resolve(kafkaTopics({ url, end: noEnd })),
   async startContainer() {

@@ -20,7 +20,7 @@ const tools = [
   'react@19.3.1',
   'react-dom@19.3.1',
   'typescript@6.0.3',
-  '@types/node@24',
+  '@types/node@26',
   '@types/react@19',
   'vitest@5.1.2',
   '@electric-sql/pglite-socket@0.3.4',

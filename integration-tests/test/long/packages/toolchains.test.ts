@@ -27,7 +27,7 @@ beforeAll(async () => {
   home = await createOwnedHome('litebus-toolchains-')
   const packed = await packPackages(join(home.path, 'tarballs'))
   const ours = closure(['@litebus/inbox', '@litebus/outbox', '@litebus/storage-memory'], packed)
-  const tools = ['vitest', 'tsx', 'typescript@5', '@types/node@24']
+  const tools = ['vitest', 'tsx', 'typescript@5', '@types/node@26']
   await createInstalledProject(home.path, [...ours.map(({ tarball }) => tarball), ...tools])
 }, 200_000)
 afterAll(async () => {

@@ -30,7 +30,7 @@ beforeAll(async () => {
   work = await mkdtemp(join(tmpdir(), 'litebus-matrix-'))
   packed = await packPackages(join(work, 'tarballs'))
   const tarballs = [...packed.values()].map(({ tarball }) => tarball)
-  all = await createInstalledProject(join(work, 'all'), [...tarballs, '@types/node@24', '@types/pg'])
+  all = await createInstalledProject(join(work, 'all'), [...tarballs, '@types/node@26', '@types/pg'])
 }, 200_000)
 afterAll(async () => {
   await rm(work, { recursive: true, force: true })
@@ -106,7 +106,7 @@ await describeWithServices('a message', ['postgres', 'rabbitmq', 'kafka', 'sqs']
     100_000,
   )
 
-  test.each(['22.12.0', '24', '26'])(
+  test.each(['26.0.0', '26'])(
     'passes on Node %s, through every broker',
     async (version) => {
       const name = `node-${process.platform}-${process.arch}`

@@ -17,7 +17,7 @@ import {
   checkContracts,
   checkWorkflowsOf,
   listDeadLetters,
-  node22,
+  oldestNode,
   serveConsoleFrom,
 } from '../../../support/packaging/installed-tools.ts'
 import { memoryPlace, transportOf } from '../../../support/packaging/open-place.ts'
@@ -139,8 +139,8 @@ await describeTransports(
   'installed packages',
   ({ address, withPath }) => {
     test.each([
-      ['ES modules on Node 24', 'esm', process.execPath],
-      ['CommonJS on Node 22.12', 'cjs', node22],
+      ['ES modules', 'esm', process.execPath],
+      ['CommonJS on the oldest Node', 'cjs', oldestNode],
     ] as const)('pass a message through PostgreSQL and this broker, as %s', async (_, format, node) => {
       await withPath(async ({ fixture, databaseUrl }) => {
         const place = { ...address(), ...(await fixture.createDestination('plain')) }

@@ -50,7 +50,7 @@ await describeWithServices('an application with an ORM', ['postgres', 'mysql'], 
         outfile,
         bundle: true,
         platform: 'node',
-        target: 'node22',
+        target: 'node26',
         logLevel: 'error',
         ...options,
       })

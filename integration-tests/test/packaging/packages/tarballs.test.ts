@@ -13,7 +13,7 @@ import {
 import { program } from '../../../support/packaging/inbox-program.ts'
 import { closure, installConsumer, linkConsumer } from '../../../support/packaging/install-consumer.ts'
 import { broughtBy, installedPackages } from '../../../support/packaging/installed-packages.ts'
-import { node22 } from '../../../support/packaging/installed-tools.ts'
+import { oldestNode } from '../../../support/packaging/installed-tools.ts'
 import { exportsByImport, exportsByRequire } from '../../../support/packaging/load-package.ts'
 import { sizeBudgets } from '../../../support/packaging/size-budgets.ts'
 import { builtPackages, packPackages, type PackedPackage } from '../../../support/packaging/pack-packages.ts'
@@ -89,11 +89,8 @@ describe.each(names)('%s from its tarball', (name) => {
     expect(sdks.filter((sdk) => !declared.includes(sdk))).toEqual([])
   })
 
-  test.each([
-    ['24', process.execPath],
-    ['22.12', node22],
-  ])('offers the same names to import and to require on Node %s', async (_, node) => {
-    const request = { node, folder: consumerOf(name), name }
+  test('offers the same names to import and to require', async () => {
+    const request = { node: oldestNode, folder: consumerOf(name), name }
     const imported = await exportsByImport(request)
     expect(await exportsByRequire(request)).toEqual(imported)
   })
@@ -162,7 +159,7 @@ describe('all packages', () => {
   test.each([
     [[], /at readBusOptions \(.*@litebus\/bus\/dist\//],
     [['--enable-source-maps'], /at readBusOptions \(.*@litebus\/bus\/src\/plan\/bus-options\.ts:\d/],
-    [['--no-experimental-require-module'], /at readBusOptions \(.*@litebus\/bus\/dist\/cjs\//],
+    [['--no-require-module'], /at readBusOptions \(.*@litebus\/bus\/dist\/cjs\//],
   ])('have readable stack traces with %j', async (flags, frame) => {
     const args = [...flags, '--input-type=commonjs', '--eval', "require('@litebus/bus').createBus({})"]
     await expect(runCommand(process.execPath, args, { cwd: consumerOf('all') })).rejects.toThrow(frame)
@@ -208,7 +205,7 @@ describe.each([
 
   test('looks for it on first use in the CommonJS build', async () => {
     const script = `const { kafkaTransport } = require('@litebus/transport-kafka')${connect}`
-    const args = ['--no-experimental-require-module', '--input-type=commonjs', '--eval', script]
+    const args = ['--no-require-module', '--input-type=commonjs', '--eval', script]
     expect(await runCommand(process.execPath, args, { cwd: folder() })).toMatch(printed)
   })
 })

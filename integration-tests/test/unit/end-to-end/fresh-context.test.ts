@@ -1,13 +1,10 @@
 import { AsyncResource } from 'node:async_hooks'
 import { execFileSync } from 'node:child_process'
-import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
 import { expect, it, jest } from '@jest/globals'
 import { createBus } from '@litebus/bus'
 import { defineContract, defineHandler, silentLogger } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 
-const node22 = join(dirname(createRequire(import.meta.url).resolve('node-22/package.json')), 'bin/node')
 const source = new URL('../../../../packages/core/src/api/handlers/fresh-context.ts', import.meta.url)
 
 const program = `
@@ -24,10 +21,10 @@ scope.run('request', async () => {
 })`
 
 it.each([
-  ['this version of Node', process.execPath],
-  ['Node 22', node22],
-])('a fresh async context is empty on %s, even if a request imported the package', (_, node) => {
-  const output = execFileSync(node, ['--experimental-strip-types', '--no-warnings', '--eval', program])
+  ['by default', []],
+  ['without context frames', ['--no-async-context-frame']],
+])('a fresh async context is empty %s, even if a request imported the package', (_, flags) => {
+  const output = execFileSync(process.execPath, [...flags, '--no-warnings', '--eval', program])
   expect(output.toString().trim()).toBe('none a, none b, request')
 })
 

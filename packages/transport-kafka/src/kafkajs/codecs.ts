@@ -4,10 +4,10 @@ import type kafkajs from 'kafkajs'
 
 type KafkaJs = typeof kafkajs
 
-/** Registers the zstd codec of Node 22.15 and later, unless the application has registered one. */
+/** Registers the zstd codec of Node, unless the application has registered one. */
 export function registerZstd(kafkajs: KafkaJs): void {
   const { ZSTD } = kafkajs.CompressionTypes
-  if (!Object.hasOwn(zlib, 'zstdCompress') || hasCodec(kafkajs, ZSTD)) return
+  if (hasCodec(kafkajs, ZSTD)) return
   const [compress, decompress] = [promisify(zlib.zstdCompress), promisify(zlib.zstdDecompress)]
   const codec = { compress: ({ buffer }: { readonly buffer: Buffer }) => compress(buffer), decompress }
   kafkajs.CompressionCodecs[ZSTD] = () => codec

@@ -8,9 +8,9 @@ const resourceType = 'LiteBusHandler'
  * Node has no API for that. A new resource captures the current context, which need not be empty even while this
  * module loads. For example, an application may load it with `import()` during an HTTP request.
  *
- * So this function clears the context that the resource has captured. Node 24 keeps that context under the symbol
- * `context_frame`, and Node 22 under one `kResourceStore` symbol per storage. If Node changes these symbols, the
- * resource keeps the values that were set when this module was loaded.
+ * So this function clears the context that the resource has captured. Node keeps that context under the symbol
+ * `context_frame`, or with `--no-async-context-frame` under one `kResourceStore` symbol per storage. If Node changes
+ * these symbols, the resource keeps the values that were set when this module was loaded.
  */
 function createRoot(): AsyncResource {
   const resource = new AsyncResource(resourceType)
@@ -39,6 +39,6 @@ export function canClearContext(): boolean {
  * caller nor other calls.
  */
 export function inFreshContext<T>(work: () => T): T {
-  // On Node 22, `enterWith` writes to the current resource, so each call needs its own.
+  // Without context frames, `enterWith` writes to the current resource, so each call needs its own.
   return root.runInAsyncScope(() => new AsyncResource(resourceType).runInAsyncScope(work))
 }
