@@ -21,5 +21,5 @@ await bus.start()
 await done
 await bus.stop()
 process.send?.(process.resourceUsage().maxRSS, () => {
-  process.disconnect()
+  process.disconnect?.()
 })

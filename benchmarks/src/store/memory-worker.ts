@@ -28,4 +28,4 @@ await processor.stop()
 await storage.close()
 // Kilobytes; the highest that the process ever had.
 process.send?.(process.resourceUsage().maxRSS * 1024)
-process.disconnect()
+process.disconnect?.()

@@ -63,19 +63,26 @@ export function testHistories(store: Store): void {
               variations.filter((history) => canPlay(store, history)),
             )
           : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
-      const result = await fc.check(
-        fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
-        {
-          numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
-          plugins: [fc.interruptAfterTimeLimit(limitMs)],
-          includeErrorInReport: true,
-          endOnFailure: shrink === '0',
+      const printRuns: fc.UniversalPlugin = () => ({
+        onAllRunsComplete({ numRuns, seed }) {
+          if (durationMs > 0) process.stderr.write(`${String(numRuns)} histories, seed ${String(seed)}\n`)
         },
-      )
-      await Promise.allSettled([running])
-      if (durationMs > 0)
-        process.stderr.write(`${String(result.numRuns)} histories, seed ${String(result.seed)}\n`)
-      expect(fc.defaultReportMessage(result)).toBeUndefined()
+      })
+      await fc
+        .assert(
+          fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
+          {
+            numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
+            plugins: [
+              fc.interruptAfterTimeLimit(limitMs),
+              printRuns,
+              fc.defaultReporter({ includeErrorInReport: true }),
+            ],
+            noDefaultPlugins: true,
+            endOnFailure: shrink === '0',
+          },
+        )
+        .finally(() => Promise.allSettled([running]))
       expect([...unjudged]).toEqual([])
     },
     limitMs + timeoutMs,

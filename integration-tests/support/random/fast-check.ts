@@ -2,7 +2,7 @@
  * fast-check with a fixed seed, so that the result of `test` changes only with the code. `test:long` draws a new seed for
  * each property. A failure prints its seed, and `LITEBUS_SEED` repeats it.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const { LITEBUS_SEED: given, LITEBUS_LONG: long } = process.env
 

@@ -21,8 +21,8 @@ const calls = fc.array(
   { minLength: 30, maxLength: 100 },
 )
 
-it('a bucket starts at most max + burst attempts in a period, and none during a hold', () => {
-  fc.assert(
+it('a bucket starts at most max + burst attempts in a period, and none during a hold', async () => {
+  await fc.assert(
     fc.property(rates, calls, (rate, all) => {
       let bucket: RateBucket = { tokens: rate.burst, countedAt: 0, nextTurnAt: 0, heldUntil: 0 }
       let [now, heldUntil] = [0, 0]

@@ -34,8 +34,8 @@ it('accepts a float8 that PostgreSQL writes with more digits than JavaScript', (
   expect(fieldOf('9.007199254740993e+15')).toBe('lines.1.sum')
 })
 
-it('accepts every double in its shortest form', () => {
-  fc.assert(
+it('accepts every double in its shortest form', async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (n) => {
       expect(fieldOf(n.toExponential())).toBeUndefined()
     }),

@@ -119,8 +119,8 @@ describe('retryProfileFaults', () => {
     expect(retryProfileFaults({ mode: 'inline', maxAttempts }, able)).toHaveLength(1)
   })
 
-  it('never accepts a preserve profile that can lead to a reordering retry', () => {
-    fc.assert(
+  it('never accepts a preserve profile that can lead to a reordering retry', async () => {
+    await fc.assert(
       fc.property(
         fc.record({
           mode: fc.constantFrom(...modes),

@@ -18,8 +18,8 @@ const options = fc.record<BackoffOptions>({
 }) as fc.Arbitrary<BackoffOptions>
 
 describe('backoffDelayMs', () => {
-  it('is finite, not negative and short enough for a timer, whatever it is given', () => {
-    fc.assert(
+  it('is finite, not negative and short enough for a timer, whatever it is given', async () => {
+    await fc.assert(
       fc.property(
         anyNumber,
         options,
@@ -47,8 +47,8 @@ describe('backoffDelayMs', () => {
     },
   )
 
-  it('spreads full jitter over [0, delay] and equal jitter over [delay / 2, delay]', () => {
-    fc.assert(
+  it('spreads full jitter over [0, delay] and equal jitter over [delay / 2, delay]', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 20 }),
         fc.double({ min: 0, max: 0.999_999, noNaN: true }),

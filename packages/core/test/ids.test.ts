@@ -19,9 +19,9 @@ describe('uuidV5', () => {
     )
   })
 
-  it('is the digest of namespace and name with the bits of version and variant set', () => {
+  it('is the digest of namespace and name with the bits of version and variant set', async () => {
     const namespace = '6ba7b810-9dad-11d1-80b4-00c04fd430c8'
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (name) => {
         const bytes = createHash('sha1').update(namespace.replaceAll('-', ''), 'hex').update(name).digest()
         bytes[6] = (bytes.readUInt8(6) & 0x0f) | 0x50
@@ -34,8 +34,8 @@ describe('uuidV5', () => {
 })
 
 describe('uuidV7', () => {
-  it('is a valid version 7 that sorts by time', () => {
-    fc.assert(
+  it('is a valid version 7 that sorts by time', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 47 }), (now) => {
         const [earlier, later] = [uuidV7(now), uuidV7(now + 1)]
         expect(isUuid(earlier) && earlier[14] === '7' && /[89ab]/.test(earlier[19] ?? '')).toBe(true)

@@ -2,9 +2,9 @@ import { expect, it } from '@jest/globals'
 import { fc } from '../../../integration-tests/support/random/fast-check.ts'
 import { createLinkedList, type ListEntry } from '../src/adapter.ts'
 
-it('holds what a Set holds, in the same order, also when an entry is removed twice or after a clear', () => {
+it('holds what a Set holds, in the same order, also when an entry is removed twice or after a clear', async () => {
   const step = fc.oneof(fc.constantFrom('add', 'add', 'add', 'add', 'clear'), fc.nat(8))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20 }), (steps) => {
       const list = createLinkedList<number>()
       const model = new Set<number>()

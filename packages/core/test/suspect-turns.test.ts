@@ -130,7 +130,7 @@ describe('turns of suspects and ordinary messages', () => {
     for (const nowMs of [501, 1002, 5000]) expect(call(gate, { claimant: 'b' }, nowMs)).toBe('shared')
   })
 
-  it('run one suspect at a time, and never keep the gate closed longer than one suspect turn', () => {
+  it('run one suspect at a time, and never keep the gate closed longer than one suspect turn', async () => {
     const patienceMs = 1000
     const step = fc.record({
       claimant: fc.constantFrom('a', 'b', 'c'),
@@ -139,7 +139,7 @@ describe('turns of suspects and ordinary messages', () => {
       waitMs: fc.integer({ min: 0, max: 200 }),
       takesMs: fc.constantFrom(100, 1500, hours),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
         const gate = new SuspectGate({ patienceMs })
         let nowMs = 0

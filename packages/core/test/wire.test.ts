@@ -131,7 +131,7 @@ describe('readHeaders', () => {
     }).headers
     expect(headers).toEqual({ shop: 'ž', count: '7', flag: 'true', raw: 'ok', list: '[1,"AQ=="]' })
   })
-  it('either reads any headers within the bounds or throws an ingress error', () => {
+  it('either reads any headers within the bounds or throws an ingress error', async () => {
     const name = fc.oneof(
       fc.string({ maxLength: 20 }),
       fc.constantFrom(
@@ -163,7 +163,7 @@ describe('readHeaders', () => {
         fc.dictionary(fc.string(), tie('value'), { maxKeys: 3 }),
       ),
     }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(name, value), fc.boolean(), (headers, trustApplicationHeaders) => {
         const refused = thrownBy(() => {
           checkHeaderBounds(headers)

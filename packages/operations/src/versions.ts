@@ -2,8 +2,6 @@ import { type StoredVersion, summarizeVersions, versionUsesOf } from '@litebus/p
 import { readOptions, type OperationsOptions } from './options.ts'
 import { onlyStoreOf } from './partitions/each-store.ts'
 
-export type { StoredVersion }
-
 /**
  * Lists the contract versions that a service stores or upcasts. It reads all rows of all partitions.
  */

@@ -14,9 +14,9 @@ describe('a typed payload', () => {
     expect(() => parse(text)).toThrow(`a repeated field at ${place},`)
   })
 
-  it('is taken without a warning if JSON.stringify has written it', () => {
+  it('is taken without a warning if JSON.stringify has written it', async () => {
     const isSafe = (_: string, value: unknown) => (Number.isInteger(value) ? Number(value) % 2 ** 53 : value)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value, isSafe, 2)
         expect(parse(text)).toEqual({ value: JSON.parse(text) as unknown, warning: undefined })

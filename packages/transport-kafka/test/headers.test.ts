@@ -61,9 +61,9 @@ describe('headers of Kafka', () => {
     expect(createHeaderWriter()(message(parts))).toBeUndefined()
   })
 
-  it('are sized as written, including those that carry message properties', () => {
+  it('are sized as written, including those that carry message properties', async () => {
     const name = fc.oneof(fc.constantFrom('content-type', 'message-id', wireHeaders.messageId), fc.string())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(name, fc.string({ unit: 'grapheme' })), (given) => {
         const written = createHeaderWriter()(message({ headers: given, contentType: 'text/plain' }))
         fc.pre(written !== undefined)
@@ -118,8 +118,8 @@ describe('headers of Kafka', () => {
 })
 
 describe('keys of Kafka', () => {
-  it('are ordering keys, and any bytes round-trip', () => {
-    fc.assert(
+  it('are ordering keys, and any bytes round-trip', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1 }), (bytes) => {
         const key = readKey(bytes)
         expect(key).toBeDefined()

@@ -42,12 +42,12 @@ describe('a record queue that preserves per-key order', () => {
     expect(take(500)).toBe(0)
   })
 
-  it('loses no record and keeps per-key order under any returns and rewinds', () => {
+  it('loses no record and keeps per-key order under any returns and rewinds', async () => {
     const step = fc.constantFrom('finish', 'back', 'later', 'rewind')
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 20 }),
-        fc.infiniteStream(step),
+        fc.iterator(step, { minLength: Infinity }),
         (keys, steps) => {
           const { line, take } = lineOf(keys)
           const finished: number[] = []

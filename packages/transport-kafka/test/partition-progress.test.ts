@@ -76,10 +76,10 @@ describe('the progress of a partition', () => {
     expect(progress.dirty).toBe(false)
   })
 
-  it('never passes an open record, loses none and forgets none, in whatever order they finish', () => {
+  it('never passes an open record, loses none and forgets none, in whatever order they finish', async () => {
     const gaps = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 60 })
-    fc.assert(
-      fc.property(gaps, fc.infiniteStream(fc.nat()), (steps, choices) => {
+    await fc.assert(
+      fc.property(gaps, fc.iterator(fc.nat(), { minLength: Infinity }), (steps, choices) => {
         const progress = createPartitionProgress({ offset: 0n, isCommitted: true })
         const open = new Set<bigint>()
         let next = 0n
@@ -108,7 +108,7 @@ describe('the progress of a partition', () => {
 })
 
 describe('the metadata of a commit', () => {
-  it('round-trips', () => {
+  it('round-trips', async () => {
     const retry = fc.record(
       { attempt: fc.nat(), firstFailureAtMs: fc.integer({ min: 1, max: 8.64e15 }) },
       { requiredKeys: ['attempt'] },
@@ -117,7 +117,7 @@ describe('the metadata of a commit', () => {
       maxLength: 40,
       selector: ([offset]) => offset,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(retries, (entries) => {
         const facts = { retries: new Map(entries), formerUntil: 7n }
         expect(readCommitMetadata(writeCommitMetadata(facts))).toEqual(facts)

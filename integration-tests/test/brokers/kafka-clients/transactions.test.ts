@@ -55,7 +55,9 @@ await describeWithServices(
 
         const open = new Map<string, { readonly transaction: Transaction; readonly ids: string[] }>()
         const committed: string[] = []
-        for (const [index, { name, action }] of fc.sample(interleaving, runsOf(60)).flat().entries()) {
+        for (const [index, { name, action }] of (await fc.sample(interleaving, { numRuns: runsOf(60) }))
+          .flat()
+          .entries()) {
           const id = `${name}${String(index)}`
           if (action === 'commit' || action === 'abort') {
             await open.get(name)?.transaction[action]()

@@ -11,7 +11,11 @@ it.each(brokers)(
       expect(await runHistory(history)).toEqual([])
     })
     const numRuns = runsOf(broker.startsWith('quorum') ? 2000 : 500)
-    await fc.assert(property, { numRuns, includeErrorInReport: true })
+    await fc.assert(property, {
+      numRuns,
+      noDefaultPlugins: true,
+      plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+    })
   },
   600_000,
 )

@@ -28,7 +28,7 @@ describe('the error of a child that has thrown a listed class', () => {
     const charge = defineHandler({
       contract: child,
       maxAttempts: 1,
-      handle: () => Promise.reject(new Declined('no')),
+      handle: () => Promise.reject<number>(new Declined('no')),
     })
     const service = await open(storageKind, parent, { handlers: [parent, charge] })
     const job = await service.start()

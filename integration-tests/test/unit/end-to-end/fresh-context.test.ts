@@ -20,11 +20,8 @@ scope.run('request', async () => {
   console.log([...(await Promise.all(['a', 'b'].map(handle))), scope.getStore()].join(', '))
 })`
 
-it.each([
-  ['by default', []],
-  ['without context frames', ['--no-async-context-frame']],
-])('a fresh async context is empty %s, even if a request imported the package', (_, flags) => {
-  const output = execFileSync(process.execPath, [...flags, '--no-warnings', '--eval', program])
+it('a fresh async context is empty, even if a request imported the package', () => {
+  const output = execFileSync(process.execPath, ['--no-warnings', '--eval', program])
   expect(output.toString().trim()).toBe('none a, none b, request')
 })
 

@@ -147,6 +147,7 @@ await describeMysql('the start of a bus', (server) => {
     const { url, stored } = database()
     await using scope = new AsyncDisposableStack()
     const connect = () => drizzle({ client: scope.adopt(createPool(url), (pool) => pool.end()) })
+    // @ts-expect-error -- The types of Drizzle refuse its own database under exactOptionalPropertyTypes.
     const db = withReplicas(connect(), [connect()])
     const storage = drizzleStorage(mysqlStorage({ connection: url, isolation: 'read committed' }), db)
     const bus = scope.use(createBus({ storage, sends: [ship], logger: silentLogger }))

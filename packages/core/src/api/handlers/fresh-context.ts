@@ -9,14 +9,12 @@ const resourceType = 'LiteBusHandler'
  * module loads. For example, an application may load it with `import()` during an HTTP request.
  *
  * So this function clears the context that the resource has captured. Node keeps that context under the symbol
- * `context_frame`, or with `--no-async-context-frame` under one `kResourceStore` symbol per storage. If Node changes
- * these symbols, the resource keeps the values that were set when this module was loaded.
+ * `context_frame`. If a runtime does not, the resource keeps the values that were set when this module was loaded.
  */
 function createRoot(): AsyncResource {
   const resource = new AsyncResource(resourceType)
   for (const key of Object.getOwnPropertySymbols(resource)) {
-    if (key.description === 'context_frame' || key.description === 'kResourceStore')
-      Reflect.set(resource, key, undefined)
+    if (key.description === 'context_frame') Reflect.set(resource, key, undefined)
   }
   return resource
 }
