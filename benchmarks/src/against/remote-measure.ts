@@ -2,7 +2,6 @@
  * Preloaded into a benchmark of any checkout, where it replaces `measure.ts`: only the product runs, one step whenever
  * the parent process asks for it.
  */
-import { once } from 'node:events'
 import { registerHooks } from 'node:module'
 import type { BenchmarkContext, Side } from '../harness/benchmark.ts'
 import { processorSeconds, type Measured } from '../harness/measure.ts'
@@ -58,8 +57,7 @@ async function step(
 }
 
 async function answer(value: Answer): Promise<Request> {
-  const asked = once(process, 'message')
+  const asked = new Promise<Request>((resolve) => process.once('message', resolve))
   process.send?.(value)
-  const [request] = (await asked) as [Request]
-  return request
+  return asked
 }

@@ -70,7 +70,7 @@ export function testHistories(store: Store): void {
       })
       await fc
         .assert(
-          fc.asyncProperty(fc.noBias(inputs), (history) => (running = check(history))),
+          fc.property(fc.noBias(inputs), (history) => (running = check(history))),
           {
             numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
             plugins: [

@@ -139,7 +139,7 @@ describe('a bus with the readers of foreign messages', () => {
     await using f = fixture()
     const seen = await receiver(f)
     await f.deliver(
-      json({ ...event, context: 0 }).replace(':0', `:${'['.repeat(100_000)}${']'.repeat(100_000)}`),
+      json({ ...event, context: 0 }).replace(':0', `:${'{"0":'.repeat(100_000)}1${'}'.repeat(100_000)}`),
       {},
     )
     await f.deliver(json({ ...event, id: '2', data: payload }), {})

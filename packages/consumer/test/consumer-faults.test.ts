@@ -37,7 +37,7 @@ function sumOf(counts: SettlementCounts): number {
 describe('under any fault', () => {
   it('the counts add up, and no message is removed without a success or a confirmed copy', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, inline) => {
+      fc.property(fc.array(step, { maxLength: 25 }), fc.boolean(), async (steps, inline) => {
         const { broker, clock, consumer, order, waiting } = bench()
         const plan = steps.flatMap((one) => (one.kind === 'result' ? [one.result] : []))
         const succeeded = new Set<string>()

@@ -71,7 +71,7 @@ describe('a message with a tenant', () => {
 it('dead-letters an envelope that its reader cannot process at once', async () => {
   const { clock, consumer, put, waiting } = bench()
   await using subject = consumer(done, { contractOf: fromEventBridge() })
-  const resources = '['.repeat(100_000) + ']'.repeat(100_000)
+  const resources = `${'{"0":'.repeat(100_000)}1${'}'.repeat(100_000)}`
   const body = Buffer.from(`{"id":"1","detail-type":"order-placed","detail":{},"resources":${resources}}`)
   put({ messageId: 'a', headers: { region: 'eu' }, body })
   await subject.start()

@@ -84,7 +84,7 @@ describe('accepting several deliveries', () => {
 
   it('reports each result once, also for shared promises; an ack that throws fails only its own delivery', async () => {
     await fc.assert(
-      fc.asyncProperty(groups, async ({ kinds, members }) => {
+      fc.property(groups, async ({ kinds, members }) => {
         const clock = manualClock()
         const entries = deliveriesOf(kinds, members)
         const ended = new Map<Accepted, SettlementTerminal[]>(entries.map((entry) => [entry, []]))

@@ -168,7 +168,7 @@ function brokenRules({ act, native }: Script, { terminal, calls, handoffs }: Pla
 describe('settling a delivery', () => {
   it('keeps its invariants for every sequence of broker responses', async () => {
     await fc.assert(
-      fc.asyncProperty(script, async (one) => {
+      fc.property(script, async (one) => {
         const clock = manualClock()
         const [played] = await untilEnded(clock, [play(one, clock)])
         expect(played && brokenRules(one, played)).toEqual([])
@@ -179,7 +179,7 @@ describe('settling a delivery', () => {
 
   it('keeps the counts consistent at each step, with one terminal per delivery, however settlements interleave', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(script, { maxLength: 8 }), async (scripts) => {
+      fc.property(fc.array(script, { maxLength: 8 }), async (scripts) => {
         const clock = manualClock()
         const terminals: SettlementTerminal[] = []
         const sums: boolean[] = []

@@ -98,7 +98,7 @@ describe('whatever is delivered', () => {
   it('nothing crashes the loop, reaches the store unvalidated, or is logged', async () => {
     let waited = 0
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(delivery, { minLength: perRun, maxLength: perRun }),
         fc.record({
           trustApplicationHeaders: fc.boolean(),

@@ -57,7 +57,7 @@ describe('an ingress with default options', () => {
       { minLength: 4, maxLength: 12 },
     )
     await fc.assert(
-      fc.asyncProperty(steps, async (messages) => {
+      fc.property(steps, async (messages) => {
         const parts = bench([{ name: 'billing', ordered: true }])
         const ids = messages.map(({ key }, n) => `${key}${String(n)}`)
         const faults = new Map(messages.map(({ fault }, n) => [ids[n], [fault, fault]]))

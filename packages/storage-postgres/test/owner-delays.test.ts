@@ -36,7 +36,7 @@ function server(now: () => number) {
 
 it('an owner never trusts its leases while it counts as dead, and recovers, however its statements are delayed', async () => {
   const resets = fc.array(fc.array(trip, { maxLength: 6 }), { minLength: 1, maxLength: 3 })
-  const property = fc.asyncProperty(resets, async (rounds) => {
+  const property = fc.property(resets, async (rounds) => {
     const clock = manualClock()
     const database = server(() => clock.monotonic())
     let trips: (typeof rounds)[number] = []

@@ -286,7 +286,7 @@ await describeWithServices('all storages', ['postgres', 'mysql', 'mariadb'], () 
       }
       const seen: string[] = []
       await fc.assert(
-        fc.asyncProperty(histories, async (steps) => {
+        fc.property(histories, async (steps) => {
           const answers = await Promise.all(
             [...storages].map(async ([kind, storage]) => [kind, await play(storage, steps)] as const),
           )

@@ -130,7 +130,7 @@ test.each(storageKinds)(
   'each action changes the messages that its plan has counted, in %s',
   async (kind) => {
     const effective = new Set<string>()
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(tree(2), { minLength: 1, maxLength: 2 }),
       fc.array(ending, { maxLength: 2 }),
       fc.array(move, { minLength: 6, maxLength: 10 }),

@@ -29,11 +29,15 @@ it.each(storageKinds)(
         storage: data.open(),
         handlers: [
           defineHandler({ contract, handle: () => result }),
-          workflow(async ({ run, sleep }) => {
-            const early = await run('early', contract, 0)
-            await sleep('until the next release', hour)
-            return [early, await run('late', contract, 0)]
-          }),
+          workflow(
+            async ({ run, sleep }) => {
+              const early = await run('early', contract, 0)
+              // The second release drops the sleep, which lets the job go on.
+              if (contract === euros) await sleep('until the next release', hour)
+              return [early, await run('late', contract, 0)]
+            },
+            { onChange: 'warn' },
+          ),
         ],
         logger,
       })

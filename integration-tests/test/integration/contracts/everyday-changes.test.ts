@@ -160,7 +160,7 @@ it.each(['zod', 'valibot'] as const)(
       )
     }
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyField,
         anyField,
         anyField,

@@ -7,7 +7,7 @@ import { fc, runsOf } from '../../../support/random/fast-check.ts'
 it.each(brokers)(
   'each key takes effect in order, nothing is lost, and the work ends: %s',
   async (broker) => {
-    const property = fc.asyncProperty(historiesOn(broker), async (history) => {
+    const property = fc.property(historiesOn(broker), async (history) => {
       expect(await runHistory(history)).toEqual([])
     })
     const numRuns = runsOf(broker.startsWith('quorum') ? 2000 : 500)

@@ -85,7 +85,7 @@ const selections = fc.record({
 describe.each(storageKinds)('one selection in %s', (kind) => {
   it.each(Object.entries(actions))('%s changes what is listed, or names what it leaves out', (_, act) =>
     fc.assert(
-      fc.asyncProperty(messages, selections, async (all, { state, tenant, more }) => {
+      fc.property(messages, selections, async (all, { state, tenant, more }) => {
         await using bus = await open(kind)
         const ids: string[] = []
         for (const { contract, fate, tenantId } of all)

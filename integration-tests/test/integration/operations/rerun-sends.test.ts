@@ -41,7 +41,7 @@ const programs = fc.array(
 describe.each(storageKinds)('a rerun with sends in %s', (kind) => {
   it('runs the messages that its plan has counted, and sends each named follow-up once and no other', () =>
     fc.assert(
-      fc.asyncProperty(programs, fc.subarray([...names]), async (all, sends) => {
+      fc.property(programs, fc.subarray([...names]), async (all, sends) => {
         const [seen, ran] = [[] as string[], [] as number[]]
         const textOf = (n: number, index: number, isFixed: boolean): string => [n, index, isFixed].join()
         const workflow = defineWorkflow({

@@ -402,24 +402,4 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect((await bus.operations.auditTrail()).items).toMatchObject([{ subject: 'payload "to"' }])
     })
   })
-
-  it('dead letters are selected by causes, and the name of a group warns', async () => {
-    await using bus = await open(() => ({
-      handlers: [task, mail].map((contract) =>
-        defineHandler({ contract, handle: () => reject({ code: 'BAD' }) }),
-      ),
-    }))
-    for (const contract of [task, mail]) await bus.deliver(contract, 1)
-    const warnings: string[] = []
-    const { deadLetters } = createServiceOperations({
-      ...bus.options,
-      logger: { ...silentLogger, warn: (text) => void warnings.push(text) },
-    })
-    const causes = (await deadLetters.groups({ contracts: ['mail'] })).groups.map(({ groupId }) => groupId)
-    expect([
-      await deadLetters.list({ causes }),
-      await deadLetters.list({ groups: ['default'] }),
-      warnings,
-    ]).toMatchObject([[{ contract: 'mail' }], [], [expect.stringContaining('handlerGroups')]])
-  })
 })

@@ -20,7 +20,9 @@ export function together(parts: readonly HostedPart[]): HostedPart[] {
       start: () => allEnded(members.map(async (part) => await part.start?.())),
       async stop(budget) {
         const results = await allEnded(members.map(async (part) => await part.stop?.(budget)))
-        const reports = results.filter((result): result is EngineReport => 'unresolved' in Object(result))
+        const reports = results.filter(
+          (result): result is EngineReport => 'unresolved' in (Object(result) as object),
+        )
         return reports.length === 0 ? undefined : mergeReports(reports)
       },
     }

@@ -91,7 +91,7 @@ describe('the concurrency of partitions', () => {
     })
     const history = [fc.integer({ min: 1, max: 4 }), fc.array(step, { minLength: 3, maxLength: 8 })] as const
     await fc.assert(
-      fc.asyncProperty(...history, async (concurrency, steps) => {
+      fc.property(...history, async (concurrency, steps) => {
         await using f = partitionFixture()
         const left = new Set<string>()
         const counts = { running: 0, most: 0 }

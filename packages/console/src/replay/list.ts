@@ -57,7 +57,9 @@ function selectionOf({ id, filter: { to, group, ...rest } }: Replay): Content {
   return [
     group === undefined ? `To ${to ?? 'all subscribers'}` : `To the handler group ${group}`,
     Object.entries(rest).map(([name, value]) =>
-      detail(`${name}: ${value instanceof Date ? formatTime(value) : (value ?? []).join(' ')}`),
+      detail(
+        `${name}: ${value instanceof Date ? formatTime(value) : ((value as readonly string[] | undefined) ?? []).join(' ')}`,
+      ),
     ),
     detail(tag('code', id)),
   ]

@@ -47,7 +47,9 @@ export const goingOnFaults: readonly BrokenStore[] = [
   },
   {
     name: 'treats null options as absent',
-    damage: (store) => ({ requeue: (filter, options) => store.requeue(filter, options ?? undefined) }),
+    damage: (store) => ({
+      requeue: (filter, options) => store.requeue(filter, (options as typeof options | null) ?? undefined),
+    }),
     foundBy: ['administration: refuses arguments that are missing, and lists of nothing'],
   },
 ]

@@ -38,7 +38,9 @@ const migrateShape: OptionShape<MigrateOptions> = { wait: optional.kind('boolean
 
 /** Fills in the defaults. Ignores other properties, since `then(migrate)` passes an unrelated value. */
 export function resolveMigrateOptions(given: MigrateOptions | null | undefined): Required<MigrateOptions> {
-  const own = definedOptions<MigrateOptions>({ wait: given?.wait ?? undefined })
+  const own = definedOptions<MigrateOptions>({
+    wait: (given?.wait as boolean | null | undefined) ?? undefined,
+  })
   return resolveOptions<MigrateOptions, never>('migrate', own, { shape: migrateShape }).options
 }
 

@@ -56,7 +56,7 @@ export class LibraryClient implements PostgresTransaction {
 
   /** The adapter of a library may come from another copy of this package than its storage, as with Citus. */
   static [Symbol.hasInstance](value: unknown): boolean {
-    return 'isCommittedWhole' in Object(value)
+    return 'isCommittedWhole' in (Object(value) as object)
   }
 
   query(

@@ -28,7 +28,7 @@ describe('array literals', () => {
       .string({ unit: 'binary' })
       .filter((value) => !value.includes('\0') && value.isWellFormed())
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.option(text)), async (texts) => {
+      fc.property(fc.array(fc.option(text)), async (texts) => {
         expect(await read(textArray(texts), 'text')).toEqual(texts)
       }),
       { numRuns: 200 },

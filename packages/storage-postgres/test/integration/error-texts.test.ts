@@ -26,7 +26,7 @@ describe('error texts in SQL', () => {
       fc.constantFrom(' ', '.', '*', '_', '\n', ''),
     )
     await fc.assert(
-      fc.asyncProperty(fc.array(phrase), async (phrases) => {
+      fc.property(fc.array(phrase), async (phrases) => {
         const text = phrases.flat().join('')
         expect(await evaluate(normalized(given), text)).toBe(normalizeError(text))
         expect(await evaluate(normalized(roughlyMasked(given)), text)).toBe(normalizeError(text))

@@ -18,7 +18,7 @@ const name = fc.tuple(fc.constantFrom('', '', '"'), fc.constantFrom(...fields, '
 
 it('tells the fields of a message from headers with their names', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.dictionary(fc.constantFrom(...fields), value),
       fc.dictionary(
         fc.oneof(

@@ -83,7 +83,7 @@ export function readForeign(
     return { message, isIgnored: false }
   if (isTombstone(message) && !takesTombstone(message, contractOf, contracts))
     return { message, isIgnored: true }
-  const foreign = contractOf?.(message) ?? undefined
+  const foreign = (contractOf?.(message) as ReturnType<NonNullable<typeof contractOf>> | null) ?? undefined
   // A tombstone that was relayed to another broker has no header.
   if (foreign === undefined)
     return { message, isIgnored: message.body.byteLength === 0 && message.orderingKey !== undefined }
@@ -221,7 +221,8 @@ export function headersOf(
 /**
  * A member of an envelope as text: a string as it is, any other value as JSON.
  *
- * @throws InboxIngressError if the value is nested too deeply. `JSON.parse` reads any depth, but `JSON.stringify` recurses.
+ * @throws InboxIngressError if the value is nested too deeply. `JSON.parse` reads any depth, but `JSON.stringify`
+ * recurses into some objects, such as those with numeric keys.
  */
 export function memberText(value: unknown): string {
   try {

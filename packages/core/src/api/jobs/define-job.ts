@@ -43,6 +43,7 @@ type LiteralHint<TReturned> =
   | ''
   | 0
   | boolean
+  // eslint-disable-next-line @typescript-eslint/no-redundant-type-constituents -- It makes the compiler infer tuples.
   | readonly []
   | readonly MemberHint<TReturned>[]
   | { readonly [key: string]: MemberHint<TReturned> }

@@ -188,7 +188,7 @@ async function sendChildren<TTransaction>(
     former ? undefined : (log.repeated.get(step.name)?.rerunId ?? context.rerunId),
   )
   const faults = [...optionFaults('', options, { shape: childShape })]
-  if ('orderingKey' in Object(options))
+  if ('orderingKey' in (Object(options) as object))
     faults.push(
       'a child has no ordering key, since it could wait behind its parent; await one child after another',
     )
