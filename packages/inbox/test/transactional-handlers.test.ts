@@ -224,6 +224,7 @@ describe('the signal of a handler', () => {
       runMs: () => 0,
       abortOnStopping: () => undefined,
       keepToLease: () => undefined,
+      identifyError: () => undefined,
       get signal() {
         asked += 1
         return never

@@ -233,18 +233,24 @@ export function idempotencyScopeOf(
 
 /** A failure with its error text, for operators. */
 export interface FailureWithText extends Failure {
+  readonly errorIdentity?: string
   /** Text of the error. */
   readonly text?: string
 }
 
 /** Adds a failed attempt to the history of a row. */
-export function recordFailure(row: Row, { category, code, text }: FailureWithText, now: number): void {
+export function recordFailure(
+  row: Row,
+  { category, code, text, errorIdentity }: FailureWithText,
+  now: number,
+): void {
   const record = {
     attempt: row.attempts,
     category,
     code,
     at: new Date(now),
     ...(text === undefined ? {} : { text }),
+    ...(errorIdentity === undefined ? {} : { errorIdentity }),
   }
   row.failures = [...row.failures, record].slice(-failureHistoryLength)
   row.firstFailureAt ??= now

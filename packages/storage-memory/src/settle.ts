@@ -39,8 +39,7 @@ export function settle(state: AxisState, outcome: SettleOutcome, now: number): S
   if (outcome.kind === 'succeeded') succeed(state, row, now, outcome.completion ?? {})
   else if (row.isStopping === true) wait(state, row, now)
   else {
-    const { category, code, text } = outcome
-    const failure = { category, code: failureCode(code), ...(text === undefined ? {} : { text }) }
+    const failure = { ...outcome, code: failureCode(outcome.code) }
     if (outcome.kind === 'deadLettered') state.park(row, failure, now)
     else {
       recordFailure(row, failure, now)

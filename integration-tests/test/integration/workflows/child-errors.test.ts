@@ -1,64 +1,53 @@
 import { describe, expect, it } from '@jest/globals'
-import { isStepError } from '@litebus/bus'
-import { defineHandler } from '@litebus/core'
+import { defineWorkflow, isStepError } from '@litebus/bus'
+import { defineHandler, reject } from '@litebus/core'
 import { child, hour, open, succeeded, workflow } from '../../../support/storages/workflow-service.ts'
-import { storageKind } from '../../../support/storages/tested-storages.ts'
+import { storageKinds } from '../../../support/storages/tested-storages.ts'
 
 class Declined extends Error {
-  readonly code = 'CARD_DECLINED'
+  readonly code = 'card_declined'
+  readonly status = 402
 }
+class Expired extends Declined {}
 
-describe('the error of a child that has thrown a listed class', () => {
-  async function start(isDeclined: (error: unknown) => boolean) {
-    const effects: string[] = []
+const failures = {
+  'a listed class': [() => Promise.reject(new Declined('no')), [true, true, 402]],
+  'a subclass of it': [() => Promise.reject(new Expired('no')), [true, true, 402]],
+  'a wrapped error': [() => Promise.reject(new Error('no', { cause: new Declined() })), [false, true, null]],
+  'another error': [() => Promise.reject(new TypeError('no')), [false, false, null]],
+  'a rejection': [() => reject({ code: 'card_declined' }), [false, true, null]],
+} as const
+
+describe.each(storageKinds)('in %s, a parent tells the failure of a child like that of a step', (kind) => {
+  it.each(
+    Object.entries(failures).flatMap(([name, one]) => [
+      [name, 'job', ...one] as const,
+      [name, 'workflow', ...one] as const,
+    ]),
+  )('%s from a %s', async (_, form, fail, expected) => {
+    const charge = () => fail() as Promise<never>
+    const describeError = (error: unknown) => [
+      error instanceof Declined,
+      isStepError(error, 'card_declined'),
+      (error as Partial<Declined>).status ?? null,
+    ]
     const parent = workflow(
-      async ({ run, step }) => {
-        try {
-          return await run('charge', child, 1, { timeoutMs: hour })
-        } catch (error) {
-          const branch = isDeclined(error) ? 'declined' : 'other'
-          effects.push(branch)
-          return branch
-        } finally {
-          await step('release', () => void effects.push('released'), { mustFinish: true })
-        }
+      async ({ run, step, sleep }) => {
+        const ofStep = await step('own', charge, { maxAttempts: 1 }).catch(describeError)
+        const ofChild = await run('child', child, 1).catch(describeError)
+        await sleep('until the next run', hour)
+        return [ofStep, ofChild]
       },
-      { errors: { Declined } },
+      { errors: { CardDeclined: Declined } },
     )
-    const charge = defineHandler({
-      contract: child,
-      maxAttempts: 1,
-      handle: () => Promise.reject<number>(new Declined('no')),
-    })
-    const service = await open(storageKind, parent, { handlers: [parent, charge] })
+    const common = { contract: child, maxAttempts: 1 }
+    const handler =
+      form === 'job'
+        ? defineHandler({ ...common, handle: charge })
+        : defineWorkflow({ ...common, handle: (_, { step }) => step('charge', charge) })
+    await using service = await open(kind, parent, { handlers: [parent, handler] })
     const job = await service.start()
-    await service.bus.advance(hour / 2)
-    return Object.assign(service, { job, effects })
-  }
-
-  it('refuses instanceof before any branch runs, and goes on once the code is tested', async () => {
-    let isCorrected = false
-    await using service = await start((error) =>
-      isCorrected ? isStepError(error, 'CARD_DECLINED') : error instanceof Declined,
-    )
-    expect(await service.job.status()).toMatchObject({
-      failure: { code: 'STEP_INVALID', text: expect.stringContaining("isStepError(error, 'CARD_DECLINED')") },
-    })
-    expect(service.effects).toEqual([])
-    isCorrected = true
-    await service.redrive('parent')
-    await service.bus.advance(hour)
-    expect([await service.job.status(), service.effects]).toEqual([
-      succeeded('declined'),
-      ['declined', 'released'],
-    ])
-  })
-
-  it('allows other tests with instanceof', async () => {
-    await using service = await start(
-      (error) =>
-        error instanceof Error && new Declined() instanceof Declined && !((1 as unknown) instanceof Declined),
-    )
-    expect(await service.job.status()).toEqual(succeeded('declined'))
+    await service.bus.advance(2 * hour)
+    expect(await job.status()).toEqual(succeeded([expected, expected]))
   })
 })

@@ -11,7 +11,6 @@ const state =
 const ofOneCopy = [
   // Only the copy that has written it reads it.
   'bus/src/asyncapi/async-api-of.ts',
-  'bus/src/features/workflows/children/class-tests.ts',
   'bus/src/send/step-sends.ts',
   'cli/src/contracts/read-schema.ts',
   'core/src/api/errors/litebus-error.ts',

@@ -42,6 +42,8 @@ export interface FailureRecord {
   readonly at: Date
   /** Error text, if the processor supplied one; see `errorText`. It is read from the database only for operators. */
   readonly text?: string
+  /** As the outcome that made the dead letter has given it. */
+  readonly errorIdentity?: string
 }
 
 /** A message with the lease under which it may be worked on. */
@@ -292,6 +294,8 @@ export type SettleOutcome =
       readonly code: string
       /** Text of the error, for operators. */
       readonly text?: string
+      /** Tells a parent workflow which error its child has thrown. The store keeps this text with the failure. */
+      readonly errorIdentity?: string
     }
 
 /** Whether a settle took effect: `leaseLost` means that owner or generation no longer match; nothing was written. */

@@ -65,7 +65,12 @@ export type ChildEnd =
        */
       readonly accepted?: Accepted & { readonly version: number }
     }
-  | { readonly state: string; readonly failure?: { readonly text?: string | undefined } }
+  | {
+      readonly state: string
+      readonly failure?: { readonly text?: string | undefined }
+      /** That of the child's last failure. */
+      readonly errorIdentity?: string
+    }
 
 /** The stored value of a step that has sent child jobs. */
 export interface ChildEnds {

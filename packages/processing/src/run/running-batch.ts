@@ -76,6 +76,8 @@ export function formBatch(
           begin,
           runMs: () => first.runMs(),
           abortOnStopping: first.context.abortOnStopping.bind(first.context),
+          // A batch that fails is split, and makes no dead letter.
+          identifyError: () => undefined,
           keepToLease() {
             for (const work of works) work.keepsToLease = true
           },

@@ -2,8 +2,8 @@
  * A unit of work is one transaction of the store. It locks queue rows by primary key without waiting, lets the rules
  * change them as plain objects, and writes the differences. `mysql-storage.ts` explains why.
  */
-import type { Failure, StoredMessage } from '@litebus/core'
-import type { Lease, ParkedMessage } from '@litebus/core/adapter'
+import type { StoredMessage } from '@litebus/core'
+import type { FailureRecord, Lease, ParkedMessage } from '@litebus/core/adapter'
 import { boundedDelayMs, failureCode, failureHistoryLength } from '@litebus/core/internal'
 import { isBusy } from '../errors/server-errors.ts'
 import { Line, mutexCount, State } from '../schema/tables.ts'
@@ -241,9 +241,16 @@ export class Unit {
   }
 
   /** Adds a failure to the history of a row. */
-  fail(row: QueueRow, { category, code, text }: Failure & { readonly text?: string }): void {
+  fail(row: QueueRow, { category, code, text, errorIdentity }: Omit<FailureRecord, 'attempt' | 'at'>): void {
     row.failureCode = failureCode(code)
-    const failure = { attempt: row.attempts, category, code: row.failureCode, at: this.now / 1000, text }
+    const failure = {
+      attempt: row.attempts,
+      category,
+      code: row.failureCode,
+      at: this.now / 1000,
+      text,
+      errorIdentity,
+    }
     row.failures = JSON.stringify([...storedFailuresOf(row), failure].slice(-failureHistoryLength))
     row.firstFailureAt ??= this.now
   }

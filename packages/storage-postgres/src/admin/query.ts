@@ -76,13 +76,21 @@ export function recordOf(row: Row): MessageRecord {
 /** Decodes a stored history of failures. */
 export function failuresOf(text: string | null | undefined): readonly FailureRecord[] {
   if (text == null) return []
-  const records = JSON.parse(text) as readonly { n: number; c: string; k: string; t: number; m?: string }[]
-  return records.map(({ n, c, k, t, m }) => ({
+  const records = JSON.parse(text) as readonly {
+    n: number
+    c: string
+    k: string
+    t: number
+    m?: string
+    e?: string
+  }[]
+  return records.map(({ n, c, k, t, m, e }) => ({
     attempt: n,
     category: categoryOf(c),
     code: k,
     at: new Date(t),
     ...(m === undefined ? undefined : { text: m }),
+    ...(e === undefined ? undefined : { errorIdentity: e }),
   }))
 }
 

@@ -129,7 +129,7 @@ async function settleFailed(
 ): Promise<readonly string[]> {
   const leases = outcomes.map((outcome) => outcome.lease)
   const { sequences, generations, owner } = leaseArrays(leases)
-  const [row] = await run(`select ${axis.fn('settle_failed')}($1, $2, $3, $4, $5, $6, $7)`, [
+  const [row] = await run(`select ${axis.fn('settle_failed')}($1, $2, $3, $4, $5, $6, $7, $8)`, [
     sequences,
     generations,
     owner,
@@ -137,6 +137,7 @@ async function settleFailed(
     outcomes.map((outcome) => outcome.category),
     outcomes.map((outcome) => failureCode(outcome.code)),
     outcomes.map((outcome) => outcome.text ?? null),
+    outcomes.map((outcome) => (outcome.kind === 'retry' ? null : (outcome.errorIdentity ?? null))),
   ])
   return appliedOf(row?.[0], leases)
 }

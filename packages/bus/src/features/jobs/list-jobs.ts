@@ -45,7 +45,7 @@ export interface ListedJob<T> {
   /** The id of the dead letter that holds its ordering key. */
   readonly blockedBy?: string
   /** Its last failed attempts, oldest first. Empty once it has succeeded. */
-  readonly failures: readonly Omit<FailureRecord, 'text'>[]
+  readonly failures: readonly Omit<FailureRecord, 'text' | 'errorIdentity'>[]
 }
 
 /** A page of `listJobs`. */

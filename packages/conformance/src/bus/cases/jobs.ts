@@ -109,6 +109,17 @@ export const jobCases: readonly BusCase[] = [
   },
   {
     concern,
+    title: 'a dead letter keeps the identity of its error',
+    async run({ storage: { inbox } }) {
+      await inbox.append([aMessage()])
+      const { lease } = only(await leaseAll(inbox))
+      const errorIdentity = JSON.stringify({ classNames: [awkward] })
+      await inbox.settle([{ kind: 'deadLettered', lease, category: 'UNKNOWN', code: 'NO', errorIdentity }])
+      deepStrictEqual((await read(inbox, lease)).failure?.errorIdentity, errorIdentity)
+    },
+  },
+  {
+    concern,
     title: 'progress is fenced and outlasts a retry; a result expires with the payload',
     async run({ storage }) {
       const inbox = storage.inbox

@@ -13,7 +13,7 @@ import {
 import { timerCallsOf } from '@litebus/processing/internal'
 import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
-import { classNamesOf, findClass, type ErrorClass } from '../definition/error-classes.ts'
+import { classNamesOf, findClass, type ErrorClass } from '../../error-classes.ts'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { StepCall, RunParts } from '../run/run-parts.ts'
 import { identifyingFieldsOf, type StoredFailure } from '../definition/step-error.ts'

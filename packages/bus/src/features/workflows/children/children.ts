@@ -2,9 +2,9 @@ import { isLiteBusError, type MessageContract } from '@litebus/core'
 import { optionFaults, type StepRecord } from '@litebus/core/adapter'
 import { abortCodes } from '@litebus/core/internal'
 import { type ChildEnds, keepsWorkflowWaiting } from '@litebus/processing/internal'
+import { fieldsOfIdentity } from '../../error-identity.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from '../calls/call.ts'
 import { ChildBatch } from './child-batch.ts'
-import { onClassTest } from './class-tests.ts'
 import { hasResult, resultOf, withAccepted, withoutAccepted } from './child-results.ts'
 import { formerChildren } from '../log/reruns.ts'
 import { unchosenCancellationCode } from '../run/cancellations.ts'
@@ -70,16 +70,14 @@ export async function runChild<TTransaction>(
       await parts.log.save({ ...record, value: JSON.stringify({ ...family, isThrown: true }) })
   }
   const fields = errorFieldsOf(given.job.name, outcome)
-  const failure = parts.rules.failChild(record, fields)
-  if (outcome.state === 'failed' && 'error' in failure)
-    onClassTest(failure.error, parts.errors ?? [], (className) => {
-      parts.run.refuse(
-        invalidStep(
-          `step "${step.name}": expected no instanceof ${className} on the error of a child job, found it; a child's failure is stored without its class, so test its code, as in isStepError(error, '${fields.code}'), and use instanceof only if the error has no childId. Then redrive this job`,
-        ),
-      )
-    })
-  return failure
+  const [end] = family.ends
+  const stored = end != null && 'errorIdentity' in end ? end.errorIdentity : undefined
+  // An abort inside the child is no abort of this call.
+  const identity =
+    stored === undefined || fields.code === 'CHILD_FAILED'
+      ? undefined
+      : fieldsOfIdentity(stored, parts.errors)
+  return parts.rules.failChild({ ...record, failureCode: fields.code }, { ...fields, ...identity })
 }
 
 /** The members of the `StepError` for a child that has not succeeded. */
@@ -336,8 +334,10 @@ async function readEnds<TTransaction>(
         ends[index] = null
         unfinished.push(record.id)
       } else if (record.failure?.code === unchosenCancellationCode) ends[index] = { state: 'cancelled' }
-      else if (record.result === undefined) ends[index] = await jobs.statusOf(contract, record)
-      else {
+      else if (record.result === undefined) {
+        const errorIdentity = record.failure?.errorIdentity
+        ends[index] = { ...(await jobs.statusOf(contract, record)), ...(errorIdentity && { errorIdentity }) }
+      } else {
         const text = await cipher.decryptText('result', record.result, 'brief')
         const [former, version] = [ends[index], record.resultVersion]
         // Replace the child's entry in `ends` only if its result has changed. The old entry may hold the validated
@@ -371,7 +371,11 @@ async function outcomesOf<TTransaction>(
       const { version = contract.version } = end
       if (version > contract.version) throw needsVersion(contract.name, version)
       outcomes.push({ id, state: 'succeeded', result: await resultOf(contract, end) })
-    } else outcomes.push({ id, ...end } as ChildOutcome<unknown>)
+    } else {
+      const outcome = { id, ...end }
+      Reflect.deleteProperty(outcome, 'errorIdentity')
+      outcomes.push(outcome as ChildOutcome<unknown>)
+    }
   }
   return outcomes
 }
