@@ -166,13 +166,18 @@ export function createHost(given: HostOptions): Host {
     stopped ??= stop()
     return stopped
   }
+  /** Whether the program has called `stop`, as opposed to a failed start that stops the other parts. */
+  let isStopAsked = false
   const host: Host = {
     async start() {
       if (stopped !== undefined) throw wasStopped()
       starting ??= startOrUndo()
       await starting
     },
-    stop: stopOnce,
+    stop() {
+      isStopAsked = true
+      return stopOnce()
+    },
     async health() {
       const probed = await Promise.all(probes.map((probe) => probe()))
       const isRunning = hasStarted && stopped === undefined
@@ -192,7 +197,10 @@ export function createHost(given: HostOptions): Host {
       }
       for (const signal of signals) process.on(signal, onSignal)
       try {
-        const running = host.start()
+        if (stopped !== undefined) throw wasStopped()
+        const running = host.start().catch((error: unknown) => {
+          if (!isStopAsked) throw error
+        })
         // Handle a signal immediately: a part that hangs in its start must not keep the process from exiting.
         const cause = await Promise.race([running.then(() => 'started'), promise.then(() => 'signal')])
         running.catch(() => undefined)

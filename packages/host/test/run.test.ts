@@ -73,6 +73,14 @@ describe('run', () => {
     expect(events).toEqual(['start a', 'stop a'])
   })
 
+  it('ends with a report if the program calls stop during the start', async () => {
+    const { host, part } = bench()
+    const subject = host([part('a'), part('b')])
+    const running = subject.run([signal])
+    await subject.stop()
+    expect(await running).toMatchObject({ outcome: 'graceful' })
+  })
+
   it('stops on a signal even while a part hangs in its start', async () => {
     const { clock, events, host, part } = bench()
     const running = host([part('a', { start: forever }), part('b')]).run([signal])
