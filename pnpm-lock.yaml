@@ -54,11 +54,11 @@ importers:
         specifier: ^8.12.0
         version: 8.23.1
       preact:
-        specifier: ^11.3.0
-        version: 11.3.0(preact-render-to-string@6.8.4)
+        specifier: ^10.29.8
+        version: 10.29.8(preact-render-to-string@6.8.4)
       preact-render-to-string:
         specifier: ^6.8.4
-        version: 6.8.4(preact@11.3.0)
+        version: 6.8.4(preact@10.29.8)
       yaml:
         specifier: ^2.9.1
         version: 2.9.1
@@ -671,11 +671,11 @@ importers:
         specifier: ^2.4.0
         version: 2.4.0
       preact:
-        specifier: ^11.3.0
-        version: 11.3.0(preact-render-to-string@6.8.4)
+        specifier: ^10.29.8
+        version: 10.29.8(preact-render-to-string@6.8.4)
       preact-render-to-string:
         specifier: ^6.8.4
-        version: 6.8.4(preact@11.3.0)
+        version: 6.8.4(preact@10.29.8)
     devDependencies:
       '@litebus/bus':
         specifier: workspace:^
@@ -6904,10 +6904,10 @@ packages:
     peerDependencies:
       preact: '>=10 || >= 11.0.0-0'
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@10.29.8:
+    resolution: {integrity: sha512-ej2aVZ+vZ8WO7tvlQWRM9N63A0KzF9q4mWJfDUHgYaIofWY9hu74QdnQrjoPMmZi2/nZ5gN0bJCQF49xQqx09Q==}
     peerDependencies:
-      preact-render-to-string: '>=6.7.0'
+      preact-render-to-string: '>=5'
     peerDependenciesMeta:
       preact-render-to-string:
         optional: true
@@ -6915,11 +6915,6 @@ packages:
   prelude-ls@1.2.1:
     resolution: {integrity: sha512-vkcDPrRZo1QZLbn5RLGPpg/WmIQ65qoWWhcGKf/b5eplkkarX0m9z8ppCat4mlOqUsWpyNuYgO3VRyrYHSzX5g==}
     engines: {node: '>= 0.8.0'}
-
-  prettier@3.10.1:
-    resolution: {integrity: sha512-70vp3ZUYoPlFbF9uiTdXHUUCGEIp7d4+6p+8DYbkm2jP7x/3i/paXVF6dopSI3zd/CEitrZN1rc4i85xWmmXlg==}
-    engines: {node: '>=14'}
-    hasBin: true
 
   prettier@3.10.3:
     resolution: {integrity: sha512-BTnIlluKDaNehpeqxmLdnGWzqQymkp9A7bk0oPcKBeXaTGreVa0Kc/Wmu/T1baKNCbxvDPBVCaRP4ZGCfL16QA==}
@@ -10599,7 +10594,7 @@ snapshots:
       jsonc-parser: 3.3.1
       package-manager-detector: 1.9.0
       pathe: 2.0.3
-      prettier: 3.10.1
+      prettier: 3.10.3
       string-width: 8.3.0
       strip-ansi: 7.2.0
       tinyglobby: 0.2.17
@@ -14422,17 +14417,15 @@ snapshots:
 
   postgres@4.4.0: {}
 
-  preact-render-to-string@6.8.4(preact@11.3.0):
+  preact-render-to-string@6.8.4(preact@10.29.8):
     dependencies:
-      preact: 11.3.0(preact-render-to-string@6.8.4)
+      preact: 10.29.8(preact-render-to-string@6.8.4)
 
-  preact@11.3.0(preact-render-to-string@6.8.4):
+  preact@10.29.8(preact-render-to-string@6.8.4):
     optionalDependencies:
-      preact-render-to-string: 6.8.4(preact@11.3.0)
+      preact-render-to-string: 6.8.4(preact@10.29.8)
 
   prelude-ls@1.2.1: {}
-
-  prettier@3.10.1: {}
 
   prettier@3.10.3: {}
 

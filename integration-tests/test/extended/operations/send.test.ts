@@ -243,7 +243,7 @@ describe('litebus send, as the operator role', () => {
     ['Latin-1', Buffer.from('"secret\xe9"', 'latin1'), 'bytes that are not UTF-8'],
     ['a payload above the limit', `"secret${'x'.repeat(2000)}"`, 'at most 2000 bytes, found 2008'],
     ['an integer that would be rounded', '{"secret":9007199254740993}', 'would round'],
-    ['deep nesting', '['.repeat(100_000) + ']'.repeat(100_000), 'nested too deeply'],
+    ['deep nesting', `${'{"0":'.repeat(100_000)}1${'}'.repeat(100_000)}`, 'nested too deeply'],
   ])('refuses %s without quoting it', async (_, content, expected) => {
     const error = await refusalOf('notify', '--file', await shop.file(content))
     expect(error).toContain(expected)

@@ -341,7 +341,7 @@ it('corrects a dead request only with a valid payload in its wrapper, and then k
     operations.act({ action: 'correct', id, body }, { actor: 'test', reason: 'typo' })
   await expect(correct('{"n":1}')).rejects.toThrow('the member payload')
   await expect(correct('{"payload":{"n":"1"}}')).rejects.toMatchObject({ code: 'PAYLOAD_INVALID' })
-  await expect(correct(`{"payload":${'['.repeat(50_000)}${']'.repeat(50_000)}}`)).rejects.toThrow(
+  await expect(correct(`{"payload":${'{"0":'.repeat(50_000)}1${'}'.repeat(50_000)}}`)).rejects.toThrow(
     'nested too deeply',
   )
   await correct('{"payload":{"n":1}}')

@@ -49,8 +49,10 @@ describe('.ci/run', () => {
       ([, words = '']) => words.split(' ').filter(Boolean),
     )
     expect(calls).toContainEqual([])
+    // The further areas depend on the branch.
+    expect(calls.flat()).toContain('area:changed')
     const files = calls
-      .flatMap((words) => stagesFor(...words))
+      .flatMap((words) => stagesFor(...words.filter((word) => word !== 'area:changed')))
       .filter(({ jestResults }) => jestResults !== undefined)
       .flatMap(({ name, args }) =>
         name === 'unit'

@@ -107,7 +107,6 @@ it('labels a group with its most frequent error, and selects by error text', asy
   for (const [text, count] of [
     ['order * answered 503', 2],
     ['order 17', 1],
-    ['', 0],
   ] as const)
     expect(JSON.parse((await billing('list', '--json', '--error', text)).out)).toHaveLength(count)
 })

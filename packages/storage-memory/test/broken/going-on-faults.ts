@@ -48,7 +48,7 @@ export const goingOnFaults: readonly BrokenStore[] = [
   {
     name: 'treats null options as absent',
     damage: (store) => ({
-      requeue: (filter, options) => store.requeue(filter, (options as typeof options | null) ?? undefined),
+      requeue: (filter, options) => store.requeue(filter, options ?? {}),
     }),
     foundBy: ['administration: refuses arguments that are missing, and lists of nothing'],
   },

@@ -1,6 +1,5 @@
 import { silentLogger, StoreUnavailableError } from '@litebus/core'
 import { optional, resolveOptions, type OptionShape, type SchemaInfo } from '@litebus/core/adapter'
-import { definedOptions } from '@litebus/core/internal'
 import type { Database } from '../database/database.ts'
 import type { Names } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
@@ -38,9 +37,7 @@ const migrateShape: OptionShape<MigrateOptions> = { wait: optional.kind('boolean
 
 /** Fills in the defaults. Ignores other properties, since `then(migrate)` passes an unrelated value. */
 export function resolveMigrateOptions(given: MigrateOptions | null | undefined): Required<MigrateOptions> {
-  const own = definedOptions<MigrateOptions>({
-    wait: (given?.wait as boolean | null | undefined) ?? undefined,
-  })
+  const own: MigrateOptions = given?.wait == null ? {} : { wait: given.wait }
   return resolveOptions<MigrateOptions, never>('migrate', own, { shape: migrateShape }).options
 }
 

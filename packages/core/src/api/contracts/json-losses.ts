@@ -12,7 +12,8 @@ const mostNamed = 5
 /** Cycles are looked for only below this depth, which spares ordinary messages the cost. */
 const usualDepth = 16
 
-const unreadable = 'a value that is nested too deeply, or cannot be read'
+/** The loss of a value that could not be examined. */
+export const unreadable = 'a value that is nested too deeply, or cannot be read'
 
 type Key = string | number
 

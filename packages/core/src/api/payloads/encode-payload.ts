@@ -1,7 +1,7 @@
 /* Turns a message into the body to store, so that its readers get what its sender meant, and nothing more. */
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { serialize, validateNow } from '../contracts/contract-registry.ts'
-import { isExactJson, jsonLosses } from '../contracts/json-losses.ts'
+import { isExactJson, jsonLosses, unreadable } from '../contracts/json-losses.ts'
 import { jsonSerializer } from '../contracts/json.ts'
 import type { MessageContract } from '../contracts/message-contract.ts'
 import { isObject } from '../contracts/plain-data.ts'
@@ -136,6 +136,8 @@ function refuseLosses(contract: Contract, losses: readonly string[]): void {
   if (losses.length === 0) return
   throw new PayloadError(
     `expected a message of ${label(contract)} that JSON carries unchanged, found ${losses.join(', ')}; convert it, or give the contract a serializer`,
+    // Like the serializer's own refusal of a depth, so that callers treat both as a limit.
+    losses.includes(unreadable) ? { cause: new RangeError(unreadable) } : undefined,
   )
 }
 
