@@ -43,7 +43,6 @@ interface Case {
 /** The cases that "What LiteBus cannot see" in docs/reference/rules/transactions.md names. */
 function isKnownLimit(library: string, { end, moment }: Case): boolean {
   const isInFlight = moment === 'while the end is in flight'
-  if (end === 'a commit that the server answers with ROLLBACK') return isInFlight && library === 'MikroORM'
   const hasOwnSavepoints = ['a client of pg', 'Kysely by hand', 'Prisma'].includes(library)
   return (
     hasOwnSavepoints &&
@@ -57,7 +56,8 @@ function hasToBeStored(library: string, { end, moment }: Case): boolean {
   if (!isCommittedAfter[end]) return false
   if (moment === 'awaited') return true
   if (end !== 'commit') return false
-  if (moment === 'while the end is in flight') return /^(?:Kysely|MikroORM|TypeORM.*)$/u.test(library)
+  // Kysely, also within MikroORM, refuses statements once its commit has begun.
+  if (moment === 'while the end is in flight') return library.startsWith('TypeORM')
   return moment.startsWith('slow') && !/postgres\.js|by hand/u.test(library)
 }
 

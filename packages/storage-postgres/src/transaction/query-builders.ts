@@ -18,7 +18,7 @@ export function hasKyselyEnded({ isCommitted, isRolledBack }: KyselyState): bool
   return isCommitted === true || isRolledBack === true
 }
 
-/** Kysely accepts statements until its commit is answered. Afterwards, it names the outcome when it refuses one. */
+/** Up to 0.29.9, Kysely accepts statements until its commit is answered. Afterwards, it names the outcome when it refuses one. */
 export function watchKysely(handle: KyselyState): TransactionWatch {
   return {
     isRolledBack: () => false,
