@@ -16,16 +16,16 @@ describe('litebus check-workflows', () => {
     expect(err).toMatch(/^loading\n\{.*"msg":"logging"\}\n$/u)
   })
 
-  it('passes without --strict, but says that jobs may have conflicts', async () => {
+  it('fails for a job that it cannot check, also without --strict, and says why', async () => {
     expect(await check(['--middleware'])).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('so they may have conflicts. With --strict, they fail the check.'),
+      code: 3,
+      out: expect.stringMatching(/Move that work into a step.*unchecked: 1\./su),
     })
   })
 
   it('drops the sends and timers of the module, and says so once', async () => {
     const { code, out, err } = await check(['--middleware'], { END: 'send' })
-    expect([code, out]).toEqual([0, expect.stringContaining('Jobs: 2,')])
+    expect([code, out]).toEqual([3, expect.stringContaining('Jobs: 2,')])
     expect(err.match(/sends and timers of the module are dropped/gu)).toHaveLength(1)
   })
 
