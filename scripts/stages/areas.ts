@@ -15,6 +15,7 @@ export const gateFiles: readonly string[] = [
   'integration-tests/test/packaging/packages/installs.test.ts',
   'packages/storage-mysql/test/extended/conformance-mysql.test.ts',
   'packages/storage-postgres/test/extended/conformance.test.ts',
+  'packages/storage-postgres/test/extended/migration-roles.test.ts',
   'packages/storage-postgres/test/extended/upgrades.test.ts',
 ]
 
