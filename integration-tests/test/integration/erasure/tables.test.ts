@@ -142,3 +142,22 @@ it('finds the triggers of a timer that are not merged yet', async () => {
   await operations.erase({ ...erasure, followUps: true }, by)
   expect(await columnsContaining(service.url, secret)).toEqual([])
 })
+
+it('removes the errors of earlier attempts whose message an instance of 1.7 has erased', async () => {
+  await using service = await openInstallation()
+  const handler = defineHandler({
+    contract: echo,
+    backoff: { initialDelayMs: 1 },
+    handle: (_, { attempt }) => (attempt === 1 ? Promise.reject<string>(new Error(secret)) : 'done'),
+  })
+  const bus = await service.start({ handlers: [handler] })
+  await jobOf(bus, echo, (await bus.send(echo, 'other')).id).wait({ timeoutMs: 60_000 })
+  await bus.stop()
+  await service.sql(`update inbox_message set body = null, metadata = null;
+    update inbox_done set payload_deleted = true, result = null`)
+  expect(await columnsContaining(service.url, secret)).toHaveLength(1)
+
+  const operations = createServiceOperations({ storage: service.storage, credentials })
+  expect((await operations.erase({ tenant: 'acme' }, by)).erased).toEqual({ remnants: 1 })
+  expect(await columnsContaining(service.url, secret)).toEqual([])
+})
