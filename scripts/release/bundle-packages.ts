@@ -22,7 +22,7 @@ const scoped = (...names: readonly string[]): readonly string[] => names.map((na
 const engines = scoped('delivery', 'host', 'inbox', 'ingress', 'outbox', 'processing', 'storage-memory')
 
 /** The CLI brings everything but the packages that every application has, so that it needs no transport of the user. */
-function isBundled(name: string, into: string): boolean {
+export function isBundled(name: string, into: string): boolean {
   return into === '@litebus/cli' ? !scoped('bus', 'core').includes(name) : engines.includes(name)
 }
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
+import { isBundled } from '../../../../scripts/release/bundle-packages.ts'
 import { onSources } from '../../../support/processes/on-sources.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { readPage, root } from '../../../support/readmes/pages.ts'
@@ -66,7 +67,9 @@ test.each(['README.md', 'docs/start/installation.md', 'docs/start/tutorial.md'])
   '%s installs every tarball that the bus needs',
   (page) => {
     const prefixes = /litebus-\{(.*)\}-\*\.tgz/.exec(readPage(page))?.[1]?.split(',') ?? []
-    const needed = ['bus', 'storage-postgres'].flatMap(withDependencies)
+    const needed = ['bus', 'storage-postgres']
+      .flatMap(withDependencies)
+      .filter((name) => !isBundled(`@litebus/${name}`, '@litebus/bus'))
     expect(needed.filter((name) => !prefixes.some((prefix) => `${name}-`.startsWith(`${prefix}-`)))).toEqual(
       [],
     )
