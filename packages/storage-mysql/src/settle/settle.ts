@@ -34,8 +34,11 @@ export function createSettling(context: Context, { rewind, endAbandoned, setBack
         unit.lock(items.map(([lease]) => seqOf(lease))),
         unit.lockLanes(ending.flatMap((lease) => factsOf(lease)?.lane ?? [])),
       ])
-      // A step that was saved in a transaction of the application may reset the attempts of its job.
-      const withSteps = rows.filter(({ job }) => job.hasSteps === true || job.workflow !== undefined)
+      // A step that was saved in a transaction of the application may reset the attempts of its job. The notes of a row
+      // that has ended are left to a lease call, which reports the dead letters that they cause.
+      const withSteps = rows.filter(
+        ({ job, state }) => state !== State.done && (job.hasSteps === true || job.workflow !== undefined),
+      )
       if (withSteps.length > 0) await context.rules?.applyNotes(unit, withSteps)
       const results: (TResult | undefined)[] = []
       for (const [lease, item] of items) {
