@@ -86,7 +86,10 @@ await describeMysql('the pool of an application', (server) => {
             defineTransactionalHandler({
               contract: bill,
               async handle(): Promise<void> {
-                await application.bus.send(mail, null)
+                await application.bus.transaction(
+                  (transaction) => application.bus.send(mail, null, { transaction }),
+                  { independent: true },
+                )
                 await mailed.promise
                 steps.push('billed')
               },
