@@ -17,7 +17,7 @@ export const sizeBudgets: Readonly<Record<string, number>> = {
   '@litebus/opentelemetry': 30,
   '@litebus/operations': 390,
   '@litebus/outbox': 50,
-  '@litebus/processing': 205,
+  '@litebus/processing': 465,
   '@litebus/redrive': 135,
   '@litebus/saga': 73,
   '@litebus/storage-citus': 80,

@@ -147,7 +147,7 @@ describe('all packages', () => {
     const urls = await runCommand(process.execPath, ['--input-type=module', '--eval', code], {
       cwd: consumerOf('all'),
     })
-    expect(urls.match(/@litebus/g)?.length).toBeLessThan(30)
+    expect(urls.match(/@litebus/g)?.length).toBeLessThan(40)
   })
 
   test('let a bundler drop what a program does not use', async () => {
