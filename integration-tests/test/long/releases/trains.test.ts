@@ -117,14 +117,14 @@ await describeWithServices('two release trains', ['postgres', 'rabbitmq'], (serv
     using scope = new DisposableStack()
     scope.use(repository.checkpoint())
     await repository.edit('packages/core/src/internal.ts', (text) =>
-      text.replace('handlerFaults', 'handlerFaults as renamed'),
+      text.replace('idOfGroupCopy', 'idOfGroupCopy as renamed'),
     )
-    await repository.edit('packages/bus/src/plan/groups.ts', (text) =>
-      text.replace('handlerFaults', 'renamed as handlerFaults'),
+    await repository.edit('packages/bus/src/features/jobs/records.ts', (text) =>
+      text.replace('idOfGroupCopy', 'renamed as idOfGroupCopy'),
     )
     for (const name of ['core', 'bus']) await repository.change(name, '', 'patch')
     await expect(repository.release('stable')).rejects.toThrow(
-      "does not provide an export named 'handlerFaults'",
+      "does not provide an export named 'idOfGroupCopy'",
     )
     expect(await registry.versionsOf('@litebus/core')).toEqual(['1.0.0'])
   }, 900_000)
