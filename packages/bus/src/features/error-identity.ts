@@ -45,7 +45,10 @@ function tokenOf(value: unknown): string | number | undefined {
   return isToken ? (value as string | number) : undefined
 }
 
-/** Has the identity of an error stored if this attempt makes a dead letter. A job without a cause has no parent. */
+/**
+ * Passes the identity of an error to the processor, which stores it with a dead letter.
+ * A job without a cause has no parent.
+ */
 export function keepIdentity(context: HandlerContext, thrown: unknown): void {
   // An aborted attempt fails with the reason of the abort, whatever the handler throws.
   if (context.causationId === undefined || context.signal.aborted) return

@@ -42,7 +42,7 @@ export interface FailureRecord {
   readonly at: Date
   /** Error text, if the processor supplied one; see `errorText`. It is read from the database only for operators. */
   readonly text?: string
-  /** As the outcome that made the dead letter has given it. */
+  /** The `errorIdentity` of the outcome that made the dead letter. */
   readonly errorIdentity?: string
 }
 

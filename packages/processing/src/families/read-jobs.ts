@@ -68,7 +68,7 @@ export type ChildEnd =
   | {
       readonly state: string
       readonly failure?: { readonly text?: string | undefined }
-      /** That of the child's last failure. */
+      /** The `errorIdentity` of the child's last failure. */
       readonly errorIdentity?: string
     }
 
