@@ -1,4 +1,6 @@
 /* The model test with generated histories; see docs/contributing/model-test.md. */
+import { relative } from 'node:path'
+import { inspect } from 'node:util'
 import { expect, it } from '@jest/globals'
 import { historiesOf, variations } from './generator.ts'
 import type { History } from './history.ts'
@@ -11,10 +13,13 @@ const {
   LITEBUS_LONG: long,
   LITEBUS_MODEL_MINUTES: minutes = long === '1' ? '10' : '0',
   LITEBUS_MODEL_SHRINK: shrink,
+  LITEBUS_MODEL_HISTORIES: count,
+  LITEBUS_MODEL_CONTAINING: wanted = '',
+  LITEBUS_MODEL_REPLAY: replayed,
 } = process.env
 /** Without a duration, a fixed number of histories runs, and the time only limits the shrinking of a failure. */
 const durationMs = Number(minutes) * 60_000
-const limitMs = durationMs || 2 * timeoutMs
+const limitMs = durationMs || Number(count ?? 2) * timeoutMs
 const shortRuns = {
   memory: { histories: 25, commands: 30 },
   postgres: { histories: 6, commands: 12 },
@@ -31,6 +36,12 @@ const basicRules: readonly RuleName[] = [
   'timers',
   'progress',
 ]
+
+/** The command that runs one history in the current test. Unlike a seed, it outlasts changes of the generator. */
+function replayCommand(history: History): string {
+  const { testPath = '', currentTestName = '' } = expect.getState()
+  return `LITEBUS_MODEL_REPLAY='${JSON.stringify(history)}' npx pnpm@12 jest ${relative('.', testPath)} -t '${currentTestName}'`
+}
 
 export function testHistories(store: Store): void {
   const { name, run } = store
@@ -51,10 +62,14 @@ export function testHistories(store: Store): void {
       const unjudged = new Set(basicRules)
       let running: Promise<unknown> | undefined
       const check = async (history: History): Promise<void> => {
-        const { broken, judged } = await run(history)
+        const { broken, judged } = await run(history).catch((error: unknown) => ({
+          broken: [inspect(error)],
+          judged: [],
+        }))
         for (const rule of judged) unjudged.delete(rule)
-        if (broken.length > 0) throw new Error(broken.join('\n'))
+        if (broken.length > 0) throw new Error([...broken, `Replay: ${replayCommand(history)}`].join('\n'))
       }
+      if (replayed !== undefined) return check(JSON.parse(replayed) as History)
       // Scenarios count on the slots and limits of a single store.
       const inputs =
         durationMs > 0 && name !== 'partitions'
@@ -65,14 +80,16 @@ export function testHistories(store: Store): void {
           : historiesOf(durationMs > 0 ? 30 : shortRuns[name].commands)
       const printRuns: fc.UniversalPlugin = () => ({
         onAllRunsComplete({ numRuns, seed }) {
-          if (durationMs > 0) process.stderr.write(`${String(numRuns)} histories, seed ${String(seed)}\n`)
+          if (durationMs > 0 || count !== undefined)
+            process.stderr.write(`${String(numRuns)} histories, seed ${String(seed)}\n`)
         },
       })
+      const selected = inputs.filter((history) => JSON.stringify(history).includes(wanted))
       await fc
         .assert(
-          fc.property(fc.noBias(inputs), (history) => (running = check(history))),
+          fc.property(fc.noBias(selected), (history) => (running = check(history))),
           {
-            numRuns: durationMs > 0 ? Infinity : shortRuns[name].histories,
+            numRuns: durationMs > 0 ? Infinity : Number(count ?? shortRuns[name].histories),
             plugins: [
               fc.interruptAfterTimeLimit(limitMs),
               printRuns,
