@@ -64,11 +64,65 @@ describe('the class of the error of a step', () => {
     })
   })
 
-  it('causes a warning if it is lost, unless the list is empty', async () => {
-    expect((await caught(new Declined(), {})).warns).toBe(true)
-    expect((await caught(new Declined(), { errors: {} })).warns).toBe(false)
-    expect((await caught(new PaymentError(), { errors: { Declined } })).warns).toBe(true)
-    expect((await caught(new TypeError(), {})).warns).toBe(false)
+  const isDeclined = (error: unknown) => error instanceof Declined
+
+  it.each<[string, (error: unknown, step: Parameters<Flow>[0]['step']) => unknown, object]>([
+    ['in a helper', isDeclined, {}],
+    ['in a step', (error, step) => step('test', () => isDeclined(error)), {}],
+    ['of a cause', (error) => isDeclined((error as Error).cause), {}],
+    ['beside a listed base class', isDeclined, { errors: { PaymentError } }],
+  ])('is not tested %s while it is unlisted: the job waits until it is listed', async (_, test, options) => {
+    const [effects, warn] = [[] as string[], jest.fn()]
+    const flow: Flow = async ({ step }) => {
+      try {
+        await step('charge', () => Promise.reject(new Expired('no', { cause: new Declined() })))
+      } catch (error) {
+        if (await test(error, step)) await step('release', () => void effects.push('released'))
+      } finally {
+        await step('report', () => void effects.push('reported'))
+      }
+    }
+    let release = workflow(flow, options)
+    const handler: typeof release = { ...release, handle: (n, context) => release.handle(n, context) }
+    await using service = await open(storageKind, handler, { logger: { ...logger, warn } })
+    const job = await service.start()
+    await service.bus.advance(hour)
+    expect([effects, await service.bus.deadLetters()]).toEqual([[], []])
+    expect(JSON.stringify(warn.mock.calls)).toContain('errors: { Declined }')
+
+    release = workflow(flow, { errors: { Declined } })
+    await service.bus.advance(hour)
+    expect([effects, (await job.status()).state]).toEqual([['released', 'reported'], 'succeeded'])
+  })
+
+  it.each([
+    ['the workflow tests for other classes', new (class Timeout extends Error {})(), {}],
+    ['the list is empty', new Declined(), { errors: {} }],
+  ])('is lost without a word if %s', async (_, thrown, options) => {
+    const seen = Array(2).fill(classesOf(new Error()))
+    expect(await caught(thrown, options)).toEqual({ seen, warns: false })
+  })
+
+  it('can be tested without an error once the run is over', async () => {
+    let kept: unknown
+    await using service = await open(
+      storageKind,
+      workflow(async ({ step }) => {
+        await step('a', () => Promise.reject(new Declined())).catch((error: unknown) => (kept = error))
+      }),
+    )
+    await service.start()
+    await service.bus.advance(hour)
+    expect([isStepError(kept), isDeclined(kept), isDeclined(new Expired())]).toEqual([true, false, true])
+  })
+
+  it('causes a warning if it is lost, and its class answers instanceof in a way of its own', async () => {
+    class Branded extends Error {
+      static override [Symbol.hasInstance] = (value: unknown) => 'brand' in Object(value)
+    }
+    expect((await caught(new Branded(), {})).warns).toBe(true)
+    expect((await caught(new (class Plain {})() as Error, {})).warns).toBe(true)
+    expect((await caught(new Branded(), { errors: {} })).warns).toBe(false)
   })
 
   it.each([[Declined], [['Declined']], [[Declined, class Declined extends Error {}]]])(

@@ -64,6 +64,7 @@ const holds: Readonly<Record<string, string>> = {
   revision: 'held for a later revision',
   changedWorkflow: 'held, since its workflow has changed',
   unchosenWait: 'held until its workflow has onWait',
+  unlistedClass: 'held until its workflow lists a class in errors',
   newerVersion: 'held for a newer contract version',
   noSteps: 'held, since its handler has no steps',
   openSender: 'held by an open transaction',

@@ -42,6 +42,7 @@ export interface Hold {
     | 'revision'
     | 'changedWorkflow'
     | 'unchosenWait'
+    | 'unlistedClass'
     | 'newerVersion'
     | 'noSteps'
     | 'openSender'

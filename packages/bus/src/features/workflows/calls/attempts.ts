@@ -14,6 +14,7 @@ import { timerCallsOf } from '@litebus/processing/internal'
 import { callShape, checkOptions } from './arguments.ts'
 import { isAborted, rejectionOf, type Call, type StepOutcome } from './call.ts'
 import { classNamesOf, findClass, type ErrorClass } from '../../error-classes.ts'
+import { isWatchable } from '../../lost-classes.ts'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { StepCall, RunParts } from '../run/run-parts.ts'
 import { identifyingFieldsOf, type StoredFailure } from '../definition/step-error.ts'
@@ -277,7 +278,8 @@ function warnOfLostClass<TTransaction>(
   const names = classNamesOf(error, errors)
   const [className] = names
   const isListed = errors?.some(({ name }) => names.includes(name)) === true
-  if (errors?.length !== 0 && className !== undefined && !isListed && findClass([className]) === undefined)
+  const isLost = className !== undefined && !isListed && findClass([className]) === undefined
+  if (errors?.length !== 0 && isLost && !isWatchable(error as object))
     warn(
       'a workflow gets the error of a step without its class: list the class in its option errors, or set errors: {} if it never uses instanceof',
       { step, className },

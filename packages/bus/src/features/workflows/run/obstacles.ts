@@ -27,6 +27,7 @@ export interface Obstacles extends Pick<
   | 'needsVersion'
   | 'holdRedefined'
   | 'holdUnchosenWait'
+  | 'holdUnlistedClass'
   | 'warn'
   | 'warnOnce'
   | 'warnOfLoss'
@@ -131,6 +132,12 @@ export function createObstacles<TTransaction>({
           "Deploy a function that makes the stored call for this job; onChange: 'warn' does not release it. Choose the call by context.revision, or by context.messageId if jobs of one revision have stored different calls.",
         ),
       holdUnchosenWait: () => untilDeployment(unchosenWait),
+      holdUnlistedClass: (className) =>
+        untilDeployment({
+          kind: 'unlistedClass',
+          text: `Its workflow tests the error of a step or child with instanceof ${className}, but the stored copy of that error lacks the class.`,
+          remedy: `Give the workflow the option errors: { ${className} }, or errors: {} if that test may be false.`,
+        }),
       warnOfChange({ step, instead }) {
         isolateLogger(logger).warn(
           "a workflow has changed while this job was in flight, and goes on without calling a stored step, so an effect may repeat or come too late: raise revision and keep the former path for earlier jobs, and remove onChange: 'warn' to hold such jobs",
