@@ -1,9 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { describe, expect, it } from '@jest/globals'
+import { defineContract } from '@litebus/core'
+import { defineSaga } from '@litebus/saga'
 import { Inject } from '@nestjs/common'
 import { LiteBusService } from '../src/index.ts'
 import { getTestBus } from '../src/testing.ts'
-import { invoiced } from './fixture.ts'
+import { invoiced, placed } from './fixture.ts'
 import { application, Propagation, Transactional } from './host-application.ts'
 
 describe('code that outlives a @Transactional() method', () => {
@@ -49,4 +51,36 @@ describe('code that outlives a @Transactional() method', () => {
       expect(await getTestBus(app).sent(invoiced)).toEqual([])
     },
   )
+})
+
+describe('bus.transaction in a @Transactional() method', () => {
+  class Ordering {
+    @Inject(LiteBusService) bus!: LiteBusService
+    @Transactional()
+    async place(independent: boolean) {
+      await this.bus.transaction(() => this.bus.send(invoiced, { id: 'nested' }), { independent })
+      throw new Error('failed')
+    }
+  }
+  const sagas = [
+    defineSaga({
+      state: defineContract<boolean>({ name: 'order', version: 1 }),
+      steps: ({ start }) => [start(placed, { key: ({ id }) => id, handle: () => true })],
+    }),
+  ]
+
+  it.each([
+    ['is refused, since it would survive the rollback', {}],
+    ['is also refused on a bus with sagas', { sagas }],
+  ])('%s', async (_, options) => {
+    await using app = await application([Ordering], { options }).start()
+    await expect(app.get(Ordering).place(false)).rejects.toThrow('independent: true')
+    expect(await getTestBus(app).sent(invoiced)).toEqual([])
+  })
+
+  it('commits on its own if it is independent', async () => {
+    await using app = await application([Ordering]).start()
+    await expect(app.get(Ordering).place(true)).rejects.toThrow('failed')
+    expect(await getTestBus(app).sent(invoiced)).toHaveLength(1)
+  })
 })

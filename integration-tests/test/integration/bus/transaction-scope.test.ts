@@ -14,6 +14,7 @@ import {
 } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
 import { postgresStorage, type PostgresTransaction } from '@litebus/storage-postgres'
+import pg from 'pg'
 import { testDatabase } from '../../../support/storages/test-database.ts'
 import { storageKinds, type StorageKind } from '../../../support/storages/tested-storages.ts'
 
@@ -80,16 +81,37 @@ async function open(kind: StorageKind, { requireTransaction = false } = {}) {
   }
 }
 
-it('warns once of a nested transaction that does not say whether it is independent', async () => {
-  await using bus = await open('memory')
-  const nest = (options?: object) => bus.transaction(() => bus.transaction(() => bus.emit('a'), options))
-  for (const independent of [true, false]) await nest({ independent })
-  expect(bus.warn).not.toHaveBeenCalled()
-  await nest()
-  await nest({})
-  expect(bus.warn.mock.calls).toEqual([
-    [expect.stringContaining('SET LOCAL'), { stack: expect.stringContaining('transaction-scope.test.ts') }],
-  ])
+it('a nested transaction is refused in one that the storage has not opened, unless it is independent', async () => {
+  const { url } = await testDatabase('PostgreSQL')
+  await using scope = new AsyncDisposableStack()
+  const client = scope.adopt(new pg.Client(url), (one) => one.end())
+  await client.connect()
+  const answers: unknown[] = []
+  const bus = scope.use(
+    await createTestBus({
+      storage: { advanceTime: () => Promise.resolve(), ...postgresStorage({ connection: url }) },
+      logger: silentLogger,
+      handlers: [
+        defineHandler({ contract: effect, handle: () => undefined }),
+        defineWorkflow({
+          contract: flow,
+          async transaction(work) {
+            await client.query('begin')
+            return work(client).finally(() => client.query('commit'))
+          },
+          handle: (_, { transactionalStep }) =>
+            transactionalStep('write', async () => {
+              const nested = bus.transaction(() => bus.send(effect, 'nested'))
+              answers.push(await nested.catch(String))
+              await bus.transaction(() => bus.send(effect, 'independent'), { independent: true })
+            }),
+        }),
+      ],
+    }),
+  )
+  await bus.deliver(flow, null)
+  expect(answers).toEqual([expect.stringContaining('independent: true')])
+  expect((await bus.sent(effect)).map(({ payload }) => payload)).toEqual(['independent'])
 })
 
 describe.each(storageKinds)('in %s', (kind) => {
