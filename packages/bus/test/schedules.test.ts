@@ -133,12 +133,23 @@ describe('a schedule', () => {
     [ticking('0 0 12 * * ?'), '"nextTicks":"2027-01-01T12:00:00.000Z, 2027-01-02T12'],
     [ticking('0 0 12 ? ? ?'), '"nextTicks":"2027-01-01T12'],
     [ticking('0 30 12 * ? *'), '"nextTicks":"2027-01-01T12:30'],
-    [ticking('0 15 10 ? * 6L'), '"0 15 10 ? * FRI#L"'],
-    [ticking('0 3 * * *', { timeZone: 'BST' }), 'read as Asia/Dhaka'],
   ])('logs at start how it was understood (%#)', async (schedules, text) => {
     const { run, logged } = cluster('2027-01-01T00:30Z')
     await run(1000, [schedules])
     expect(logged.join()).toContain(text)
+  })
+
+  it.each([
+    ['0 15 10 ? * 6L', 'UTC', '"0 15 10 ? * FRI#L"'],
+    ['0 0 9 ? * 2', 'UTC', '"0 0 9 ? * MON"'],
+    ['0 3 * * *', 'BST', 'Asia/Dhaka'],
+    ['0 3 * * *', 'est', 'Europe/London'],
+  ])('refuses %s in %s, which has two meanings', async (cron, timeZone, text) => {
+    const options = { storage: memoryStorage(), handlers: [recorder([])] }
+    expect(() => createBus({ ...options, schedules: ticking(cron, { timeZone }) })).toThrow(text)
+    await expect(
+      createBus(options).scheduleRecurring(remind, '', { key: 'a', cron, timeZone }),
+    ).rejects.toThrow(text)
   })
 
   it.each([

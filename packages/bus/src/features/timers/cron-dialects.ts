@@ -39,19 +39,14 @@ export function translateEventBridge(cron: string): string | undefined {
   }
 }
 
-/** Warnings for a schedule that is valid, but may not mean what its author intended. */
-export function ambiguitiesOf(cron: string, timeZone: string): string[] {
-  const warnings: string[] = []
+/** Why a valid schedule of this name has two meanings, if it has. */
+export function ambiguityOf(name: string, cron: string, timeZone: string): string | undefined {
   const fields = cron.trim().split(/\s+/)
   const [, , , day, , weekday = ''] = fields
   // Spring has the same form, but counts as cron does.
   if (day === '?' && !weekday.includes('0') && withNamedWeekdays(weekday) !== weekday)
-    warnings.push(
-      `weekday 1 of a schedule is Monday, but Sunday in Quartz: use names, which for an expression from Quartz gives "${fields.with(5, withNamedWeekdays(weekday)).join(' ')}"`,
-    )
+    return `expected names for the weekdays of schedule ${name}, found ${JSON.stringify(cron)}; 1 is Monday in Spring, but Sunday in Quartz, so write "${fields.with(5, withNamedWeekdays(weekday)).join(' ')}" for an expression from Quartz, or replace ? by * to count from Monday`
   if (/^[a-z]{3}$/i.test(timeZone) && !plainZones.test(timeZone))
-    warnings.push(
-      `the time zone ${timeZone} of a schedule is ambiguous, and is read as ${new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone}: use a name such as Europe/London`,
-    )
-  return warnings
+    return `expected a place as the time zone of schedule ${name}, such as Europe/London, found the ambiguous ${timeZone}, which would be read as ${new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone}`
+  return undefined
 }

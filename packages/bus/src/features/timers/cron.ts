@@ -1,5 +1,5 @@
 import { Cron } from 'croner'
-import { translateEventBridge } from './cron-dialects.ts'
+import { ambiguityOf, translateEventBridge } from './cron-dialects.ts'
 
 /** Returns the first tick after a time. */
 export type NextTick = (time: number) => number
@@ -20,7 +20,7 @@ export function cronFault(name: string, cron: string, timeZone: string, now: num
   if (translation !== undefined)
     return `expected five fields, or six with seconds first, for schedule ${name}, found the EventBridge expression ${JSON.stringify(cron)}; write ${JSON.stringify(translation)}`
   try {
-    if (cronTicks(cron, timeZone)(now) !== never) return undefined
+    if (cronTicks(cron, timeZone)(now) !== never) return ambiguityOf(name, cron, timeZone)
     return `expected schedule ${name} to have a next tick, found none for ${JSON.stringify(cron)}`
   } catch (error) {
     return `expected a cron expression and an IANA time zone for schedule ${name}, such as "0 3 * * *" and "Europe/Berlin", found ${JSON.stringify(cron)} and ${JSON.stringify(timeZone)}: ${(error as Error).message}`
