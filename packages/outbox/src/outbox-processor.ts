@@ -14,7 +14,7 @@ import {
   portRules,
   storeRule,
   encryptionRule,
-  warnOfUndefinedProcessorFilters,
+  unsetFilterFaults,
 } from '@litebus/core/internal'
 import type { Dispatcher, Processor, ProcessorTuning } from '@litebus/processing'
 import {
@@ -123,8 +123,8 @@ export function createWiredOutboxProcessor<TTransaction>(
       `expected exactly one of transport and dispatcher, found ${transport === undefined ? 'none' : 'both'}`,
     )
   }
+  faults.push(...unsetFilterFaults(given, ['tenants', 'contracts']))
   if (faults.length > 0) throw new OptionsError('outbox processor', faults)
-  warnOfUndefinedProcessorFilters('outbox processor', given)
   if (transport === undefined)
     return createWiredProcessor({ ...tuning, dispatcher: dispatcher as Dispatcher }, wiring)
 
