@@ -85,8 +85,9 @@ export async function passSlowly(world: World, work: Promise<unknown>, limitMs: 
 
 async function readLeft(
   { name, current, storage, operator: { operations } }: Service,
-  { journal }: System,
+  { journal, environment }: System,
 ): Promise<Pick<Invocation, 'rows' | 'timers' | 'outboxRows'>> {
+  const { clock } = environment.world
   const { items: timers } = await operations.timers({ limit })
   const { records } = await storage.inbox.query({ states: [...states, 'parked'], limit })
   const laneOf = ({ message: { group, tenantId, id, orderingKey = id } }: (typeof records)[number]): string =>
@@ -103,12 +104,19 @@ async function readLeft(
       .filter(({ state }) => state !== 'parked')
       .map((record) => {
         const { message, state, dueAt = message.createdAt } = record
+        // A leased row has lost its due time. After a drain, the bus goes on and can lease a retry that has only then become due.
+        const lease = journal.batches.findLast(({ messageIds }) =>
+          messageIds.includes(message.originalId ?? message.id),
+        )
         const lane = lanes.get(laneOf(record)) ?? []
         return {
           name: message.headers?.['label'] ?? message.contractName,
           isLeased: state === 'leased',
           isFree: lane[0] === record && lane.every((one) => one.state !== 'parked') && isOpen(message.group),
-          dueMs: Number(dueAt),
+          dueMs:
+            state === 'leased' && lease !== undefined
+              ? lease.startMs + clock.now() - clock.monotonic()
+              : Number(dueAt),
         }
       }),
   }
