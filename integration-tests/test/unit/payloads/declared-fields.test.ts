@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { deserialize, serialize } from 'node:v8'
-import { describe, expect, it } from '@jest/globals'
+import { describe, expect, it, jest } from '@jest/globals'
 import {
   defineContract,
   silentLogger as logger,
@@ -151,6 +151,24 @@ describe('a stored payload', () => {
   ])('is refused if each reader would generate another %s', async (path, schema) => {
     await expect(stored(schema, {})).rejects.toThrow(`generates ${path} anew`)
     expect(await stored(schema, {}, { strictPayloads: false })).toEqual({})
+  })
+
+  it('is not refused if the clock moves between two validations of a schema that derives an age', async () => {
+    let now = 5000
+    using _ = jest.spyOn(Date, 'now').mockImplementation(() => now)
+    for (let movesAt = 1; movesAt <= 8; movesAt++) {
+      let validations = 0
+      const schema = z.object({ at: z.number() }).transform(({ at }) => {
+        if (++validations === movesAt) now += 1
+        return { at, ageMs: Date.now() - at }
+      })
+      expect(await stored(schema, { at: 1000 })).toEqual({ at: 1000 })
+    }
+  })
+
+  it('is refused if a transform adds a random number', async () => {
+    const schema = z.object({}).transform(() => ({ share: Math.random() }))
+    await expect(stored(schema, {})).rejects.toThrow('generates message.share anew')
   })
 
   it('is taken at the call, also with an asynchronous schema', async () => {

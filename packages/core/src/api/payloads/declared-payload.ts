@@ -80,14 +80,36 @@ function* fillDefaults(
   )
   const others = without(added, filled)
   if (others.length === 0) return { filled }
-  const again = yield* trials.answerTo(withValues(payload, filled, carried))
-  const repeated = locator(again.issues === undefined ? again.value : undefined)
   return {
     filled,
     unstable:
-      others.find((member) => isRandom(member.made, repeated(member))) ??
+      (yield* findRandom(trials, withValues(payload, filled, carried), others)) ??
       without(defaults, filled).find(({ made }) => isDate(made) && isSameTime(made.getTime(), Date.now())),
   }
+}
+
+/**
+ * Returns the first of these members that differs between validations. A number that is derived from the clock, such as an age,
+ * differs if the clock has moved in between. So a difference has to recur, if possible within one millisecond.
+ */
+function* findRandom(
+  trials: SchemaTrials,
+  payload: unknown,
+  members: readonly Member[],
+): Work<Member | undefined> {
+  function* validate(): Work<(member: Member) => unknown> {
+    const answer = yield* trials.answerTo(payload)
+    return locator(answer.issues === undefined ? answer.value : undefined)
+  }
+  const again = yield* validate()
+  let suspects = members.filter((member) => isRandom(member.made, again(member)))
+  for (let tries = 0; suspects.length > 0 && tries < 5; tries++) {
+    const startedAt = Date.now()
+    const [one, other] = [yield* validate(), yield* validate()]
+    suspects = suspects.filter((member) => isRandom(one(member), other(member)))
+    if (Date.now() === startedAt) break
+  }
+  return suspects[0]
 }
 
 /** Returns the fields that the schema neither reads nor needs. */
