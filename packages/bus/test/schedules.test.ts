@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
 import { defineContract, defineHandler, retry, silentLogger, type LogFields } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
-import { createBus, type Schedule } from '../src/index.ts'
+import { createBus, defineWorkflow, type Schedule } from '../src/index.ts'
 
 const [hour, day] = [3_600_000, 86_400_000]
 const remind = defineContract<string>({ name: 'remind', version: 1 })
@@ -150,6 +150,35 @@ describe('a schedule', () => {
     await expect(
       createBus(options).scheduleRecurring(remind, '', { key: 'a', cron, timeZone }),
     ).rejects.toThrow(text)
+  })
+
+  describe('of a workflow', () => {
+    const sleeping = (terms = {}) =>
+      defineWorkflow({ contract: remind, ...terms, handle: (_, { sleep }) => sleep('grace', 3 * day) })
+    const series = { key: 'a', cron: '0 3 * * *' }
+
+    it('is refused if the workflow waits, and so would hold back the next ticks', async () => {
+      const options = { storage: memoryStorage(), handlers: [sleeping()] }
+      const remedy = /overlap: 'allow'.*onWait: 'holdKey'/u
+      expect(() => createBus({ ...options, schedules: ticking('0 3 * * *') })).toThrow(remedy)
+      await expect(createBus(options).scheduleRecurring(remind, '', series)).rejects.toThrow(remedy)
+    })
+
+    it.each([
+      ['the schedule has overlap', sleeping(), { overlap: 'skip' } as const],
+      ['the workflow has onWait', sleeping({ onWait: 'holdKey' }), {}],
+      [
+        'the workflow only has steps',
+        defineWorkflow({ contract: remind, handle: (_, { step }) => step('sleep', () => undefined) }),
+        {},
+      ],
+    ])('is accepted if %s', async (_, handler, more) => {
+      const schedules = ticking('0 3 * * *', more)
+      const bus = createBus({ storage: memoryStorage(), handlers: [handler], schedules })
+      expect(await bus.scheduleRecurring(remind, '', { ...series, ...more })).toMatchObject({
+        outcome: 'scheduled',
+      })
+    })
   })
 
   it.each([

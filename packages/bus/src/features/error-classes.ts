@@ -90,13 +90,3 @@ export function errorClassFaults(errors: unknown = []): string[] {
         `expected error classes with different names in handler.errors, found two named ${twin.name}; wrap one in a class of your own`,
       ]
 }
-
-/** The first class, other than a global one, for which the source of a function tests with `instanceof`. */
-export function testedClassOf(handle: unknown): string | undefined {
-  const code = String(handle).replaceAll(
-    /\/\*.*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/gsu,
-    '',
-  )
-  const names = [...code.matchAll(/\binstanceof\s+([\w$.]+)/gu)].map(([, name = '']) => name)
-  return names.find((name) => !(name in globalThis))
-}

@@ -72,7 +72,7 @@ export function createScheduler<TTransaction>(
   const { options, storage, local } = plan
   const { clock, transport } = options
   const { timers, inbox } = storage.given
-  const schedules = readSchedules(options.schedules, local, clock.now())
+  const schedules = readSchedules(options.schedules, options.handlers, local, clock.now())
   if (options.sendOnly || options.handlers.length === 0) return undefined
   const pollMs = options.worker?.pollMs ?? 1000
   const throttle = createLogThrottle(clock, 60_000)

@@ -1,0 +1,16 @@
+/* Reads the source of a workflow's function, so that a mistake is refused at start. What the function does in its helpers is not seen. */
+
+function codeOf(handle: unknown): string {
+  return String(handle).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/gsu, '')
+}
+
+/** The first class, other than a global one, for which a function tests with `instanceof`. */
+export function testedClassOf(handle: unknown): string | undefined {
+  const names = [...codeOf(handle).matchAll(/\binstanceof\s+([\w$.]+)/gu)].map(([, name = '']) => name)
+  return names.find((name) => !(name in globalThis))
+}
+
+/** Whether a function uses `sleep` or `receive`. A `sleep` with one argument is another function than the workflow's. */
+export function usesWaits(handle: unknown): boolean {
+  return /\breceive\b|\bsleep\b(?!\([^,()]*\))/u.test(codeOf(handle))
+}
