@@ -45,6 +45,16 @@ class Account {
   }
 }
 
+class Bag {
+  readonly #fields: Record<string, unknown>
+  constructor(fields: Record<string, unknown>) {
+    this.#fields = fields
+  }
+  get(name: string) {
+    return this.#fields[name]
+  }
+}
+
 class Entity {
   id = '7'
   passwordHash = 'secret'
@@ -72,6 +82,18 @@ describe('a stored payload', () => {
       'a result that contains itself',
       user.transform((one) => Object.assign(one, { children: [{ parent: one }, { parent: one }] })),
       row,
+      { id: '7' },
+    ],
+    [
+      'a transform to an object that hides its fields',
+      user.transform((one) => new Bag(one)),
+      row,
+      { id: '7' },
+    ],
+    [
+      'ArkType, beside a field that becomes such an object',
+      type({ '+': 'delete', id: type.string.pipe((id) => new Bag({ id })) }),
+      { ...row },
       { id: '7' },
     ],
     ['a transform to text', user.transform(({ id }) => id), row, { id: '7' }],
@@ -102,6 +124,30 @@ describe('a stored payload', () => {
     ],
   ])('has only the declared fields with %s', async (_, schema, message, expected) => {
     expect(await stored(schema, message)).toEqual(expected)
+  })
+
+  const anyFields = z.record(z.string(), z.unknown())
+
+  it.each<[string, Schema]>([
+    ['private fields', z.object({ style: anyFields.transform((one) => new Bag(one)) })],
+    ['private fields, unread', z.object({ style: z.any().transform((one) => new Bag(one)) })],
+    ['a loose object', z.looseObject({}).transform((one) => new Bag(one))],
+    ['a renamed list', z.object({ style: anyFields }).transform(({ style }) => ({ all: [new Bag(style)] }))],
+    [
+      'a closure',
+      z.object({ style: anyFields }).transform(({ style }) => ({ get: (key: string) => style[key] })),
+    ],
+    [
+      'valibot',
+      v.object({
+        style: v.pipe(
+          v.record(v.string(), v.unknown()),
+          v.transform((one) => new Bag(one)),
+        ),
+      }),
+    ],
+  ])('keeps the fields that a transform hides in %s', async (_, schema) => {
+    expect(await stored(schema, { style: { color: 'red' } })).toEqual({ style: { color: 'red' } })
   })
 
   it('has only the declared fields with a custom serializer', async () => {

@@ -8,6 +8,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec'
 import { fieldOf, isData, isSame, misfit } from '../contracts/plain-data.ts'
 import { isDate } from '../../util/time/is-date.ts'
+import { findHidden } from './hidden-fields.ts'
 import type { Work } from './maybe-async.ts'
 import { differenceOf, locator, pathOf, withValues, type Member } from './members.ts'
 import { SchemaTrials } from './schema-trials.ts'
@@ -125,7 +126,8 @@ function* findUndeclared(
     unread = unread.concat(without(candidates, read))
     candidates = differenceOf(read).missing
   }
-  return without(unread, yield* trials.noticed(payload, unread, () => undefined))
+  const unneeded = without(unread, yield* trials.noticed(payload, unread, () => undefined))
+  return without(unneeded, yield* findHidden(trials, payload, unneeded))
 }
 
 /**
