@@ -4,6 +4,7 @@ import { type BusOptions, createBus, defineWorkflow, sendSignal } from '@litebus
 import { createTestBus } from '@litebus/bus/testing'
 import {
   defineContract,
+  type MessageBusContext,
   type MessageContract,
   type SendReceipt,
   defineHandler,
@@ -125,6 +126,48 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
       })
     },
   )
+
+  it("an idempotency key keeps the payload of a handler's first attempt, and refuses any other sender's", async () => {
+    await using service = await open()
+    const order = defineContract<number[]>({ name: 'order', version: 1 })
+    const [seen, answers] = [[] as unknown[], [] as unknown[]]
+    const handler = defineHandler({
+      contract: order,
+      async handle(amounts, context) {
+        const { send, attempt } = context as MessageBusContext<unknown>
+        for (const cents of amounts) {
+          const sending = send(stripped, { cents: cents + attempt }, { idempotency: { key: 'receipt' } })
+          answers.push(await sending.then(({ outcome }) => outcome, String))
+        }
+        if (attempt === 1) throw new Error('busy')
+      },
+    })
+    const bus = await service.test({ handlers: [handler, reading(stripped, seen)] })
+    for (const amounts of [[100, 200], [300]]) {
+      await bus.send(order, amounts)
+      await bus.advance(60_000)
+    }
+    const conflict = expect.stringContaining("'keepFirst'")
+    expect(answers).toEqual(['sent', conflict, 'alreadySent', conflict, conflict, conflict])
+    expect(seen).toEqual([{ cents: 101 }])
+  })
+
+  it('a recurring timer refuses to omit a random default, and leaves the other defaults to each tick', async () => {
+    await using service = await open()
+    const seen: unknown[] = []
+    let day = 1
+    const billed = defineContract({
+      name: 'billed',
+      version: 1,
+      schema: schema.extend({ day: z.int().default(() => day) }),
+    })
+    const bus = await service.test({ handlers: [reading(billed, seen)] })
+    const series = { key: 'ann', everyMs: 60_000 }
+    await expect(bus.scheduleRecurring(billed, row as never, series)).rejects.toThrow('message.id')
+    await bus.scheduleRecurring(billed, { ...row, id: 'own' } as never, series)
+    for (day = 2; day <= 3; day++) await bus.advance(60_000)
+    expect(seen).toEqual([2, 3].map((day) => ({ id: 'own', cents: 100, day })))
+  })
 
   it.each([unchecked, paid])('a follow-up keeps the id of its input in a later attempt', async (first) => {
     await using service = await open()

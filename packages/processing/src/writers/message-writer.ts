@@ -47,7 +47,7 @@ import {
   warnOfOptions,
   warnOfRepeat,
 } from './check-write-options.ts'
-import { prepareNow, type WriterSettings } from './prepare-message.ts'
+import { prepareNow, type PreparedItem, type WriterSettings } from './prepare-message.ts'
 import { urgentWriteListeners } from './urgent-writes.ts'
 import { cipherOf } from '../encryption/cipher.ts'
 
@@ -140,7 +140,7 @@ export interface MessageWriter<TTransaction> {
   /** Writes all items or none. */
   write(items: readonly WriteItem[], options?: BatchOptions<TTransaction>): Promise<readonly AppendResult[]>
   /** Validates and serializes a message without writing it. Returns a promise only if its schema is asynchronous. */
-  prepare(item: WriteItem): NewMessage | Promise<NewMessage>
+  prepare(item: PreparedItem): NewMessage | Promise<NewMessage>
   /** Writes one message. */
   writeOne<T>(
     contract: MessageContract<T>,

@@ -18,6 +18,7 @@ import {
 } from '@litebus/core/adapter'
 import {
   encodePayload,
+  encodeRecurringPayload,
   type PayloadForms,
   sentForms,
   type ContractRegistry,
@@ -58,6 +59,9 @@ export interface WriterSettings {
   readonly currentTrace?: (() => TraceContext | undefined) | undefined
 }
 
+/** A message to prepare. With `recurs`, its body is stored once for all ticks of a recurring timer. */
+export type PreparedItem = WriteItem & { readonly recurs?: boolean }
+
 /**
  * Validates and serializes one message, and gives it its id. This happens before any write, so if it fails, nothing was
  * written. It is synchronous unless it has to wait, for example for a schema or an encryption key, and then throws
@@ -68,7 +72,7 @@ export interface WriterSettings {
  * @throws PayloadError when the message is refused by its schema or cannot be serialized, or received bytes cannot be
  * decoded or are refused.
  */
-export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
+export function prepareNow(item: PreparedItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   const prepared = prepareClear(item, settings)
   const cipher = settings.encryption && cipherOf(settings.encryption)
   // A delivery that is encrypted is stored as it is, so that receiving needs no key.
@@ -93,14 +97,14 @@ export function prepareNow(item: WriteItem, settings: WriterSettings): NewMessag
   )
 }
 
-function prepareClear(item: WriteItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
+function prepareClear(item: PreparedItem, settings: WriterSettings): NewMessage | Promise<NewMessage> {
   if (isValidated(item)) return prepareValidated(item, settings)
-  const { contract, message } = item
+  const { contract } = item
   const options = copyOptions(item.options ?? {})
   refuseFaults(options)
   const { body } = options
   if (body === undefined)
-    return andThen(encode(contract, message, settings), (forms) => {
+    return andThen(encode(item, settings), (forms) => {
       refuseTooLarge(forms.body, settings)
       return withForms(newMessage(contract, { options, body: forms.input, settings }), forms, settings)
     })
@@ -184,7 +188,8 @@ function newMessage(
     settings.storesContentType === true
       ? settings.registry.resolve(name, version).serializer?.contentType
       : undefined
-  const given = givenId(name, options, body)
+  const naming = withImpliedSendKey(name, options, body)
+  const given = givenId(name, naming, body)
   const message: Mutable<NewMessage> = shortLived({
     id: given ?? uuidV7(),
     contractName: name,
@@ -193,7 +198,7 @@ function newMessage(
   })
   if (given === undefined) message.idIsNew = true
   else if (
-    options.messageId === undefined ? isFirstOfItsKey(name, options, body) : options.keepsFirstBody === true
+    options.messageId === undefined ? isFirstOfItsKey(name, naming, body) : options.keepsFirstBody === true
   )
     message.idNamesSend = true
   // `storesContentType` is true only for an outbox. An inbox does not need `hasSendKey`, because that flag matters
@@ -229,8 +234,7 @@ function firstIdOf({ sourceId = '', messageId }: HandlerIdentity): string | unde
 }
 
 function encode(
-  contract: MessageContract<unknown>,
-  message: unknown,
+  { contract, message, recurs }: PreparedItem,
   { registry, strictPayloads }: WriterSettings,
 ): PayloadForms | Promise<PayloadForms> {
   const registered = registry.resolve(contract.name, contract.version)
@@ -239,7 +243,7 @@ function encode(
       `expected contract ${contract.name} in version ${String(registered.version)}, found version ${String(contract.version)}; write the version that is registered`,
     )
   }
-  return encodePayload(registered, message, strictPayloads)
+  return (recurs === true ? encodeRecurringPayload : encodePayload)(registered, message, strictPayloads)
 }
 
 /**
@@ -262,6 +266,19 @@ function isFirstOfItsKey(
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
   return true
+}
+
+/**
+ * Lets the idempotency key of a follow-up serve as its send key. A retry of the handler then repeats the message even if its payload
+ * differs, as by a timestamp. Another payload in the same run, or from another sender, still conflicts.
+ */
+function withImpliedSendKey(contractName: string, options: WriteOptions, body: Uint8Array): WriteOptions {
+  const { from, idempotency, tenantId = from?.tenantId ?? '' } = options
+  if (from === undefined || idempotency === undefined || (options.sendKey ?? options.messageId) !== undefined)
+    return options
+  if ((idempotency.mode ?? 'returnExisting') !== 'returnExisting') return options
+  const keyed = { ...options, sendKey: JSON.stringify(['idempotency', tenantId, idempotency.key]) }
+  return isFirstOfItsKey(contractName, keyed, body) ? keyed : options
 }
 
 /** The explicit id, or the id derived from a handler's send; `undefined` if a new id should be generated. */

@@ -8,7 +8,7 @@ import { isObject } from '../contracts/plain-data.ts'
 import { PayloadError } from '../errors/errors.ts'
 import { ignoreRejection } from '../../util/time/ignore-rejection.ts'
 import { declaredPayloadOf, isRandom } from './declared-payload.ts'
-import { runWork, wait, type Work } from './maybe-async.ts'
+import { andThen, runWork, wait, type Work } from './maybe-async.ts'
 import { differenceOf, locator, pathOf } from './members.ts'
 import { lossesDespiteSchema } from './schema-losses.ts'
 
@@ -49,6 +49,31 @@ export function encodePayload(
  */
 export async function encodeMessage<T>(contract: MessageContract<T>, message: T): Promise<Uint8Array> {
   return (await encodePayload(contract, message, true)).body
+}
+
+/**
+ * Like {@link encodePayload}, for a body that is sent many times. Its defaults are not stored, or each tick would have the same time.
+ *
+ * @throws PayloadError with `isStrict`, if a default is random: the attempts of one tick would see different values.
+ */
+export function encodeRecurringPayload(
+  contract: Contract,
+  message: unknown,
+  isStrict: boolean,
+): PayloadForms | Promise<PayloadForms> {
+  const withoutDefaults = async (forms: PayloadForms): Promise<PayloadForms> => {
+    const path =
+      isStrict && isJson(contract)
+        ? await omittedRandomDefault(contract, JSON.parse(Buffer.from(forms.declared).toString()))
+        : undefined
+    if (path === undefined) return { ...forms, body: forms.declared }
+    throw new PayloadError(
+      `expected ${path} in the payload of a recurring timer of ${label(contract)}, found that the schema generates it at random; set it, or identify each tick by context.messageId`,
+    )
+  }
+  return andThen(encodePayload(contract, message, isStrict), (forms) =>
+    forms.body === forms.declared ? forms : withoutDefaults(forms),
+  )
 }
 
 /** The path of a field that a JSON payload omits, and for which its schema has a random default. */
