@@ -57,11 +57,13 @@ export function createMemoryJobs(
       return rows.length === ids.length ? rows : [...rows, ...(await timers.read(ids))]
     },
     findByKey: (...key) => Promise.resolve(rowOfKey(state, [], ...key)?.message.id),
-    isKeyOfTenant: (contractName, keys) =>
+    hasKey: (contractName, keys, withTenant) =>
       Promise.resolve(
         [...state.byKey.values()].some(
           ({ message: { tenantId = '', idempotencyKey = '', ...message } }) =>
-            tenantId !== '' && message.contractName === contractName && keys.includes(idempotencyKey),
+            (tenantId !== '') === withTenant &&
+            message.contractName === contractName &&
+            keys.includes(idempotencyKey),
         ),
       ),
     list: ({ contractName, tenantId, states, before = Infinity, limit }) =>

@@ -1,4 +1,4 @@
-import type { TimerKey } from '@litebus/core/adapter'
+import type { TimerKey, TimerStore } from '@litebus/core/adapter'
 import { uniqueSendPrefix } from '@litebus/core/internal'
 import type { TimerTable } from './timer-table.ts'
 import type { Triggers } from './timer-triggers.ts'
@@ -8,19 +8,18 @@ export function nameOf({ key, contractName, tenantId = '' }: TimerKey): string {
   return JSON.stringify(['timer', key, contractName, tenantId])
 }
 
-/** See `TimerStore.isKeyOfTenant`. */
-export function isKeyOfTenant(
+/** See `TimerStore.hasKey`. */
+export function hasKey(
   { timers, firings }: TimerTable,
   triggers: Triggers,
-  contractName: string,
-  key: string,
+  ...[contractName, key, withTenant]: Parameters<TimerStore<unknown>['hasKey']>
 ): boolean {
   return [...timers.committed, ...triggers.log.committed()].some(([name, { message, firingId = '' }]) => {
     const [, itsKey, itsContract, tenantId] = JSON.parse(name) as string[]
     const isWaiting = message !== undefined || firings.committed.get(firingId)?.isCancelled === false
     return (
       isWaiting &&
-      tenantId !== '' &&
+      (tenantId !== '') === withTenant &&
       itsContract === contractName &&
       (itsKey === key || itsKey === uniqueSendPrefix + key)
     )

@@ -28,7 +28,7 @@ import {
 } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
 import { isActiveAfter } from './senders.ts'
-import { isKeyOfTenant, nameOf } from './timer-names.ts'
+import { hasKey, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
@@ -256,7 +256,7 @@ export function createMemoryTimers(
     setWhenReady: whenReady(set),
     trigger: whenReady(trigger),
     cancel: whenReady((call, transaction) => change(call, undefined, transaction)),
-    isKeyOfTenant: (contractName, key) => Promise.resolve(isKeyOfTenant(table, triggers, contractName, key)),
+    hasKey: (...given) => Promise.resolve(hasKey(table, triggers, ...given)),
     inbox: {
       startTimers(ids) {
         triggers.merge()

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { defineWorkflow, sendSignal } from '@litebus/bus'
 import { createTestBus } from '@litebus/bus/testing'
-import { defineContract, defineHandler, defineJob } from '@litebus/core'
+import { defineContract, defineHandler, defineJob, type MessageBusContext } from '@litebus/core'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
 
 const remind = defineContract<string>({ name: 'remind', version: 1 })
@@ -9,6 +9,7 @@ const other = defineContract<string>({ name: 'other', version: 1 })
 const approved = defineContract<string>({ name: 'approved', version: 1 })
 const review = defineJob<string, string>({ name: 'review', version: 1 })
 const audit = defineJob<string, string>({ name: 'audit', version: 1 })
+const paid = defineContract<null>({ name: 'paid', version: 1 })
 const refusal = /only a tenant has this key; pass its tenantId/u
 const hourMs = 3_600_000
 
@@ -17,7 +18,16 @@ describe.each(storageKinds)('in %s', (kind) => {
     const scope = new AsyncDisposableStack()
     const data = scope.use(await testStorage(kind))
     const ran: string[] = []
+    let inHandler: (context: MessageBusContext<unknown>) => Promise<unknown>
+    let answer: unknown
     const handlers = [
+      defineHandler({
+        contract: paid,
+        transactional: true,
+        async handle(_, context) {
+          answer = await inHandler(context as MessageBusContext<unknown>).catch(String)
+        },
+      }),
       ...[remind, other].map((contract) =>
         defineHandler({ contract, handle: (text) => void ran.push(text) }),
       ),
@@ -32,7 +42,14 @@ describe.each(storageKinds)('in %s', (kind) => {
       ),
     ]
     const bus = scope.use(await createTestBus({ ...data.forTestBus(), handlers }))
-    return Object.assign(scope, { bus, ran })
+    /** Makes a call in the handler of a tenant's message, and returns its answer or error. */
+    const asTenant = async (call: typeof inHandler) => {
+      inHandler = call
+      await bus.send(paid, null, { tenantId: 'acme' })
+      await bus.runUntilIdle()
+      return answer
+    }
+    return Object.assign(scope, { bus, ran, asTenant })
   }
 
   test.each(['timer', 'debounced timer', 'unique send'])(
@@ -59,6 +76,42 @@ describe.each(storageKinds)('in %s', (kind) => {
       expect(service.ran).toEqual([])
     },
   )
+
+  test.each(['timer', 'debounced timer', 'unique send'])(
+    "a cancel with a handler's tenant is refused while only a %s without a tenant has the key",
+    async (what) => {
+      await using service = await arrange()
+      const { bus, asTenant } = service
+      const [key, afterMs] = ['k', hourMs]
+      if (what === 'unique send') await bus.send(remind, 'due', { uniqueKey: key, afterMs })
+      else await bus.schedule(remind, 'due', { key, afterMs, ...(what !== 'timer' && { maxWaitMs: hourMs }) })
+
+      expect(await asTenant(({ cancel }) => cancel(remind, { key }))).toContain("pass tenantId: ''")
+      expect(await asTenant(({ cancel }) => cancel(remind, { key, tenantId: 'acme' }))).toBe('notFound')
+      expect(await asTenant(({ cancel }) => cancel(other, { key }))).toBe('notFound')
+      expect(await asTenant(({ cancel }) => cancel(remind, { key, tenantId: '' }))).toBe('cancelled')
+      await bus.schedule(remind, 'of another', { key, afterMs, tenantId: 'globex' })
+      expect(await asTenant(({ cancel }) => cancel(remind, { key }))).toBe('notFound')
+      await bus.advance(2 * hourMs)
+      expect(service.ran).toEqual(['of another'])
+    },
+  )
+
+  test("a signal with a handler's tenant is refused if only a job without a tenant has the key", async () => {
+    await using service = await arrange()
+    const { bus, asTenant } = service
+    await bus.send(review, '', { idempotency: { key: 'k' } })
+    await bus.send(review, '', { idempotency: { key: 'of globex' }, tenantId: 'globex' })
+    const signal = (more = {}) =>
+      asTenant((context) =>
+        sendSignal(context, approved, 'yes', { job: review, idempotencyKey: 'k', ...more }),
+      )
+
+    expect(await signal()).toContain("pass tenantId: ''")
+    for (const more of [{ tenantId: 'acme' }, { job: audit }, { idempotencyKey: 'of globex' }])
+      expect(await signal(more)).toBe('notFound')
+    expect(await signal({ tenantId: '' })).toBe('sent')
+  })
 
   test('a cancel is refused for a timer of a tenant that has fired, until its handler starts', async () => {
     await using service = await arrange()

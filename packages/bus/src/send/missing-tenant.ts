@@ -1,10 +1,16 @@
 /* Keeps a call by key from missing in silence because it names no tenant. A handler's sends inherit its tenant unseen. */
 import { ArgumentError } from '@litebus/core'
 
-/** The error for a call without a tenant whose key only a tenant has. It names neither, since both can be personal data. */
-export function missingTenant(kind: 'timer' | 'job', contractName: string): Error {
+/**
+ * The error for a call that names no tenant, and has missed its key. With `withTenant`, only a tenant has that key. Otherwise the
+ * call has inherited a tenant, but the key has none. The text names neither tenant nor key, since both can be personal data.
+ */
+export function missingTenant(kind: 'timer' | 'job', contractName: string, withTenant: boolean): Error {
+  const finding = withTenant
+    ? `only a tenant has this key; pass its tenantId, or tenantId: '' if you mean a ${kind} without a tenant`
+    : `only a ${kind} without a tenant has this key, although the handler's message has one; pass tenantId: '' for that ${kind}, or the handler's tenantId`
   return new ArgumentError(
-    `expected the tenant of the ${kind} of ${contractName}, found none, and only a tenant has this key; pass its tenantId, or tenantId: '' if you mean a ${kind} without a tenant. Nothing was changed`,
+    `expected the tenant of the ${kind} of ${contractName}, found none, and ${finding}. Nothing was changed`,
   )
 }
 

@@ -64,10 +64,16 @@ export interface JobStore {
     keys: readonly string[],
   ): Promise<string | undefined>
   /**
-   * Whether a row of a contract has one of these idempotency keys and any tenant. The store may stop after 1,000 tenants.
+   * Whether a row of a contract has one of these idempotency keys. With `withTenant`, only rows of any tenant count, and the
+   * store may stop after 1,000 tenants. Otherwise only rows without a tenant count.
    * A caller that is in a transaction passes it, so that the store need not wait for another connection.
    */
-  isKeyOfTenant(contractName: string, keys: readonly string[], transaction?: unknown): Promise<boolean>
+  hasKey(
+    contractName: string,
+    keys: readonly string[],
+    withTenant: boolean,
+    transaction?: unknown,
+  ): Promise<boolean>
   /** The selected rows, newest first. */
   list(selection: JobSelection): Promise<readonly { readonly id: string; readonly sequence: number }[]>
   /** Replaces the progress of a row, unless the lease is lost. */

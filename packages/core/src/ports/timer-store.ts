@@ -223,10 +223,10 @@ export interface TimerStore<TTransaction = unknown> {
   /** Removes a timer that has not started. It does not start while the transaction is open. */
   cancel(timer: TimerKey & TimerCall, transaction?: TTransaction): Promise<CancelOutcome>
   /**
-   * Whether any tenant has a timer or a unique send with this contract and key whose handler has not started. The store
-   * may stop after 1,000 timers with this key. See `JobStore.isKeyOfTenant` for `transaction`.
+   * Whether a timer or a unique send with this contract and key exists whose handler has not started. The store
+   * may stop after 1,000 timers with this key. See `JobStore.hasKey` for the last two parameters.
    */
-  isKeyOfTenant(contractName: string, key: string, transaction?: TTransaction): Promise<boolean>
+  hasKey(contractName: string, key: string, withTenant: boolean, transaction?: TTransaction): Promise<boolean>
   /** Reads the state, in one statement. */
   state(): Promise<TimerState>
   /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */

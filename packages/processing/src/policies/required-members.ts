@@ -59,7 +59,7 @@ export const inboxStoreMembers: Members<InboxStore> = {
   ...messageStoreMembers,
   startTimers: true,
   forgetTimerCalls: true,
-  jobs: { read: true, findByKey: true, isKeyOfTenant: true, list: true, setProgress: true, cancel: true },
+  jobs: { read: true, findByKey: true, hasKey: true, list: true, setProgress: true, cancel: true },
   output: { append: true, read: true, summarize: true, countChildren: true },
   rates: { change: true },
   steps: {
@@ -129,7 +129,7 @@ export const storageMembers: Members<{
     cancel: true,
     state: true,
     fire: true,
-    isKeyOfTenant: true,
+    hasKey: true,
     countPending: true,
     prune: true,
     advance: true,

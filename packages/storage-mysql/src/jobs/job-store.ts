@@ -66,7 +66,8 @@ export function createJobStore(context: Context, timers: PendingJobs): JobStore 
       return found
     },
     findByKey: (...key) => findByKey(read, t, ...key),
-    async isKeyOfTenant(contractName, keys) {
+    async hasKey(contractName, keys, withTenant) {
+      if (!withTenant) return (await findByKey(read, t, contractName, undefined, keys)) !== undefined
       for (const key of keys) {
         const [first, last] = keyNamesOfAllTenants(key)
         const found = await read(`SELECT 1 FROM (SELECT id FROM ${t.key} FORCE INDEX (PRIMARY)

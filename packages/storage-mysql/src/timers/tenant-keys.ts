@@ -7,16 +7,19 @@ import { parsed, type Read } from '../sql/rows.ts'
 import { timerNameOf, type Timer } from './timer-document.ts'
 import { documentsOf, keyStartOf } from './timer-table.ts'
 
-/** See `TimerStore.isKeyOfTenant`. */
-export async function isKeyOfTenant(
+/** See `TimerStore.hasKey`. */
+export async function hasKey(
   read: Read,
   t: Tables,
-  contractName: string,
-  key: string,
+  {
+    contractName,
+    key,
+    withTenant,
+  }: { readonly contractName: string; readonly key: string; readonly withTenant: boolean },
 ): Promise<boolean> {
   const keys = [key, uniqueSendPrefix + key]
   const withoutTenant = keys.map((one) => timerNameOf({ key: one, contractName }))
-  const mayMatch = `${isAmong('key_start', keys, keyStartOf)} AND NOT (${isAmong('name', withoutTenant, binary)})`
+  const mayMatch = `${isAmong('key_start', keys, keyStartOf)} AND ${withTenant ? 'NOT ' : ''}(${isAmong('name', withoutTenant, binary)})`
   const isOfContract = `contract = ${literal(contractName)}`
   // A timer that has fired has no contract. Only its rows in the inbox tell that.
   const documents = documentsOf(

@@ -31,7 +31,7 @@ import {
 import { integer, integerOrNull, nameOrNull, parsed, rowsOf, text, uuid } from '../sql/rows.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { createFire, firingCell, readShares } from './fire.ts'
-import { isKeyOfTenant } from './tenant-keys.ts'
+import { hasKey } from './tenant-keys.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
 import { timerNamesOf } from './timer-document.ts'
 import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf } from './timer-table.ts'
@@ -111,7 +111,7 @@ export function createTimers<TTransaction>(
       )
       return new Map(rows.map(({ contract, count }) => [text(contract), integer(count)]))
     },
-    isKeyOfTenant: (contractName, key) => isKeyOfTenant(read, t, contractName, key),
+    hasKey: (contractName, key, withTenant) => hasKey(read, t, { contractName, key, withTenant }),
     async prune() {
       const counts = [await pruneTimers(), await expireCells(context, pruneSize)]
       return counts.includes(pruneSize)

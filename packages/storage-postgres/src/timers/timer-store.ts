@@ -197,8 +197,8 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     merge,
     cancel: async (given, transaction) =>
       (await change(sql.cancel, { values: cancelValues(given), rows: [] }, transaction)) as CancelOutcome,
-    isKeyOfTenant(contractName, key, transaction) {
-      const ofTenants = `t.contract_name = $1::text and t.tenant > ''`
+    hasKey(contractName, key, withTenant, transaction) {
+      const ofTenants = `t.contract_name = $1::text and t.tenant ${withTenant ? '>' : '='} ''`
       const text = `select null from (select t.fired_at, t.firing_id from ${timer} t
             where t.key in ($2::text, $3::text) and ${ofTenants} limit 1000) t
           where ${isPending} or exists (select from ${timerFiring} f where f.id = t.firing_id and not f.is_cancelled ${rowByRow})

@@ -33,8 +33,8 @@ export function createJobKeys(store: JobStore, { groupsOf, lineageOf, refresh }:
       const keys = await storedKeys(contractName, idempotencyKey)
       if (!isStorableText(tenantId ?? '')) return undefined
       const id = await store.findByKey(contractName, tenantId, keys)
-      if ((id ?? tenantId) === undefined && (await store.isKeyOfTenant(contractName, keys)))
-        throw missingTenant('job', contractName)
+      if ((id ?? tenantId) === undefined && (await store.hasKey(contractName, keys, true)))
+        throw missingTenant('job', contractName, true)
       return id
     },
   }
