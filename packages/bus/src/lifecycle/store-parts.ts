@@ -99,7 +99,7 @@ export function createStoreParts<TTransaction>(
       )
     if ((left?.unpublished ?? 0) > 0 && !service.hasPeers())
       logger.warn(
-        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop()',
+        'messages stay in the outbox until a bus runs again: in a script, call drain() before stop(), and check that it leaves nothing unpublished',
         { ...left },
       )
     runtime.senders.markClosed()

@@ -103,7 +103,7 @@ function findingOf(
     check: 'queues',
     severity: 'warning',
     problem: `${name} ${loss === 'missing' ? 'was missing' : 'was read from outside this database'} within the last day, so ${stream === undefined ? 'commands' : 'events'} for ${receiver} may be lost.`,
-    remedy: `Replay with --to ${receiver} in each service that sends to it, also those in other databases. Then acknowledge the loss here.`,
+    remedy: `Replay with --to ${receiver} in each service that sends to it, also those in other databases. Then run litebus acknowledge here.`,
     alarm: { name, ...(receiver === service ? { receiver } : { replay: { to: receiver } }) },
   }
 }
