@@ -96,6 +96,20 @@ describe('a stored payload', () => {
       { ...row },
       { id: '7' },
     ],
+    [
+      'such a transform, if no declared field is given',
+      z.object({ locale: z.string().optional() }).transform((one) => new Bag(one)),
+      row,
+      {},
+    ],
+    [
+      'a copy of the input, and a transform that adds a URL',
+      z
+        .preprocess((one: object) => ({ ...one }), user)
+        .transform((one) => ({ ...one, link: new URL('app:/a') })),
+      row,
+      { id: '7' },
+    ],
     ['a transform to text', user.transform(({ id }) => id), row, { id: '7' }],
     ['a transform that adds a secret', user.transform((one) => ({ ...one, key: 'k' })), row, { id: '7' }],
     [
@@ -130,7 +144,10 @@ describe('a stored payload', () => {
 
   it.each<[string, Schema]>([
     ['private fields', z.object({ style: anyFields.transform((one) => new Bag(one)) })],
-    ['private fields, unread', z.object({ style: z.any().transform((one) => new Bag(one)) })],
+    [
+      'private fields, unread',
+      z.object({ style: z.custom<Record<string, unknown>>().transform((one) => new Bag(one)) }),
+    ],
     ['a loose object', z.looseObject({}).transform((one) => new Bag(one))],
     ['a renamed list', z.object({ style: anyFields }).transform(({ style }) => ({ all: [new Bag(style)] }))],
     [
@@ -201,7 +218,8 @@ describe('a stored payload', () => {
 
   it('is not refused if the clock moves between two validations of a schema that derives an age', async () => {
     let now = 5000
-    using _ = jest.spyOn(Date, 'now').mockImplementation(() => now)
+    using scope = new DisposableStack()
+    scope.use(jest.spyOn(Date, 'now').mockImplementation(() => now))
     for (let movesAt = 1; movesAt <= 8; movesAt++) {
       let validations = 0
       const schema = z.object({ at: z.number() }).transform(({ at }) => {

@@ -2,7 +2,6 @@
  * Finds the fields that a schema may have kept out of sight. A transform can pass an object to a class with private fields, or to a
  * closure. No change of such a field shows in the result, so it looks undeclared. But a schema that strips a field does not read it.
  */
-import { isDate } from '../../util/time/is-date.ts'
 import { fieldOf, isData, isObject, type Fields } from '../contracts/plain-data.ts'
 import type { Work } from './maybe-async.ts'
 import { locator, withValues, type Member } from './members.ts'
@@ -23,15 +22,22 @@ export function* findHidden(
   }
   const suspects = members.filter(({ holder }) => mayHide(holder))
   if (suspects.length === 0) return suspects
-  const probe = withValues(payload, suspects, ({ given }) => given)
-  const copyOf = locator(probe)
-  const holders = new Map(suspects.map(({ holder }) => [holder, copyOf(holder) as Fields]))
-  const reads = new Map([...holders].map(([holder, copy]) => [holder, recordReads(copy)]))
+  const copy = withValues(payload, suspects, ({ given }) => given)
+  const copyOf = locator(copy)
+  const reads = new Map(suspects.map(({ holder }) => [holder, new Set<string>()]))
+  const watched = [...reads].map(([holder, read]) => [holder, recording(copyOf(holder), read)] as const)
+  let probe = copy
+  for (const [holder, proxy] of watched)
+    if (holder?.holder === undefined) probe = proxy
+    else Object.defineProperty(copyOf(holder.holder), holder.key, { value: proxy })
   yield* trials.answerTo(probe)
   return suspects.filter(({ holder, key }) => reads.get(holder)?.size === 0 || reads.get(holder)?.has(key))
 }
 
-/** Whether the result for an object is opaque, or has something opaque in a field that the object lacks. */
+/**
+ * Whether the result for an object is opaque, or has something opaque in a field that the object lacks. An instance with `toJSON`
+ * shows its content, and one with a tag is a value of the runtime, such as a `URL`.
+ */
 function hasOpaqueAddition({ given, made }: Member): boolean {
   const values = new Set(
     isData(made)
@@ -40,21 +46,20 @@ function hasOpaqueAddition({ given, made }: Member): boolean {
   )
   for (const value of values) {
     if (typeof value === 'function') return true
-    if (!isObject(value) || isDate(value) || ArrayBuffer.isView(value)) continue
-    const isCollection = value instanceof Map || value instanceof Set
-    if (!isCollection && !isData(value)) return true
-    for (const inner of isCollection ? value : Object.values(value)) values.add(inner)
+    if (value instanceof Map || value instanceof Set) for (const item of value) values.add(item)
+    else if (isData(value)) for (const field of Object.values(value)) values.add(field)
+    else if (isObject(value) && !('toJSON' in value || Symbol.toStringTag in value)) return true
   }
   return false
 }
 
-/** Replaces the fields of an object by accessors, and returns the set to which they add their names. */
-function recordReads(holder: Fields): ReadonlySet<string> {
-  const read = new Set<string>()
-  for (const [key, value] of Object.entries(holder))
-    Object.defineProperty(holder, key, {
-      get: () => (read.add(key), value),
-      set: () => undefined,
-    })
-  return read
+/** Returns a view of an object that adds the name of each field that is read to `read`, also if the object lacks it. */
+function recording(holder: unknown, read: Set<string>): unknown {
+  return new Proxy(holder as Fields, {
+    get(target, key): unknown {
+      // These two tell a promise or a plain object.
+      if (typeof key === 'string' && key !== 'then' && key !== 'constructor') read.add(key)
+      return Reflect.get(target, key)
+    },
+  })
 }
