@@ -14,7 +14,7 @@ import {
 } from '@litebus/core'
 import { uuidV7 } from '@litebus/core/internal'
 import { cipherOf } from '@litebus/processing/internal'
-import { createSends } from '@litebus/operations'
+import { createSends, createServiceOperations } from '@litebus/operations'
 import { z } from 'zod'
 import { encryption } from '../../../support/payloads/keys.ts'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -152,6 +152,34 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect(seen).toEqual([{ cents: 101 }])
   })
 
+  it('an idempotency key refuses the payload that a handler sends after a correction', async () => {
+    await using service = await open()
+    const order = defineContract<number>({ name: 'order', version: 1 })
+    const answers: unknown[] = []
+    const handler = defineHandler({
+      contract: order,
+      async handle(cents, context) {
+        const { send } = context as MessageBusContext<unknown>
+        const sending = send(stripped, { cents }, { idempotency: { key: 'invoice' } })
+        answers.push(await sending.then(({ outcome }) => outcome, String))
+        return reject({ code: 'TOO_MUCH' })
+      },
+    })
+    const bus = await service.test({ handlers: [handler, reading(stripped, [])] })
+    const { id } = await bus.deliver(order, 1000)
+    const operations = createServiceOperations({
+      storage: bus.storage,
+      principal: 'on-call',
+      credentials: { application: ['app'] },
+      logger,
+      ...common,
+    })
+    await operations.act({ action: 'correct', id, body: '10' }, { actor: 'ann', reason: 'typo' })
+    await bus.storage.inbox.requeue({ ids: [id] })
+    await bus.runUntilIdle()
+    expect(answers).toEqual(['sent', expect.stringContaining("'keepFirst'")])
+  })
+
   it('a recurring timer refuses to omit a random default, and leaves the other defaults to each tick', async () => {
     await using service = await open()
     const seen: unknown[] = []
@@ -164,7 +192,7 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     const bus = await service.test({ handlers: [reading(billed, seen)] })
     const series = { key: 'ann', everyMs: 60_000 }
     await expect(bus.scheduleRecurring(billed, row as never, series)).rejects.toThrow('message.id')
-    await bus.scheduleRecurring(billed, { ...row, id: 'own' } as never, series)
+    await bus.scheduleRecurring(billed, { ...row, id: 'own' }, series)
     for (day = 2; day <= 3; day++) await bus.advance(60_000)
     expect(seen).toEqual([2, 3].map((day) => ({ id: 'own', cents: 100, day })))
   })

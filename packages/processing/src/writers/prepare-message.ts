@@ -19,6 +19,7 @@ import {
 import {
   encodePayload,
   encodeRecurringPayload,
+  executionOf,
   type PayloadForms,
   sentForms,
   type ContractRegistry,
@@ -270,14 +271,16 @@ function isFirstOfItsKey(
 
 /**
  * Lets the idempotency key of a follow-up serve as its send key. A retry of the handler then repeats the message even if its payload
- * differs, as by a timestamp. Another payload in the same run, or from another sender, still conflicts.
+ * differs, as by a timestamp. Another payload in the same run, from another sender, or after a correction still conflicts.
  */
 function withImpliedSendKey(contractName: string, options: WriteOptions, body: Uint8Array): WriteOptions {
   const { from, idempotency, tenantId = from?.tenantId ?? '' } = options
   if (from === undefined || idempotency === undefined || (options.sendKey ?? options.messageId) !== undefined)
     return options
   if ((idempotency.mode ?? 'returnExisting') !== 'returnExisting') return options
-  const keyed = { ...options, sendKey: JSON.stringify(['idempotency', tenantId, idempotency.key]) }
+  const { message: { body: handled = new Uint8Array() } = {}, key } = executionOf(from)
+  const cause = key?.digest('send', handled) ?? createHash('sha256').update(handled).digest('hex')
+  const keyed = { ...options, sendKey: JSON.stringify(['idempotency', tenantId, idempotency.key, cause]) }
   return isFirstOfItsKey(contractName, keyed, body) ? keyed : options
 }
 
