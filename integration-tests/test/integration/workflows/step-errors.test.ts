@@ -69,6 +69,15 @@ describe('the class of the error of a step', () => {
   it.each<[string, (error: unknown, step: Parameters<Flow>[0]['step']) => unknown, object]>([
     ['in a helper', isDeclined, {}],
     ['in a step', (error, step) => step('test', () => isDeclined(error)), {}],
+    [
+      'in a step that swallows errors',
+      (error, step) =>
+        step('test', async () => {
+          const [answer] = await Promise.allSettled([Promise.resolve(error).then(isDeclined)])
+          return answer.status === 'fulfilled' && answer.value
+        }),
+      {},
+    ],
     ['of a cause', (error) => isDeclined((error as Error).cause), {}],
     ['beside a listed base class', isDeclined, { errors: { PaymentError } }],
   ])('is not tested %s while it is unlisted: the job waits until it is listed', async (_, test, options) => {
@@ -103,6 +112,18 @@ describe('the class of the error of a step', () => {
     expect(await caught(thrown, options)).toEqual({ seen, warns: false })
   })
 
+  it('does not hold a job whose step throws the copy of an AggregateError again', async () => {
+    const warn = jest.fn()
+    const flow: Flow = async ({ step }) => {
+      const copy = await step('any', () => Promise.any([])).catch((error: unknown) => error as Error)
+      await step('report', () => Promise.reject(copy)).catch(() => undefined)
+    }
+    await using service = await open(storageKind, workflow(flow), { logger: { ...logger, warn } })
+    await service.start()
+    await service.bus.advance(hour)
+    expect(JSON.stringify(warn.mock.calls)).not.toContain('instanceof')
+  })
+
   it('can be tested without an error once the run is over', async () => {
     let kept: unknown
     await using service = await open(
@@ -118,10 +139,20 @@ describe('the class of the error of a step', () => {
 
   it('causes a warning if it is lost, and its class answers instanceof in a way of its own', async () => {
     class Branded extends Error {
-      static override [Symbol.hasInstance] = (value: unknown) => 'brand' in Object(value)
+      static override [Symbol.hasInstance] = (value: unknown) =>
+        Object.hasOwn(Object(value) as object, 'brand')
     }
     expect((await caught(new Branded(), {})).warns).toBe(true)
-    expect((await caught(new (class Plain {})() as Error, {})).warns).toBe(true)
+    expect(
+      (
+        await caught(
+          new (class Plain {
+            status = 402
+          })() as never,
+          {},
+        )
+      ).warns,
+    ).toBe(true)
     expect((await caught(new Branded(), { errors: {} })).warns).toBe(false)
   })
 

@@ -32,6 +32,6 @@ function innerOf(error: unknown): { readonly error: unknown } | undefined {
 /** By name as well as by class: an aggregate may come from another realm. */
 export function isAggregate(error: unknown): error is { readonly errors: readonly unknown[] } {
   if (typeof error !== 'object' || error === null) return false
-  if (!(error instanceof AggregateError) && (error as Error).name !== 'AggregateError') return false
-  return Array.isArray((error as AggregateError).errors)
+  const { errors, name } = error as AggregateError
+  return Array.isArray(errors) && (name === 'AggregateError' || error instanceof AggregateError)
 }

@@ -1,6 +1,7 @@
 import { isLiteBusError } from '@litebus/core'
 import { isRetryOrReject, stepValueLosses } from '@litebus/core/internal'
 import { encodeJobValue, parseJobValue } from '@litebus/processing/internal'
+import { unlessRefused } from '../run/calling-attempt.ts'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { RunParts } from '../run/run-parts.ts'
 import type { StepOutcome } from './call.ts'
@@ -22,7 +23,7 @@ export async function tryWork<TTransaction>(
 ): Promise<StepOutcome<unknown>> {
   const reached: { result?: StepResult } = {}
   const finish = async (transaction?: TTransaction): Promise<NewStep> => {
-    const value = await work(transaction)
+    const value = await unlessRefused(() => work(transaction))
     if (isRetryOrReject(value)) throw (reached.result = new StepResult(value))
     return {
       ...step,
