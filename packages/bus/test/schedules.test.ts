@@ -155,6 +155,7 @@ describe('a schedule', () => {
   describe('of a workflow', () => {
     const sleeping = (terms = {}) =>
       defineWorkflow({ contract: remind, ...terms, handle: (_, { sleep }) => sleep('grace', 3 * day) })
+    const [queue, sleep] = [{ receive: () => '' }, (ms: number) => ms]
     const series = { key: 'a', cron: '0 3 * * *' }
 
     it('is refused if the workflow waits, and so would hold back the next ticks', async () => {
@@ -169,7 +170,10 @@ describe('a schedule', () => {
       ['the workflow has onWait', sleeping({ onWait: 'holdKey' }), {}],
       [
         'the workflow only has steps',
-        defineWorkflow({ contract: remind, handle: (_, { step }) => step('sleep', () => undefined) }),
+        defineWorkflow({
+          contract: remind,
+          handle: (_, { step }) => step(`receive(a, b)`, () => void [queue.receive(), sleep(Math.max(1, 2))]),
+        }),
         {},
       ],
     ])('is accepted if %s', async (_, handler, more) => {

@@ -12,7 +12,7 @@ export function nameOf({ key, contractName, tenantId = '' }: TimerKey): string {
 export function hasKey(
   { timers, firings }: TimerTable,
   triggers: Triggers,
-  ...[contractName, key, withTenant]: Parameters<TimerStore<unknown>['hasKey']>
+  ...[contractName, key, withTenant]: Parameters<TimerStore['hasKey']>
 ): boolean {
   return [...timers.committed, ...triggers.log.committed()].some(([name, { message, firingId = '' }]) => {
     const [, itsKey, itsContract, tenantId] = JSON.parse(name) as string[]

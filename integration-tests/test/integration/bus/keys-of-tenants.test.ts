@@ -25,7 +25,7 @@ describe.each(storageKinds)('in %s', (kind) => {
         contract: paid,
         transactional: true,
         async handle(_, context) {
-          answer = await inHandler(context as MessageBusContext<unknown>).catch(String)
+          answer = await inHandler(context).catch(String)
         },
       }),
       ...[remind, other].map((contract) =>

@@ -89,7 +89,7 @@ it('a nested transaction is refused in one that the storage has not opened, unle
   const answers: unknown[] = []
   const bus = scope.use(
     await createTestBus({
-      storage: { advanceTime: () => Promise.resolve(), ...postgresStorage({ connection: url }) },
+      storage: postgresStorage({ connection: url }),
       logger: silentLogger,
       handlers: [
         defineHandler({ contract: effect, handle: () => undefined }),

@@ -73,7 +73,6 @@ test('no stage uses a test file of another, except as declared', () => {
       'integration-tests/support/packaging/projects.ts',
       // They contain their own names.
       'packages/storage-postgres/test/integration/schema-file.test.ts',
-      'integration-tests/test/integration/bus/transaction-scope.test.ts',
       'integration-tests/test/integration/operations/stalls.test.ts',
     ].toSorted(),
   )

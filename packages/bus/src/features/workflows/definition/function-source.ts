@@ -1,7 +1,10 @@
 /* Reads the source of a workflow's function, so that a mistake is refused at start. What the function does in its helpers is not seen. */
 
 function codeOf(handle: unknown): string {
-  return String(handle).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"/gsu, '')
+  return String(handle).replaceAll(
+    /\/\*.*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/gsu,
+    '',
+  )
 }
 
 /** The first class, other than a global one, for which a function tests with `instanceof`. */
@@ -10,7 +13,7 @@ export function testedClassOf(handle: unknown): string | undefined {
   return names.find((name) => !(name in globalThis))
 }
 
-/** Whether a function uses `sleep` or `receive`. A `sleep` with one argument is another function than the workflow's. */
+/** Whether a function renames `sleep` or `receive`, as a minifier does, or calls one with several arguments. */
 export function usesWaits(handle: unknown): boolean {
-  return /\breceive\b|\bsleep\b(?!\([^,()]*\))/u.test(codeOf(handle))
+  return /\b(?:sleep|receive)(?::|\((?:[^,()]|\([^()]*\))*,)/u.test(codeOf(handle))
 }
