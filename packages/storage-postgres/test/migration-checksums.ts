@@ -13,6 +13,7 @@ export const releasedChecksums: Readonly<Record<string, string>> = {
   6: 'e2a803490ca5646865a6a3a58fe0654b5af18a99e44c8db90ee8214a9b3da391',
   7: 'a682450d2f70d094a95c0f54a449782e905ca101f16a259cdd019651cc27dcc4',
   8: 'd612835f19874f4da9a2f8c9288aeec986ce23189601a9846d88352dcabbae09',
+  9: '5eb19330cc410076728bfa11601bd4b246a04a62d79a0cb4345f4bf7eb231d77',
 }
 
 const [, version = '', checksum = ''] =
