@@ -148,6 +148,14 @@ describe('a stored payload', () => {
       'private fields, unread',
       z.object({ style: z.custom<Record<string, unknown>>().transform((one) => new Bag(one)) }),
     ],
+    [
+      'an object that redacts itself',
+      z.object({
+        style: anyFields.transform((one) =>
+          Object.assign(new Bag(one), { toJSON: () => 'hidden', [Symbol.toStringTag]: 'Bag' }),
+        ),
+      }),
+    ],
     ['a loose object', z.looseObject({}).transform((one) => new Bag(one))],
     ['a renamed list', z.object({ style: anyFields }).transform(({ style }) => ({ all: [new Bag(style)] }))],
     [

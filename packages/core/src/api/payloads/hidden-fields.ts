@@ -34,10 +34,7 @@ export function* findHidden(
   return suspects.filter(({ holder, key }) => reads.get(holder)?.size === 0 || reads.get(holder)?.has(key))
 }
 
-/**
- * Whether the result for an object is opaque, or has something opaque in a field that the object lacks. An instance with `toJSON`
- * shows its content, and one with a tag is a value of the runtime, such as a `URL`.
- */
+/** Whether the result for an object is opaque, or has something opaque in a field that the object lacks. */
 function hasOpaqueAddition({ given, made }: Member): boolean {
   const values = new Set(
     isData(made)
@@ -48,9 +45,15 @@ function hasOpaqueAddition({ given, made }: Member): boolean {
     if (typeof value === 'function') return true
     if (value instanceof Map || value instanceof Set) for (const item of value) values.add(item)
     else if (isData(value)) for (const field of Object.values(value)) values.add(field)
-    else if (isObject(value) && !('toJSON' in value || Symbol.toStringTag in value)) return true
+    else if (isObject(value) && !isOfRuntime(value)) return true
   }
   return false
+}
+
+/** Whether an instance is a built-in value, such as a `Date`, a `URL` or an `Intl.Locale`. */
+function isOfRuntime(value: object): boolean {
+  const [, name = 'Object'] = Object.prototype.toString.call(value).split(/[ .\]]/u)
+  return name !== 'Object' && name in globalThis
 }
 
 /** Returns a view of an object that adds the name of each field that is read to `read`, also if the object lacks it. */
