@@ -152,33 +152,42 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect(seen).toEqual([{ cents: 101 }])
   })
 
-  it('an idempotency key refuses the payload that a handler sends after a correction', async () => {
-    await using service = await open()
-    const order = defineContract<number>({ name: 'order', version: 1 })
-    const answers: unknown[] = []
-    const handler = defineHandler({
-      contract: order,
-      async handle(cents, context) {
+  it.each(['handler', 'step'])(
+    'an idempotency key refuses the payload that a %s sends after a correction',
+    async (sender) => {
+      await using service = await open()
+      const order = defineContract<number>({ name: 'order', version: 1 })
+      const answers: unknown[] = []
+      const handle = async (cents: number, context: object) => {
         const { send } = context as MessageBusContext<unknown>
         const sending = send(stripped, { cents }, { idempotency: { key: 'invoice' } })
         answers.push(await sending.then(({ outcome }) => outcome, String))
         return reject({ code: 'TOO_MUCH' })
-      },
-    })
-    const bus = await service.test({ handlers: [handler, reading(stripped, [])] })
-    const { id } = await bus.deliver(order, 1000)
-    const operations = createServiceOperations({
-      storage: bus.storage,
-      principal: 'on-call',
-      credentials: { application: ['app'] },
-      logger,
-      ...common,
-    })
-    await operations.act({ action: 'correct', id, body: '10' }, { actor: 'ann', reason: 'typo' })
-    await bus.storage.inbox.requeue({ ids: [id] })
-    await bus.runUntilIdle()
-    expect(answers).toEqual(['sent', expect.stringContaining("'keepFirst'")])
-  })
+      }
+      const handler =
+        sender === 'handler'
+          ? defineHandler({ contract: order, handle })
+          : defineWorkflow({
+              contract: order,
+              async handle(cents, { step }) {
+                await step('bill', (own) => handle(cents, own))
+              },
+            })
+      const bus = await service.test({ handlers: [handler, reading(stripped, [])] })
+      const { id } = await bus.deliver(order, 1000)
+      const operations = createServiceOperations({
+        storage: bus.storage,
+        principal: 'on-call',
+        credentials: { application: ['app'] },
+        logger,
+        ...common,
+      })
+      await operations.act({ action: 'correct', id, body: '10' }, { actor: 'ann', reason: 'typo' })
+      await bus.storage.inbox.requeue({ ids: [id] })
+      await bus.runUntilIdle()
+      expect(answers).toEqual(['sent', expect.stringContaining("'keepFirst'")])
+    },
+  )
 
   it('a recurring timer refuses to omit a random default, and leaves the other defaults to each tick', async () => {
     await using service = await open()

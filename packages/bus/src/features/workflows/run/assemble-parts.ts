@@ -244,8 +244,8 @@ function stepContextOf<TTransaction>(
   transaction: TTransaction | undefined,
 ): StepContext<TTransaction> {
   const from = { ...context, sent: new Map<string, number>(), handler }
-  const { key, sagaCause } = executionOf(context)
-  startExecution(from, { key, sagaCause })
+  const { message, key, sagaCause } = executionOf(context)
+  startExecution(from, { message, key, sagaCause })
   return {
     ...from,
     ...(transaction !== undefined && { transaction }),
