@@ -154,8 +154,12 @@ describe('a schedule', () => {
 
   describe('of a workflow', () => {
     const sleeping = (terms = {}) =>
-      defineWorkflow({ contract: remind, ...terms, handle: (_, { sleep }) => sleep('grace', 3 * day) })
-    const [queue, sleep] = [{ receive: () => '' }, (ms: number) => ms]
+      defineWorkflow({
+        contract: remind,
+        ...terms,
+        handle: (text, { sleep }) => sleep(String(Number(text.trim())), 3 * day),
+      })
+    const [queue, sleep] = [{ receive: (ms: number) => ms }, (ms: number) => ms]
     const series = { key: 'a', cron: '0 3 * * *' }
 
     it('is refused if the workflow waits, and so would hold back the next ticks', async () => {
@@ -172,7 +176,7 @@ describe('a schedule', () => {
         'the workflow only has steps',
         defineWorkflow({
           contract: remind,
-          handle: (_, { step }) => step(`receive(a, b)`, () => void [queue.receive(), sleep(Math.max(1, 2))]),
+          handle: (_, { step }) => step(`receive(a, b)`, () => void queue.receive(sleep(Math.max(1, 2)))),
         }),
         {},
       ],

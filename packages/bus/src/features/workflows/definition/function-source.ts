@@ -13,7 +13,24 @@ export function testedClassOf(handle: unknown): string | undefined {
   return names.find((name) => !(name in globalThis))
 }
 
-/** Whether a function renames `sleep` or `receive`, as a minifier does, or calls one with several arguments. */
+/**
+ * Whether a function renames `sleep` or `receive`, as a minifier does, or calls one with several arguments. Node replaces
+ * type arguments by spaces.
+ */
 export function usesWaits(handle: unknown): boolean {
-  return /\b(?:sleep|receive)(?::|\((?:[^,()]|\([^()]*\))*,)/u.test(codeOf(handle))
+  const code = codeOf(handle)
+  return [...code.matchAll(/\b(?:sleep|receive)\s*[:(]/gu)].some(
+    ({ 0: found, index }) => found.endsWith(':') || hasSeveralArguments(code.slice(index + found.length)),
+  )
+}
+
+/** Takes the code that follows the opening parenthesis of a call. */
+function hasSeveralArguments(code: string): boolean {
+  let depth = 0
+  for (const char of code) {
+    if ('([{'.includes(char)) depth++
+    else if (')]}'.includes(char) && depth-- === 0) return false
+    else if (char === ',' && depth === 0) return true
+  }
+  return false
 }
