@@ -41,7 +41,7 @@ async function start(options: Partial<BusOptions<unknown>> = {}) {
 
 /** Runs the command that an earlier one has suggested, as an operator does who has accepted its plan. */
 async function follow({ out, err }: Ran, name: string, ...more: readonly string[]): Promise<Ran> {
-  const line = new RegExp(`litebus (${name} .*--.*)`).exec(`${out}\n${err}`)?.[1] ?? ''
+  const line = new RegExp(`litebus (${name} .*[^.\\n])$`, 'mu').exec(`${out}\n${err}`)?.[1] ?? ''
   const ran = await cli(...line.replace(/(?<=--reason .*) --dry-run$/u, '').split(' '), ...more)
   expect(ran).toEqual({ ...ran, code: 0 })
   return ran
