@@ -1,8 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { describe, expect, it } from '@jest/globals'
 import { manualClock } from '@litebus/conformance'
-import { defineContract, defineHandler, retry, silentLogger, type LogFields } from '@litebus/core'
+import { defineContract, defineHandler, retry, silentLogger, type Clock, type LogFields } from '@litebus/core'
 import { memoryStorage } from '@litebus/storage-memory'
+import { tickMs } from '../src/background/tasks.ts'
 import { createBus, defineWorkflow, type Schedule } from '../src/index.ts'
 
 const [hour, day] = [3_600_000, 86_400_000]
@@ -18,6 +19,9 @@ describe('a schedule', () => {
   function cluster(startAt: string) {
     const clock = manualClock(Date.parse(startAt))
     const storage = memoryStorage({ clock })
+    // Days pass here. Each instance would check its registration every second, where twice a minute keeps it alive.
+    const schedule: Clock['schedule'] = (ms, run) => clock.schedule(ms === tickMs ? 30_000 : ms, run)
+    const busClock = { ...clock, schedule }
     const seen: string[] = []
     const logged: string[] = []
     const log = (text: string, fields?: LogFields) => void logged.push(`${text} ${JSON.stringify(fields)}`)
@@ -28,7 +32,7 @@ describe('a schedule', () => {
           storage: { ...storage, inbox: storage.another().inbox },
           handlers: [handler],
           schedules,
-          clock,
+          clock: busClock,
           logger: { ...silentLogger, info: log, warn: log, error: log },
           worker: { pollMs: hour, retention: false },
         }),
