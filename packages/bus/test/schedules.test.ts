@@ -173,6 +173,22 @@ describe('a schedule', () => {
       await expect(createBus(options).scheduleRecurring(remind, '', series)).rejects.toThrow(remedy)
     })
 
+    it.each<Parameters<typeof defineWorkflow<string>>[0]['handle']>([
+      (_, { sleep: a, signal: { aborted: b } }) => a(String(b), day),
+      async function (_, { sleep: a }) {
+        await a('pause', day)
+      },
+      (_, context) => {
+        const { sleep: a } = context
+        return a('pause', day)
+      },
+    ])('is refused if a minifier has renamed the wait (%#)', (handle) => {
+      const handlers = [defineWorkflow({ contract: remind, handle })]
+      expect(() =>
+        createBus({ storage: memoryStorage(), handlers, schedules: ticking('0 3 * * *') }),
+      ).toThrow('expected overlap')
+    })
+
     it.each([
       ['the schedule has overlap', sleeping(), { overlap: 'skip' } as const],
       ['the workflow has onWait', sleeping({ onWait: 'holdKey' }), {}],
@@ -181,6 +197,14 @@ describe('a schedule', () => {
         defineWorkflow({
           contract: remind,
           handle: (_, { step }) => step(`receive(a, b)`, () => void queue.receive(sleep(Math.max(1, 2)))),
+        }),
+        {},
+      ],
+      [
+        'an object in the workflow has such a field',
+        defineWorkflow({
+          contract: remind,
+          handle: (text, { step }) => step('save', () => void JSON.stringify({ sleep: 5, receive: text })),
         }),
         {},
       ],

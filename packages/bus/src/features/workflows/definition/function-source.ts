@@ -19,18 +19,22 @@ export function testedClassOf(handle: unknown): string | undefined {
  */
 export function usesWaits(handle: unknown): boolean {
   const code = codeOf(handle)
-  return [...code.matchAll(/\b(?:sleep|receive)\s*[:(]/gu)].some(
-    ({ 0: found, index }) => found.endsWith(':') || hasSeveralArguments(code.slice(index + found.length)),
-  )
+  return [...code.matchAll(/\b(?:sleep|receive)\s*[:(]/gu)].some(({ 0: found, index }) => {
+    const { hasComma, after } = restOfBrackets(code.slice(index + found.length))
+    return found.endsWith(':') ? afterPattern.test(after) : hasComma
+  })
 }
 
-/** Takes the code that follows the opening parenthesis of a call. */
-function hasSeveralArguments(code: string): boolean {
-  let depth = 0
-  for (const char of code) {
-    if ('([{'.includes(char)) depth++
-    else if (')]}'.includes(char) && depth-- === 0) return false
-    else if (char === ',' && depth === 0) return true
+/** What tells a destructuring pattern from an object: it is assigned to, or is the last parameter of a function. */
+const afterPattern = /^\s*(?:=(?!=)|(?:,\s*)?\)\s*(?:=>|\{))/u
+
+/** Takes code that begins inside brackets. Returns whether these have a further comma, and the code after them. */
+function restOfBrackets(code: string): { readonly hasComma: boolean; readonly after: string } {
+  let [depth, hasComma] = [0, false]
+  for (const { 0: sign, index } of code.matchAll(/[()[\]{},]/gu)) {
+    if (sign === ',') hasComma ||= depth === 0
+    else if ('([{'.includes(sign)) depth++
+    else if (depth-- === 0) return { hasComma, after: code.slice(index + 1) }
   }
-  return false
+  return { hasComma, after: '' }
 }
