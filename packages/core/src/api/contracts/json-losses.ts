@@ -32,10 +32,11 @@ export function isExactJson(message: unknown): boolean {
 
 /**
  * Like `jsonLosses`, for the value of a step. Its type tells the caller that an object is replaced by the result of its
- * `toJSON`, so only that result has to be safe.
+ * `toJSON`, so only that result has to be safe. A step also keeps `undefined` in an array.
  */
 export function stepValueLosses(value: unknown): readonly string[] {
-  return namePlaces(value, lossOf, (member) =>
+  const faultOf: FaultOf = (member, keys) => (member === undefined ? undefined : lossOf(member, keys))
+  return namePlaces(value, faultOf, (member) =>
     hasToJson(member) && !ArrayBuffer.isView(member) && isDate(member) === isValidDate(member)
       ? member.toJSON()
       : member,
