@@ -46,22 +46,6 @@ describe.each(storageKinds)('workflows in %s', (kind) => {
     expect([charge.mock.calls.length, slow.mock.calls.length, new Set(ids).size]).toEqual([1, 1, 1])
   })
 
-  it('keep undefined in an array, as from Promise.all of calls without a result', async () => {
-    const values = [
-      [undefined, undefined],
-      [{ id: 1 }, undefined, null, '\tnull', ',null'],
-      { pages: [[undefined], [null, [undefined]]], next: null },
-    ]
-    const seen: unknown[] = []
-    await using service = await open(kind, async ({ step, sleep }) => {
-      seen.push(await Promise.all(values.map((value, index) => step(String(index), () => value))))
-      await sleep('pause', hour)
-    })
-    await service.start()
-    await service.bus.advance(2 * hour)
-    expect(seen).toStrictEqual([values, values])
-  })
-
   it('tell equal sends and timer calls apart by their step, and roll them back with it', async () => {
     await using service = await open(kind, async ({ step, transactionalStep, sleep }) => {
       await step('first', ({ send }) => send(note, 'same'))

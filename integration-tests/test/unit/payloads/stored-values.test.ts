@@ -51,7 +51,6 @@ describe('the value of a step', () => {
   })
 
   it('is converted if strictPayloads is false', async () => {
-    expect(await returning([undefined], { strictPayloads: false })).toMatchObject({ result: [null] })
     expect(await returning(new Response(), { strictPayloads: false })).toMatchObject({
       state: 'succeeded',
       result: {},

@@ -32,11 +32,10 @@ export function isExactJson(message: unknown): boolean {
 
 /**
  * Like `jsonLosses`, for the value of a step. Its type tells the caller that an object is replaced by the result of its
- * `toJSON`, so only that result has to be safe. A step also keeps `undefined` in an array.
+ * `toJSON`, so only that result has to be safe.
  */
 export function stepValueLosses(value: unknown): readonly string[] {
-  const faultOf: FaultOf = (member, keys) => (member === undefined ? undefined : lossOf(member, keys))
-  return namePlaces(value, faultOf, (member) =>
+  return namePlaces(value, lossOf, (member) =>
     hasToJson(member) && !ArrayBuffer.isView(member) && isDate(member) === isValidDate(member)
       ? member.toJSON()
       : member,

@@ -1,5 +1,6 @@
-import { isRetryOrReject } from '@litebus/core/internal'
-import { encodeStepValue, parseStepValue } from '../log/step-values.ts'
+import { isLiteBusError } from '@litebus/core'
+import { isRetryOrReject, stepValueLosses } from '@litebus/core/internal'
+import { encodeJobValue, parseJobValue } from '@litebus/processing/internal'
 import { unlessRefused } from '../run/calling-attempt.ts'
 import { RunEnd, StepResult } from '../run/run-end.ts'
 import type { RunParts } from '../run/run-parts.ts'
@@ -26,19 +27,32 @@ export async function tryWork<TTransaction>(
     if (isRetryOrReject(value)) throw (reached.result = new StepResult(value))
     return {
       ...step,
-      value: encodeStepValue(step.name, value, maxValueBytes, strictPayloads),
+      value: encode(step.name, value, maxValueBytes, strictPayloads),
       dueAt: undefined,
       endedAt: clock.now(),
     }
   }
   try {
     const { position, value = '' } = await (terms ? log.saveAfter(finish, terms) : log.save(await finish()))
-    return { position, value: parseStepValue(value) }
+    return { position, value: parseJobValue(value) }
   } catch (error) {
     // An ORM may replace an error that is thrown in its transaction, so the step's result is taken from
     // `reached`.
     if (reached.result !== undefined) throw reached.result
     const wait = terms && (await host.waitAfter(error))
     throw wait === undefined ? error : new RunEnd(() => wait)
+  }
+}
+
+function encode(name: string, value: unknown, maxBytes: number, isStrict: boolean): string {
+  try {
+    return encodeJobValue(
+      value,
+      `a value of the step "${name}"`,
+      maxBytes,
+      isStrict ? stepValueLosses : undefined,
+    )
+  } catch (error) {
+    throw isLiteBusError(error) ? RunEnd.rejected('STEP_VALUE_INVALID', error.message) : error
   }
 }
