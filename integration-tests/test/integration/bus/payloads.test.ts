@@ -152,6 +152,33 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect(seen).toEqual([{ cents: 101 }])
   })
 
+  it('an idempotency key keeps the payload that a repeated transaction of the first attempt has committed', async () => {
+    await using service = await open()
+    const order = defineContract<null>({ name: 'order', version: 1 })
+    const [seen, answers] = [[] as unknown[], [] as unknown[]]
+    let cents = 0
+    const handler = defineHandler({
+      contract: order,
+      async handle(_, context) {
+        const { send, attempt } = context as MessageBusContext<unknown>
+        const bill = (): Promise<void> =>
+          bus.transaction(async (transaction) => {
+            const options = { transaction, idempotency: { key: 'receipt' } }
+            answers.push(
+              await send(stripped, { cents: ++cents }, options).then(({ outcome }) => outcome, String),
+            )
+            if (cents === 1) throw new Error('deadlock')
+          })
+        await bill().catch(bill)
+        if (attempt === 1) throw new Error('busy')
+      },
+    })
+    const bus = await service.test({ handlers: [handler, reading(stripped, seen)] })
+    await bus.send(order, null)
+    await bus.advance(60_000)
+    expect([answers, seen]).toEqual([['sent', 'sent', 'alreadySent'], [{ cents: 2 }]])
+  })
+
   it.each(['handler', 'step'])(
     'an idempotency key refuses the payload that a %s sends after a correction',
     async (sender) => {

@@ -26,6 +26,7 @@ import {
   idOfSend,
   isUuid,
   normalizeUuid,
+  onRollback,
   uuidV7,
   wiringOf,
   encryptedContentType,
@@ -249,7 +250,7 @@ function encode(
 
 /**
  * True if a handler uses a send key for the first time in this run, or repeats it with the same body and topic. False
- * if there is no send key, or if the handler reuses the key for another body or topic.
+ * if there is no send key, or if the handler reuses the key for another body or topic. A use that was rolled back does not count.
  *
  * If the result is true, the caller sets `idNamesSend`, which tells the store to drop the message silently if its id
  * exists already. Reusing a key for another body or topic is a bug in the handler. That message does not get the
@@ -257,7 +258,7 @@ function encode(
  */
 function isFirstOfItsKey(
   contractName: string,
-  { from, sendKey, topic }: WriteOptions,
+  { from, sendKey, topic, transaction }: WriteOptions & { readonly transaction?: unknown },
   body: Uint8Array,
 ): boolean {
   if (from === undefined || sendKey === undefined) return false
@@ -266,6 +267,10 @@ function isFirstOfItsKey(
   if (from.sent.has(sent)) return from.sent.has(withBody)
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
+  onRollback(transaction, from.sent, () => {
+    from.sent.delete(sent)
+    from.sent.delete(withBody)
+  })
   return true
 }
 

@@ -1,4 +1,4 @@
-/* Tells `nextNumberedId` which writes were rolled back, so that it can use the numbers in their ids again. */
+/* Tells the derivation of ids which writes were rolled back, so that it can use their numbers and send keys again. */
 import { processWide } from '../process/process-wide.ts'
 
 type Undo = () => void
