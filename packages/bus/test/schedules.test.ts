@@ -163,7 +163,10 @@ describe('a schedule', () => {
         ...terms,
         handle: (text, { sleep }) => sleep(String(Number(text.trim())), 3 * day),
       })
-    const [queue, sleep] = [{ receive: (ms: number) => ms }, (ms: number) => ms]
+    const [queue, sleep] = [
+      { receive: (...given: unknown[]) => given },
+      (...given: unknown[]) => Promise.resolve(given),
+    ]
     const series = { key: 'a', cron: '0 3 * * *' }
 
     it('is refused if the workflow waits, and so would hold back the next ticks', async () => {
@@ -182,7 +185,10 @@ describe('a schedule', () => {
         const { sleep: a } = context
         return a('pause', day)
       },
-    ])('is refused if a minifier has renamed the wait (%#)', (handle) => {
+      ...[String.raw`/^https?:\/\//`, '/"/g'].map((regExp) =>
+        Object.assign(() => undefined, { toString: () => `(e,t)=>(f(${regExp}),t.sleep("pause",e))` }),
+      ),
+    ])('is refused in the forms that a minifier writes (%#)', (handle) => {
       const handlers = [defineWorkflow({ contract: remind, handle })]
       expect(() =>
         createBus({ storage: memoryStorage(), handlers, schedules: ticking('0 3 * * *') }),
@@ -205,6 +211,18 @@ describe('a schedule', () => {
         defineWorkflow({
           contract: remind,
           handle: (text, { step }) => step('save', () => void JSON.stringify({ sleep: 5, receive: text })),
+        }),
+        {},
+      ],
+      [
+        'a step calls functions of the same names',
+        defineWorkflow({
+          contract: remind,
+          handle: (text, { step }) =>
+            step('poll', async ({ signal }) => {
+              await sleep(text.length, undefined, { signal })
+              queue.receive(10, { signal })
+            }),
         }),
         {},
       ],
