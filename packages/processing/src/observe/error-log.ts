@@ -158,7 +158,7 @@ export function createErrorLog(options: ErrorLogOptions): ErrorLog {
       if (topic === undefined || orderingKey !== timerOrderingKey(contractName, topic)) return
       if (once(`${contractName} postponed`) > 0)
         logger.warn(
-          "a tick, or a unique or debounced job, is postponed or waits, and the later jobs of its key wait for it: let it succeed once it is outdated, give its schedule overlap: 'allow', or give its workflow onWait: 'releaseKey'",
+          "a tick, or a unique or debounced job, is postponed or waits, and the later jobs of its key wait for it or are skipped: unless that is intended, let it succeed once it is outdated, give its schedule overlap: 'allow', or give its workflow onWait: 'releaseKey'",
           { processor, messageId, contractName },
         )
     },

@@ -310,7 +310,7 @@ export function warnOfRepeat({ contract, options = {} }: Omit<WriteItem, 'messag
   if (from === undefined || (sendKey ?? messageId ?? idempotency) !== undefined) return
   warn(
     contract,
-    `a follow-up was not sent, because an earlier run of the handler ${from.handler} sent an equal one: that is correct if the handler starts over, but one that resumes at a checkpoint must pass a sendKey, such as the row number, or call bus.send, or become a workflow`,
+    `a follow-up was not sent, because an earlier run of the handler ${from.handler} sent an equal one: that is correct if the handler starts over, but one that resumes at a checkpoint must pass a sendKey, such as the row number, or send each row in its own step of a workflow`,
     { messageId: from.messageId },
   )
 }

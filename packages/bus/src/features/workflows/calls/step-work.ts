@@ -53,6 +53,10 @@ function encode(name: string, value: unknown, maxBytes: number, isStrict: boolea
       isStrict ? stepValueLosses : undefined,
     )
   } catch (error) {
-    throw isLiteBusError(error) ? RunEnd.rejected('STEP_VALUE_INVALID', error.message) : error
+    if (!isLiteBusError(error)) throw error
+    throw RunEnd.rejected(
+      'STEP_VALUE_INVALID',
+      `${error.message}, or return nothing. The step has run, and a redrive runs it again`,
+    )
   }
 }
