@@ -21,6 +21,12 @@ const contract = defineContract<string>({ name: 'placed', version: 1 })
 const job = defineJob<string>({ name: 'parent', version: 1 })
 const child = defineJob<string, string>({ name: 'child', version: 1 })
 
+/** Citus hides shards in `pg_class`, so they are found by their names. */
+const columnsOfShards = `select relname as name, attname, atttypid, attstattarget
+  from pg_dist_shard join pg_class on oid = logicalrelid
+    join pg_attribute on attrelid = to_regclass(format('%I.%I', $1::text, relname || '_' || shardid))
+  where relnamespace = $1::text::regnamespace and attnum > 0 and not attisdropped order by 1, 2`
+
 async function migrate(options: CitusStorageOptions): Promise<void> {
   await using storage = citusStorage(options)
   await storage.schema.migrate()
@@ -111,7 +117,16 @@ await describeWithServices(
           expect(await admin.query(functionsOf, [`${options.schema}_p1`], node)).toEqual(
             await admin.query(functionsOf, [`${fresh.schema}_p0`]),
           )
+        // A column without samples keeps payloads out of the statistics.
+        const shardsOf = async (schema: string) =>
+          admin.query(columnsOfShards, [schema], await admin.nodeOf(schema))
+        const expected = await shardsOf(`${fresh.schema}_p0`)
+        expect(expected).toContainEqual(
+          expect.objectContaining({ name: 'inbox_done', attname: 'failures', attstattarget: 0 }),
+        )
+        expect(await shardsOf(`${options.schema}_p1`)).toEqual(expected)
         await admin.move(`${options.schema}_p1`)
+        expect(await shardsOf(`${options.schema}_p1`)).toEqual(expected)
         await expectToWork(options)
         await using previous = await createExampleProject((await checkOutRelease(previousRelease)).folder)
         await previous.add({ name: 'old', code })

@@ -21,6 +21,7 @@ import {
   schemaVersion,
 } from './layout.ts'
 import { namesOf, nodeRelation, schemaOfPartition, type Partition } from './names.ts'
+import { stopSampling } from './sampling.ts'
 import { stripStore } from './strip-store.ts'
 import { copyShare, refuseOtherTables, retireStore } from './take-over.ts'
 
@@ -106,6 +107,7 @@ export async function upgradePartition(
     await run(`set local lock_timeout = '1s'`, [])
     const placed = await placeNewTables(run, partition, version, relocations)
     for (const text of movableUpgrade(schema, version, fencedFunctions(schema, placed))) await run(text, [])
+    await stopSampling(run, schema)
     await revokeFromPublic(run, schema)
     await schemaSource.storeManifest(run, schema)
   }

@@ -1,5 +1,6 @@
 import { namesOf, type Relocations } from '../sql/names.ts'
 import type { Run } from '../sql/statement.ts'
+import { contentColumns } from './current/content-statistics.ts'
 import { enqueueFunctions } from './current/enqueue.ts'
 import { currentFunctions } from './current/functions.ts'
 import { grantToReaders } from './grants.ts'
@@ -15,6 +16,8 @@ interface SchemaSource {
   installation(schema: string): string
   /** The statements that create its functions for relocated tables. Bodies are quoted with `$litebus$`. */
   functions(schema: string, relocations: Relocations): readonly string[]
+  /** The columns whose content must not be sampled for statistics, each with its quoted table. */
+  contentColumns(schema: string): readonly (readonly [table: string, column: string])[]
   /** Records the installed objects as those that a validation expects. */
   storeManifest(run: Run, schema: string): Promise<void>
 }
@@ -27,6 +30,7 @@ export const schemaSource: SchemaSource = {
     const names = namesOf(schema, '', relocations)
     return [...currentFunctions(names), ...enqueueFunctions(names), grantToReaders(names)]
   },
+  contentColumns: (schema) => contentColumns(namesOf(schema, '')),
   async storeManifest(run, schema) {
     const names = namesOf(schema, '')
     // Citus cannot read the catalog in a statement that writes a distributed table.
