@@ -179,6 +179,31 @@ describe.each(cases)('payloads in %s, %s', (kind, _, common) => {
     expect([answers, seen]).toEqual([['sent', 'sent', 'alreadySent'], [{ cents: 2 }]])
   })
 
+  it('an idempotency key refuses another payload after a retry has rolled back its repeat', async () => {
+    await using service = await open()
+    const order = defineContract<null>({ name: 'order', version: 1 })
+    const answers: unknown[] = []
+    const handler = defineHandler({
+      contract: order,
+      async handle(_, context) {
+        const { send, attempt } = context as MessageBusContext<unknown>
+        const idempotency = { key: 'receipt' }
+        await bus
+          .transaction(async (transaction) => {
+            await send(stripped, { cents: 1 }, { transaction, idempotency })
+            if (attempt > 1) throw new Error('billed already')
+          })
+          .catch(() => undefined)
+        if (attempt === 1) throw new Error('busy')
+        answers.push(await send(stripped, { cents: 2 }, { idempotency }).catch((error: unknown) => error))
+      },
+    })
+    const bus = await service.test({ handlers: [handler, reading(stripped, [])] })
+    await bus.send(order, null)
+    await bus.advance(60_000)
+    expect(answers).toMatchObject([{ code: 'IDEMPOTENCY_CONFLICT' }])
+  })
+
   it.each(['handler', 'step'])(
     'an idempotency key refuses the payload that a %s sends after a correction',
     async (sender) => {

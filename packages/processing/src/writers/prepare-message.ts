@@ -24,6 +24,7 @@ import {
   sentForms,
   type ContractRegistry,
   idOfSend,
+  isRepeat,
   isUuid,
   normalizeUuid,
   onRollback,
@@ -250,7 +251,8 @@ function encode(
 
 /**
  * True if a handler uses a send key for the first time in this run, or repeats it with the same body and topic. False
- * if there is no send key, or if the handler reuses the key for another body or topic. A use that was rolled back does not count.
+ * if there is no send key, or if the handler reuses the key for another body or topic. A use that was rolled back does not count,
+ * unless an earlier attempt has committed it.
  *
  * If the result is true, the caller sets `idNamesSend`, which tells the store to drop the message silently if its id
  * exists already. Reusing a key for another body or topic is a bug in the handler. That message does not get the
@@ -268,6 +270,7 @@ function isFirstOfItsKey(
   from.sent.set(sent, 1)
   from.sent.set(withBody, 1)
   onRollback(transaction, from.sent, () => {
+    if (isRepeat(from, idOfSend({ from, contractName, body, sendKey }))) return
     from.sent.delete(sent)
     from.sent.delete(withBody)
   })

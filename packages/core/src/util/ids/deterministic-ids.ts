@@ -142,6 +142,11 @@ export function recordRepeat({ sent }: HandlerIdentity, id: string): void {
   sent.set(`repeat ${id}`, 1)
 }
 
+/** Whether {@link recordRepeat} has recorded this id. */
+export function isRepeat({ sent }: Pick<HandlerIdentity, 'sent'>, id: string): boolean {
+  return sent.has(`repeat ${id}`)
+}
+
 /**
  * Returns the id for the next write of a handler's attempt. Equal writes have the same `name`, and are numbered from 0.
  *
@@ -157,7 +162,7 @@ export function nextNumberedId(
   const count = sent.get(name) ?? 0
   let occurrence: number
   do occurrence = freed.get(sent)?.get(name)?.pop() ?? count
-  while (occurrence < count && sent.has(`repeat ${idOf(occurrence)}`))
+  while (occurrence < count && isRepeat({ sent }, idOf(occurrence)))
   if (occurrence === count) sent.set(name, count + 1)
   onRollback(transaction, sent, () => {
     const byName = freed.get(sent) ?? new Map<string, number[]>()
