@@ -23,7 +23,9 @@ let all: InstalledProject
 /** A project that has what a program imports, and nothing else of ours. */
 function installFor(name: string, program: MessageProgram): Promise<InstalledProject> {
   const tarballs = closure(packagesOf(program), packed).map(({ tarball }) => tarball)
-  return createInstalledProject(join(work, name), tarballs)
+  // The user chooses Kafka's client, so npm does not install one.
+  const clients = program.transports.includes('transport-kafka') ? ['kafkajs'] : []
+  return createInstalledProject(join(work, name), [...tarballs, ...clients])
 }
 
 beforeAll(async () => {
