@@ -224,9 +224,9 @@ await describeWithServices('the switch from one store to citusStorage', ['startC
     for (const [change, undo, fault] of [
       [`create table ${schema}.orders ()`, `drop table ${schema}.orders`, 'found also orders'],
       [
-        `insert into ${schema}.migration (version, name) values (10, '')`,
-        `delete from ${schema}.migration where version = 10`,
-        'of version 9, found 10',
+        `insert into ${schema}.migration (version, name) values (11, '')`,
+        `delete from ${schema}.migration where version = 11`,
+        'of version 10, found 11',
       ],
       [
         `insert into ${schema}.partition values (true, 'eu', 'eu', '{eu}')`,

@@ -29,6 +29,8 @@ export const stepTables: Record<string, [table: string, columns: Record<string, 
         'For the row with the empty name: a copy of inbox_queue.lifetime, for a redrive, move or rerun',
       value_version:
         'For the row with the empty name: the contract version of the accepted payload, which is its value',
+      value_types:
+        'The parts of the value that stand for dates and other types that JSON lacks, as JSON. It may be encrypted',
     },
   ],
   inbox_output: [

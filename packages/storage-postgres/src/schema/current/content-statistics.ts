@@ -16,7 +16,7 @@ export function contentColumns({ inbox, outbox, timer, saga, step, output }: Nam
     ...of(inbox.queue, 'progress'),
     ...of(timer, 'message', 'body'),
     ...of(saga, 'body'),
-    ...of(step, 'value'),
+    ...of(step, 'value', 'value_types'),
     ...of(output, 'value'),
   ]
 }
