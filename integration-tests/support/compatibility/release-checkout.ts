@@ -21,10 +21,11 @@ export const releases = {
   tenth: '60891a78a7e8a34680f6dd64b694d6070bb1da02',
   eleventh: '53b8a56ccd7b00116083dd30e0a8c1a083fce503',
   twelfth: '0d01da1fa9d6b4a775d16303fd368f41634b87db',
+  thirteenth: '863a7bdaf56b8c8f7cda72686ebc3f58ca54a7d1',
 } as const
 
-/** Release 1.7. The programs of its manual must keep working, and only its instances may run beside current ones. */
-export const previousRelease: string = releases.twelfth
+/** Release 2.0. The programs of its manual must keep working, and only its instances may run beside current ones. */
+export const previousRelease: string = releases.thirteenth
 
 /** The packages, examples and documentation of a release, in a folder that tests share and must not change. */
 export interface ReleaseCheckout {

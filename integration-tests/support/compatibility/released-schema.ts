@@ -3,8 +3,11 @@ import { onSources } from '../processes/on-sources.ts'
 import { runCommand } from '../services/run-command.ts'
 import { checkOutRelease, previousRelease, releases } from './release-checkout.ts'
 
-/** The released versions of the schema. Each of the first eight releases has brought one, and the later ones none. */
-export const releasedVersions: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8]
+/** The release that has brought each version of the schema, starting with version 1. */
+const releaseOfVersion = [...Object.values(releases).slice(0, 8), releases.thirteenth]
+
+/** The released versions of the schema. */
+export const releasedVersions: readonly number[] = releaseOfVersion.map((_, index) => index + 1)
 
 /** An installation, and a pool with the connection string and role for it. */
 interface Installation {
@@ -20,7 +23,7 @@ export async function withReleasedStorage(
   code: string,
 ): Promise<string> {
   const release = await checkOutRelease(
-    version === 'previous' ? previousRelease : String(Object.values(releases)[version - 1]),
+    version === 'previous' ? previousRelease : String(releaseOfVersion[version - 1]),
   )
   const { connectionString, options } = pool.options
   const program = `

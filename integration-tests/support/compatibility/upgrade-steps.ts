@@ -8,25 +8,23 @@ interface UpgradeStep {
   readonly apply: (code: string) => string
 }
 
-const steps: readonly UpgradeStep[] = [
-  {
-    appliesTo: (code) => code.includes('createIngress({'),
-    error: 'set allowLossyDiscards: true',
-    apply: (code) => code.replace('createIngress({', 'createIngress({ allowLossyDiscards: true,'),
-  },
-  {
-    appliesTo: (code) => code.includes('mysqlStorage({') && !code.includes('isolation:'),
-    error: 'expected the option isolation',
-    apply: (code) => code.replaceAll('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',"),
-  },
-]
+const steps: readonly UpgradeStep[] = []
 
 /** The error of an unchanged program, if it needs a step. */
 export function refusalOf(code: string): string | undefined {
   return steps.find(({ appliesTo }) => appliesTo(code))?.error
 }
 
+/** A program of an earlier release, after the step that lets it run on the previous one. */
+export function forPreviousRelease(code: string): string {
+  if (code.includes('isolation:')) return code
+  return code.replaceAll('mysqlStorage({', "mysqlStorage({ isolation: 'read committed',")
+}
+
 /** A program after all steps that it needs. */
 export function upgraded(code: string): string {
-  return steps.reduce((result, { appliesTo, apply }) => (appliesTo(result) ? apply(result) : result), code)
+  return steps.reduce(
+    (result, { appliesTo, apply }) => (appliesTo(result) ? apply(result) : result),
+    forPreviousRelease(code),
+  )
 }

@@ -32,13 +32,11 @@ it.each(examples.filter(({ runnable }) => runnable))('$name prints what its page
   expect(await project.run(example.name)).toBe(example.output ?? '')
 })
 
-it.each(examples.filter(({ runnable, code }) => runnable && refusalOf(code) !== undefined))(
-  '$name is refused until it is upgraded',
-  async ({ name, code }) => {
+for (const { name, code } of examples.filter((one) => one.runnable && refusalOf(one.code) !== undefined))
+  it(`${name} is refused until it is upgraded`, async () => {
     await project.add({ name: `${name}-unchanged`, code })
     await expect(project.run(`${name}-unchanged`)).rejects.toThrow(refusalOf(code))
-  },
-)
+  })
 
 it.each((await examplesAt(specialPages.mysql)).filter(({ runnable }) => runnable))(
   '$name prints what its page shows on MySQL',
@@ -81,7 +79,6 @@ await describeWithServices('with servers,', ['postgres', 'rabbitmq', 'startPostg
       run: (name, env) => project.run(name, env),
     }
     const code = await readQuickStart(join(manual.folder, specialPages.components))
-    await expect(runQuickStart(code, quickStart, services)).rejects.toThrow(refusalOf(code))
     expect(await runQuickStart(upgraded(code), quickStart, services)).toEqual(['7'])
   })
 

@@ -6,7 +6,7 @@ import pg from 'pg'
 import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject, type ExampleProject } from '../../../support/readmes/example-project.ts'
 import { eventually } from '../../../support/services/index.ts'
-import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 interface Effect {
@@ -37,8 +37,9 @@ test.each(['postgres', 'mysql'] as const)(
     await query('create table effects (id serial, instance text, kind text, sender text, n int)')
     const released = scope.use(await createExampleProject((await checkOutRelease(previousRelease)).folder))
     const current = scope.use(await createExampleProject())
-    for (const project of [released, current])
-      await project.add({ name: 'service', code: upgraded(program.replaceAll('postgres', storage)) })
+    const code = program.replaceAll('postgres', storage)
+    await released.add({ name: 'service', code: forPreviousRelease(code) })
+    await current.add({ name: 'service', code: upgraded(code) })
     const sending = join(current.folder, 'sending')
     await writeFile(sending, '')
 

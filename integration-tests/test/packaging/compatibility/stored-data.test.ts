@@ -6,7 +6,7 @@ import {
   releases,
 } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -32,7 +32,7 @@ async function handOver(
   const release = await checkOutRelease(commit)
   await using released = await createExampleProject(release.folder)
   await using current = await createExampleProject()
-  await released.add({ name: 'service', code })
+  await released.add({ name: 'service', code: commit === previousRelease ? forPreviousRelease(code) : code })
   await current.add({ name: 'service', code: upgraded(code) })
   const [before, after] = isRollback ? [current, released] : [released, current]
   await using database = await servers[storage].createDatabase()

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { expect, test } from '@jest/globals'
 import { checkOutRelease, previousRelease } from '../../../support/compatibility/release-checkout.ts'
 import { createExampleProject } from '../../../support/readmes/example-project.ts'
-import { upgraded } from '../../../support/compatibility/upgrade-steps.ts'
+import { forPreviousRelease, upgraded } from '../../../support/compatibility/upgrade-steps.ts'
 import { mysql, postgres } from '../../../support/services/services.ts'
 
 const servers = { postgres: await postgres(), mysql: await mysql() }
@@ -16,8 +16,9 @@ test.each(['postgres', 'mysql'] as const)(
   async (storage) => {
     await using released = await createExampleProject((await checkOutRelease(previousRelease)).folder)
     await using current = await createExampleProject()
-    for (const project of [released, current])
-      await project.add({ name: 'service', code: upgraded(program.replaceAll('postgres', storage)) })
+    const code = program.replaceAll('postgres', storage)
+    await released.add({ name: 'service', code: forPreviousRelease(code) })
+    await current.add({ name: 'service', code: upgraded(code) })
     await using database = await servers[storage].createDatabase()
     const env = { DATABASE_URL: database.url }
 
