@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { mikroOrmStorage, type MikroOrmTransaction } from '@litebus/storage-postgres/mikro-orm'
 import { sequelizeStorage, type SequelizeTransaction } from '@litebus/storage-postgres/sequelize'
 import type pg from 'pg'
-import type { DataSource } from 'typeorm'
+import type * as TypeOrm from 'typeorm'
 import { cachedPackage } from '../services/cached-packages.ts'
 import { library, type TestedLibrary } from './tested-library.ts'
 import { typeorm } from './typeorm.ts'
@@ -73,9 +73,7 @@ const sequelize7 = library<SequelizeTransaction>(async (url, { max, track }) => 
   }
 })
 
-const typeorm03 = typeorm(
-  async () => (await load('typeorm', '0.3.31'))('typeorm') as { DataSource: typeof DataSource },
-)
+const typeorm03 = typeorm(async () => (await load('typeorm', '0.3.31'))('typeorm') as typeof TypeOrm)
 
 /** Widely used or upcoming versions, besides those installed for the tests. */
 export const otherVersions: readonly TestedLibrary[] = [

@@ -1,13 +1,16 @@
 import { typeOrmStorage } from '@litebus/storage-postgres/typeorm'
 import pg from 'pg'
-import type { DataSource, EntityManager } from 'typeorm'
+import type * as TypeOrm from 'typeorm'
 import { library } from './tested-library.ts'
 
-/** `load` returns the class `DataSource` of a version of TypeORM. */
-export const typeorm = (load: () => Promise<{ DataSource: typeof DataSource }>) =>
-  library<EntityManager>(async (url, { max, track }) => {
-    const { DataSource: Source } = await load()
-    const source = await track(new Source({ type: 'postgres', url, driver: pg, poolSize: max })).initialize()
+/** `load` returns a version of TypeORM. */
+export const typeorm = (load: () => Promise<Pick<typeof TypeOrm, 'DataSource' | 'EntitySchema'>>) =>
+  library<TypeOrm.EntityManager>(async (url, { max, track }) => {
+    const { DataSource, EntitySchema } = await load()
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- TypeORM declares its options as a class
+    const entities = [new EntitySchema({ name: 'orders', columns: { id: { type: 'text', primary: true } } })]
+    const source = track(new DataSource({ type: 'postgres', url, driver: pg, poolSize: max, entities }))
+    await source.initialize()
     return {
       storage: typeOrmStorage,
       plain: source.manager,

@@ -37,6 +37,10 @@ export class JoinedTransaction {
   savepointsSinceWrite: Set<string> | undefined
   /** Called if a rollback to a savepoint has undone the write of a call, and has left gap locks. */
   onGapLocks: (() => void) | undefined
+  /** What to call if its writes are rolled back, in the order of those writes. */
+  readonly undos: (() => void)[] = []
+  /** The number of `undos` at the time of each savepoint. A savepoint from before the first call is missing. */
+  readonly undosAtSavepoint: Map<string, number> = new Map()
   /** A procedure has run, which may have committed and begun another transaction. */
   mayHaveCommitted = false
   /**

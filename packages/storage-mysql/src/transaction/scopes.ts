@@ -25,6 +25,8 @@ interface Scope {
   tickets?: Promise<unknown> | undefined
   /** The functions to call if this scope is rolled back. */
   undos?: (() => void)[]
+  /** In the outermost scope, the functions of calls that have not yet reached the gate. */
+  unwritten?: (() => void)[]
   /** The transaction whose outcome decides about `undos`. A handle can serve several transactions in turn. */
   joined?: JoinedTransaction
 }
@@ -48,14 +50,17 @@ function scopeOf(key: object): Scope {
 
 /** Calls `undo` if the scope of the calling code, or a scope around it, is rolled back. */
 export function onRollback(key: object, undo: () => void): void {
-  for (let scope: Scope | undefined = scopeOf(key); scope !== undefined; scope = scope.parent)
-    (scope.undos ??= []).push(undo)
+  for (let scope: Scope | undefined = scopeOf(key); scope !== undefined; scope = scope.parent) {
+    ;(scope.undos ??= []).push(undo)
+    if (scope.parent === undefined) (scope.unwritten ??= []).push(undo)
+  }
 }
 
-/** Lets the gate report the end of a whole transaction, which the application may have begun without a callback. */
+/** Lets the gate report the rollbacks that no callback shows: those by hand, and those after which a callback returns. */
 export function followOutcome(key: object, joined: JoinedTransaction): void {
   let scope = scopeOf(key)
   while (scope.parent !== undefined) scope = scope.parent
+  for (const undo of scope.unwritten?.splice(0) ?? []) joined.undos.push(undo)
   if (scope.joined === joined) return
   scope.joined = joined
   void joined.outcome.then((outcome) => {

@@ -1,8 +1,8 @@
 /* `@litebus/storage-postgres/kysely` */
-import { Transaction, TransactionBuilder } from 'kysely'
+import * as kysely from 'kysely'
 import type { Pool } from 'pg'
 import type { PostgresStorage } from '../storage-type.ts'
-import { scopeOfKysely, trackKysely } from '../transaction/tracking/kysely.ts'
+import { scopeOfKysely, trackKysely, trackKyselyBuilders } from '../transaction/tracking/kysely.ts'
 import { storageFor, type LibraryStorage } from './library.ts'
 import {
   hasKyselyEnded,
@@ -13,7 +13,10 @@ import {
 } from '../transaction/query-builders.ts'
 
 // Before 0.29, Kysely has one build for `import` and one for `require`. The manifest gives each its own build of this file.
-trackKysely(TransactionBuilder.prototype, Transaction.prototype)
+trackKyselyBuilders(
+  kysely.TransactionBuilder.prototype,
+  (kysely as Partial<typeof kysely>).ControlledTransactionBuilder?.prototype,
+)
 
 /** The `trx` of `db.transaction().execute(async (trx) => …)`, or of `startTransaction()`. */
 export interface KyselyTransaction {
@@ -51,10 +54,11 @@ export function kyselyStorage<TTransaction extends KyselyTransaction = KyselyTra
     ...(open === undefined
       ? {}
       : {
-          lend: (pool, work) =>
-            open(pool as unknown as Pool)
-              .transaction()
-              .execute(work),
+          lend(pool, work) {
+            const database = open(pool as unknown as Pool)
+            trackKysely(database)
+            return database.transaction().execute(work)
+          },
         }),
   })
 }

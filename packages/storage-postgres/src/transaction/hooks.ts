@@ -42,6 +42,24 @@ export function before(target: object, name: string, listener: (receiver: Handle
   )
 }
 
+/** Calls `listener` with the handle that an asynchronous method returns, before the caller of that method gets it. */
+export function wrapResult(
+  target: object,
+  name: string,
+  listener: (handle: Handle, values: readonly unknown[]) => void,
+): void {
+  wrap(
+    target,
+    name,
+    (original) =>
+      async function (...values) {
+        const result = await original.apply(this, values)
+        listener(Object(result) as Handle, values)
+        return result
+      },
+  )
+}
+
 /** Lets a method call its callback through `around`, which gets the handle that the callback is about to get. */
 export function wrapCallback(
   target: object,

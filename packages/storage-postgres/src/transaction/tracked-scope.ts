@@ -80,9 +80,9 @@ export class TrackedScope implements Scope {
     for (const { undos } of this.lineage) undos.push(undo)
   }
 
-  /** Calls the functions that `onRollback` has got. */
-  undoWrites(): void {
-    for (const undo of this.undos.splice(0)) undo()
+  /** Calls the functions that `onRollback` has got, except the first `kept` of them. */
+  undoWrites(kept = 0): void {
+    for (const undo of this.undos.splice(kept)) undo()
   }
 
   /** Runs the callback of this savepoint. In it, an outer handle stands for this savepoint. */

@@ -1,9 +1,10 @@
 /* In MikroORM, the context of a savepoint does not learn that its work has ended. That of a whole transaction does. */
 import { has, type Handle } from '../foreign-handles.ts'
-import { isTracked, once, untracked, wrapBegin, type Method } from '../hooks.ts'
+import { before, once, untracked, wrapBegin, wrapResult, type Method } from '../hooks.ts'
+import { hasContextEnded } from '../query-builders.ts'
 import { setScope } from '../scope.ts'
-import type { TrackedScope } from '../tracked-scope.ts'
-import { scopeOfContext, scopeOfKysely } from './kysely.ts'
+import { TrackedScope, trackedScopeOf } from '../tracked-scope.ts'
+import { beginScope } from './kysely.ts'
 
 /** The connection of the `orm` or an `em`. All forks of the `em` begin their transactions through it. */
 export function connectionOfMikroOrm(given: object): Handle | undefined {
@@ -16,18 +17,32 @@ export function connectionOfMikroOrm(given: object): Handle | undefined {
 /** Tracks a connection, or all connections of the class that has this prototype. */
 export function trackMikroOrm(connection: object): void {
   once(connection, (target) => {
-    wrapBegin(target, 'transactional', {
-      outerOf(_, [, options]) {
-        const { ctx } = Object(options) as { readonly ctx?: object }
-        return ctx && scopeOfContext(ctx)
-      },
-      attach: (context, savepoint) => (savepoint ? setScope(context, savepoint) : scopeOfContext(context)),
+    wrapResult(target, 'begin', (context, [options]) => {
+      if (typeof context === 'function') trackKnexContext(context, outerOf(options))
+      else if (outerOf(options) === undefined) beginScope(context)
     })
+    wrapBegin(target, 'transactional', {
+      outerOf: (_, [, options]) => outerOf(options),
+      attach: (context, savepoint) => (savepoint ? setScope(context, savepoint) : beginScope(context)),
+    })
+  })
+}
+
+function outerOf(options: unknown): TrackedScope | undefined {
+  return trackedScopeOf((Object(options) as Handle).ctx)
+}
+
+/** Before version 7, a context is a transaction of Knex. From then on, the hooks of Kysely see its savepoints and rollbacks. */
+function trackKnexContext(context: Handle, parent: TrackedScope | undefined): void {
+  const scope = parent === undefined ? beginScope(context) : setScope(context, new TrackedScope({ parent }))
+  before(context, 'rollback', () => {
+    if (!hasContextEnded(context)) scope.undoWrites()
   })
 }
 
 /** The scope of an `em` that is in a transaction. @throws InvalidOperationError if its connection is not tracked. */
 export function scopeOfMikroOrm(em: { getTransactionContext(): unknown }): TrackedScope {
-  if (!isTracked(connectionOfMikroOrm(em))) throw untracked('MikroORM', 'trackTransactions(orm)')
-  return scopeOfKysely(em.getTransactionContext() as object)
+  const scope = trackedScopeOf(em.getTransactionContext())
+  if (scope === undefined) throw untracked('MikroORM', 'trackTransactions(orm)')
+  return scope
 }

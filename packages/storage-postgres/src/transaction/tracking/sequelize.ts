@@ -11,6 +11,7 @@ import { TrackedScope, trackedScopeOf } from '../tracked-scope.ts'
 interface Transaction {
   readonly sequelize: object
   readonly finished?: string
+  readonly options?: object
   readonly parent?: Transaction | null
   /** Private from version 7 on. */
   readonly savepoints?: readonly Transaction[]
@@ -21,9 +22,13 @@ export function trackSequelize(sequelize: object): void {
   const { Transaction } = sequelize.constructor as unknown as { readonly Transaction: { prototype: object } }
   once(Transaction.prototype, trackMethods)
   once(sequelize.constructor.prototype as object, (prototype) => {
-    wrapCallback(prototype, 'transaction', (transaction, run) =>
-      transaction.parent == null ? run() : scopeFor(transaction).enter(run),
-    )
+    wrapCallback(prototype, 'transaction', (transaction, run) => {
+      if (transaction.parent == null) return run()
+      // `findOrCreate` has no callback, so the application has passed the options of a query here.
+      if (isLeftOpen(transaction))
+        setScope(transaction, scopeFor(transaction.parent).innermost().openSavepoint())
+      return scopeFor(transaction).enter(run)
+    })
   })
 }
 
@@ -52,7 +57,7 @@ function trackMethods(prototype: object): void {
           .nest((savepoint) => {
             setScope(this, savepoint)
             return endWith(start, (how) => {
-              if (how === 'failed') savepoint.close()
+              if (how === 'failed' || isLeftOpen(this)) savepoint.close()
             })
           })
       },
@@ -88,6 +93,17 @@ function scopeFor(handle: object | Handle): TrackedScope {
 
 function adopt(transaction: Transaction, scope: TrackedScope): TrackedScope {
   for (const savepoint of transaction.savepoints ?? [])
-    if (savepoint.finished === undefined && !beginning.has(savepoint)) adopt(savepoint, scope.openSavepoint())
+    if (savepoint.finished === undefined && !beginning.has(savepoint)) {
+      const adopted = adopt(savepoint, scope.openSavepoint())
+      if (isLeftOpen(savepoint)) adopted.close()
+    }
   return setScope(transaction, scope)
+}
+
+/**
+ * `findOrCreate` passes its own options to a savepoint, and then neither commits it nor rolls it back. Such a savepoint is
+ * part of the work around it, like one that has been released.
+ */
+function isLeftOpen(savepoint: object): boolean {
+  return 'where' in Object((savepoint as Transaction).options)
 }

@@ -22,14 +22,22 @@ export function scopeOfTypeOrm(manager: object): TrackedScope {
   if (!isTracked(manager)) throw untracked('TypeORM', 'trackTransactions(new DataSource(…))')
   const runner = (manager as Handle).queryRunner as Handle
   const scope = scopeOfRunner(runner)
-  // The application can begin and end several transactions on one query runner, without a callback.
-  const isOutermost = (): boolean => runner.transactionDepth === 1
+  // The application can begin and end several transactions and savepoints on one query runner, without a callback.
   once(runner, () => {
+    /** For each depth, the number of writes before it began. One that began before these hooks had none. */
+    const earlierWrites = new Map<number, number>()
+    const depth = (): number => Number(runner.transactionDepth)
+    before(runner, 'startTransaction', () => {
+      earlierWrites.set(depth() + 1, scope.innermost().undos.length)
+    })
     before(runner, 'rollbackTransaction', () => {
-      if (isOutermost()) scope.undoWrites()
+      const around = scope.innermost()
+      if (depth() === 1) scope.undoWrites()
+      // A savepoint with a callback has a scope of its own, which omits the writes that wait for its end.
+      else if (around.savepoints.size === 0) around.undoWrites(earlierWrites.get(depth()))
     })
     wrap(runner, 'commitTransaction', (commit) => async (...values) => {
-      const isWhole = isOutermost()
+      const isWhole = depth() === 1
       await commit.apply(runner, values)
       if (isWhole) scope.undos.length = 0
     })
