@@ -73,7 +73,9 @@ export function createBilling(
       defineHandler({ contract: remind, handle: () => undefined }),
       defineHandler({ contract: report, handle: () => undefined }),
     ],
-    schedules: [{ contract: report, cron: '* * * * *', message: (at) => ({ until: at.toISOString() }) }],
+    schedules: [
+      { contract: report, cron: '* * * * *', missed: 'once', message: (at) => ({ until: at.toISOString() }) },
+    ],
     // The failures are intended, and would scroll the URL of the console away.
     logger: silentLogger,
   })

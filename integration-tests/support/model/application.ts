@@ -91,6 +91,7 @@ export class Instance {
     const schedule = {
       contract: contractOf('tick', service),
       cron: `*/${String(cronSeconds)} * * * * *`,
+      missed: 'all' as const,
       message: (at: Date) => `tick ${String(at.getTime() / 1000)}`,
     }
     const { sagas, handlers: sagaJobs } = sagaPartsOf(release, environment)

@@ -105,7 +105,7 @@ export class Handlers {
   // @ts-expect-error
   @OnBatch(orderPlaced) otherBatch(items: BatchItem<string>[]) {}
   // @ts-expect-error
-  @OnSchedule(orderPlaced, { cron: '* * * * *', message: () => ({}) }) tick() {}
+  @OnSchedule(orderPlaced, { cron: '* * * * *', missed: 'once', message: () => ({}) }) tick() {}
 }`
 
 /** Files that are compiled beside those of the guide. */

@@ -123,7 +123,7 @@ describe('sending', () => {
     await using f = partitionFixture()
     const tick = defineContract({ name: 'tick', version: 1 })
     await f.start({
-      schedules: [{ contract: tick, cron: '* * * * *' }],
+      schedules: [{ contract: tick, cron: '* * * * *', missed: 'all' }],
       handlers: [
         defineHandler({
           contract: tick,

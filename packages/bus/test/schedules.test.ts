@@ -12,7 +12,7 @@ const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'ord
 const recorder = (seen: string[]) =>
   defineHandler({ contract: remind, handle: (text) => void seen.push(text) })
 const ticking = (cron: string, more: Partial<Schedule> = {}) => [
-  { contract: remind, cron, message: (at: Date) => at.toISOString(), ...more },
+  { contract: remind, cron, missed: 'all' as const, message: (at: Date) => at.toISOString(), ...more },
 ]
 
 describe('a schedule', () => {
@@ -58,28 +58,32 @@ describe('a schedule', () => {
   )
 
   it.each([
-    [undefined, ['01', '02', '03', '04', '05']],
+    ['all', ['01', '02', '03', '04', '05']],
     ['once', ['01', '05']],
     ['skip', ['05']],
   ] as const)('with missed: %s catches up accordingly', async (missed, hours) => {
     const { clock, seen, run } = cluster('2027-01-01T00:30Z')
-    await run(1000, [ticking('0 * * * *', missed && { missed })])
+    await run(1000, [ticking('0 * * * *', { missed })])
     await clock.advance(4 * hour)
-    await run(hour, [ticking('0 * * * *', missed && { missed })])
+    await run(hour, [ticking('0 * * * *', { missed })])
     expect(seen.map((time) => time.slice(11, 13))).toEqual(hours)
   })
 
-  it.each<[string, (at: Date) => string, number]>([
-    ['is fixed', () => 'same', 1],
-    ['is random', () => String(Math.random()), 1],
-    ['names the day', (at) => at.toISOString().slice(0, 10), 2],
-  ])('merges the missed ticks whose payload %s', async (_, message, count) => {
-    const { clock, seen, run } = cluster('2027-01-01T00:30Z')
-    await run(1000, [ticking('0 * * * *', { message })])
-    await clock.advance(day + 4 * hour)
-    await run(hour / 4, [ticking('0 * * * *', { message })])
-    expect(seen).toHaveLength(count)
-  })
+  it.each([
+    ['all', 90],
+    ['once', 1],
+  ] as const)(
+    'with missed: %s runs %i times after 90 days, whatever its payloads are',
+    async (missed, count) => {
+      for (const message of [() => 'same', (at: Date) => at.toISOString()]) {
+        const { clock, seen, run } = cluster('2027-01-01T00:30Z')
+        await run(1000, [ticking('0 3 * * *', { missed, message })])
+        await clock.advance(90 * day)
+        await run(hour / 4, [ticking('0 3 * * *', { missed, message })])
+        expect(seen).toHaveLength(count)
+      }
+    },
+  )
 
   it('follows the expressions of all running releases, and ends when it is removed', async () => {
     const { seen, run } = cluster('2027-01-01T00:30Z')
@@ -157,79 +161,25 @@ describe('a schedule', () => {
   })
 
   describe('of a workflow', () => {
-    const sleeping = (terms = {}) =>
-      defineWorkflow({
-        contract: remind,
-        ...terms,
-        handle: (text, { sleep }) => sleep(String(Number(text.trim())), 3 * day),
-      })
-    const [queue, sleep] = [
-      { receive: (...given: unknown[]) => given },
-      (...given: unknown[]) => Promise.resolve(given),
+    const handlers = [
+      defineWorkflow({ contract: remind, handle: (_, { step }) => step('a', () => undefined) }),
     ]
     const series = { key: 'a', cron: '0 3 * * *' }
 
-    it('is refused if the workflow waits, and so would hold back the next ticks', async () => {
-      const options = { storage: memoryStorage(), handlers: [sleeping()] }
-      const remedy = /overlap: 'allow'.*onWait: 'holdKey'/u
-      expect(() => createBus({ ...options, schedules: ticking('0 3 * * *') })).toThrow(remedy)
-      await expect(createBus(options).scheduleRecurring(remind, '', series)).rejects.toThrow(remedy)
+    it('is refused without overlap, whatever the function contains', async () => {
+      const options = { storage: memoryStorage(), handlers }
+      const question = /expected overlap .*'allow'.*'wait'.*'skip'/u
+      expect(() => createBus({ ...options, schedules: ticking('0 3 * * *') })).toThrow(question)
+      await expect(createBus(options).scheduleRecurring(remind, '', series)).rejects.toThrow(question)
     })
 
-    it.each<Parameters<typeof defineWorkflow<string>>[0]['handle']>([
-      (_, { sleep: a, signal: { aborted: b } }) => a(String(b), day),
-      async function (_, { sleep: a }) {
-        await a('pause', day)
-      },
-      (_, context) => {
-        const { sleep: a } = context
-        return a('pause', day)
-      },
-      ...[String.raw`/^https?:\/\//`, '/"/g'].map((regExp) =>
-        Object.assign(() => undefined, { toString: () => `(e,t)=>(f(${regExp}),t.sleep("pause",e))` }),
-      ),
-    ])('is refused in the forms that a minifier writes (%#)', (handle) => {
-      const handlers = [defineWorkflow({ contract: remind, handle })]
-      expect(() =>
-        createBus({ storage: memoryStorage(), handlers, schedules: ticking('0 3 * * *') }),
-      ).toThrow('expected overlap')
-    })
-
-    it.each([
-      ['the schedule has overlap', sleeping(), { overlap: 'skip' } as const],
-      ['the workflow has onWait', sleeping({ onWait: 'holdKey' }), {}],
-      [
-        'the workflow only has steps',
-        defineWorkflow({
-          contract: remind,
-          handle: (_, { step }) => step(`receive(a, b)`, () => void queue.receive(sleep(Math.max(1, 2)))),
-        }),
-        {},
-      ],
-      [
-        'an object in the workflow has such a field',
-        defineWorkflow({
-          contract: remind,
-          handle: (text, { step }) => step('save', () => void JSON.stringify({ sleep: 5, receive: text })),
-        }),
-        {},
-      ],
-      [
-        'a step calls functions of the same names',
-        defineWorkflow({
-          contract: remind,
-          handle: (text, { step }) =>
-            step('poll', async ({ signal }) => {
-              await sleep(text.length, undefined, { signal })
-              queue.receive(10, { signal })
-            }),
-        }),
-        {},
-      ],
-    ])('is accepted if %s', async (_, handler, more) => {
-      const schedules = ticking('0 3 * * *', more)
-      const bus = createBus({ storage: memoryStorage(), handlers: [handler], schedules })
-      expect(await bus.scheduleRecurring(remind, '', { ...series, ...more })).toMatchObject({
+    it.each(['wait', 'allow', 'skip'] as const)('is accepted with overlap: %s', async (overlap) => {
+      const bus = createBus({
+        storage: memoryStorage(),
+        handlers,
+        schedules: ticking('0 3 * * *', { overlap }),
+      })
+      expect(await bus.scheduleRecurring(remind, '', { ...series, overlap })).toMatchObject({
         outcome: 'scheduled',
       })
     })
@@ -260,6 +210,7 @@ describe('a schedule', () => {
   })
 
   it.each([
+    [[{ contract: remind, cron: '0 3 * * *' } as Schedule], /expected missed .*'all' if .*'once' if/u],
     [ticking('every day'), 'cron expression'],
     [ticking('0 3 * * *', { timeZone: 'Berlin' }), 'IANA time zone'],
     [ticking('0 0 31 2 *'), 'next tick'],

@@ -18,7 +18,11 @@ describe.each<[string, TestBusOptions<unknown>, (bus: TestBus<unknown>) => unkno
     (bus) => bus.deliver(remote, 1),
   ],
   ['for schedule', { sends: [remote] }, (bus) => bus.schedule(remote, 1, { key: 'k', afterMs: 1 })],
-  ['remote', { sends: [remote], schedules: [{ contract: remote, cron: '0 0 * * *' }] }, () => undefined],
+  [
+    'remote',
+    { sends: [remote], schedules: [{ contract: remote, cron: '0 0 * * *', missed: 'once' }] },
+    () => undefined,
+  ],
   ['for jobOf', { sends: [job] }, (bus) => jobOf(bus, job, 'id')],
   ['expected no topic', { publishes: [event] }, (bus) => bus.publish(event, 1, { topic: 't' })],
 ])('the refusal "%s" of a real bus', (text, options, use) => {

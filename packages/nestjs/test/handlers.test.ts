@@ -100,7 +100,7 @@ it.each([
 it('runs schedules and timers', async () => {
   class Digest {
     seen: string[] = []
-    @OnSchedule(placed, { cron: '* * * * *', message: () => ({ id: 'tick' }) })
+    @OnSchedule(placed, { cron: '* * * * *', missed: 'once', message: () => ({ id: 'tick' }) })
     send({ id }: Order) {
       this.seen.push(id)
     }

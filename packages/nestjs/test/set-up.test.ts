@@ -34,7 +34,7 @@ it.each<[string, unknown[], Partial<LiteBusModuleOptions>, string]>([
   ['a misspelt option', [OnMessage(placed, { maxAtempts: 1 } as never)], {}, 'maxAttempts'],
   ['an option out of range', [OnMessage(placed, { maxAttempts: 0 })], {}, 'maxAttempts'],
   ['a bad group name', [OnMessage(placed, { group: 'Big Mail' })], {}, 'such as order-history'],
-  ['a bad cron expression', [OnSchedule(placed, { cron: 'daily' })], {}, 'such as "0 3'],
+  ['a bad cron expression', [OnSchedule(placed, { cron: 'daily', missed: 'once' })], {}, 'such as "0 3'],
   ['a second handler', [OnMessage(placed, { group: 'mail' })], {}, 'Mail.send .* give each its own group'],
   ['a guard', [OnMessage(placed), UseGuards({ canActivate: () => false })], {}, 'use the option middleware'],
   [

@@ -13,6 +13,7 @@ import type {
   TimerInbox,
   TimerKey,
   TimerStore,
+  UnstartedRow,
 } from '@litebus/core/adapter'
 import {
   uuidV7,
@@ -23,7 +24,9 @@ import {
   andThen,
   appendTimers,
   createKeyedQueue,
+  defaultGroup,
   keyIdOf,
+  mergeTick,
   timerLimits,
 } from '@litebus/core/internal'
 import type { AxisState } from './axis-state.ts'
@@ -32,6 +35,12 @@ import { hasKey, nameOf } from './timer-names.ts'
 import { createTimerTable, type Answer, type Timer } from './timer-table.ts'
 import { createTriggers } from './timer-triggers.ts'
 import type { MemoryTransaction, OpenTransaction, Transactions } from './transaction.ts'
+
+interface Taking extends FireOptions {
+  readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
+  /** Collects the rows of the ticks, for `appendTimers`. */
+  readonly tickRows: Map<string, readonly NewMessage[]>
+}
 
 /** Timers that can also be listed. */
 export interface MemoryTimers extends TimerStore<MemoryTransaction> {
@@ -164,11 +173,18 @@ export function createMemoryTimers(
       calls.write(rerunMark.id, answer, transaction)
     return answer.found
   }
+  const findUnstarted = (rowIds: readonly string[]): UnstartedRow[] =>
+    rowIds.flatMap((id) => {
+      const row = state.byId.get(id)
+      return row?.place === 'queue' && row.attempts === 0 && row.wasReleased !== true
+        ? { id, group: row.message.group ?? defaultGroup }
+        : []
+    })
   /** Marks a timer as fired, or advances its series. Returns the message to append. */
   const take = (
     { name, message, ...timer }: Timer & { readonly name: string; readonly message: NewMessage },
     fired: { readonly at: number; readonly firingId: string },
-    { tickOf, idsOf }: FireOptions & { readonly idsOf: (message: NewMessage) => string[] },
+    { tickOf, rowsOf, tickRows }: Taking,
     transaction: OpenTransaction,
   ): NewMessage | undefined => {
     const { series, key = '' } = timer
@@ -179,8 +195,11 @@ export function createMemoryTimers(
     const { tickAt, dueAt, message: due } = tickOf({ ...series, key, message })
     const tick =
       series.skipsOverlap === true && timer.tickIds?.some(table.isQueued) === true ? undefined : due
-    const tickIds = tick === undefined ? timer.tickIds : idsOf(tick)
+    const merged = tick && mergeTick(rowsOf(tick), findUnstarted(timer.tickIds ?? []))
+    const tickIds = merged?.rowIds ?? timer.tickIds
     timers.write(name, { key, message, at: dueAt, series: { ...series, tickAt }, tickIds }, transaction)
+    if (tick === undefined || !merged?.rows.length) return undefined
+    tickRows.set(tick.id, merged.rows)
     return tick
   }
   /** The committed timers, followed by the triggers that cannot be merged yet. */
@@ -342,6 +361,7 @@ export function createMemoryTimers(
           )
         return [timer.message.id]
       }),
+    findUnstarted: (rowIds) => Promise.resolve(findUnstarted(rowIds)),
     countPending() {
       const counts = new Map<string, number>()
       for (const { message } of new Map(stored()).values())
@@ -376,9 +396,10 @@ export function createMemoryTimers(
           .sort((a, b) => a.at - b.at)
           .filter(createBatchFilter())
         await Promise.all(due.map(({ name }) => transactions.takeTurn(name, transaction)))
+        const tickRows = new Map<string, readonly NewMessage[]>()
         const messages = due.flatMap((timer) => {
           const firingId = uuidV7()
-          const message = take(timer, { at: now, firingId }, { ...options, idsOf }, transaction)
+          const message = take(timer, { at: now, firingId }, { ...options, rowsOf, tickRows }, transaction)
           if (message === undefined || !isCancellable) return message ?? []
           const firing = {
             at: now,
@@ -392,6 +413,7 @@ export function createMemoryTimers(
         await appendTimers(messages, {
           ...options,
           rowsOf,
+          tickRows,
           append: (rows) => inbox.append(rows, { transaction }),
           park: (ids, failure) =>
             transaction.ends.push(() => {

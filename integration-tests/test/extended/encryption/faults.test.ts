@@ -283,7 +283,7 @@ it('a start outlasts an outage of the provider, and its schedule continues after
   await using system = open(faults['cannot be fetched'])
   await system.receiver({
     encryption: { ...encryption, currentKey: 'k2', keys: system.provider },
-    schedules: [{ contract: job, cron: '* * * * *', message: () => 'tick' }],
+    schedules: [{ contract: job, cron: '* * * * *', missed: 'once', message: () => 'tick' }],
   })
   await system.world.pass(70_000)
   system.state.fault = undefined

@@ -226,7 +226,7 @@ it('runs a schedule, and shows why it fails', async () => {
     if (isBroken) throw new Error('no template')
     return 'tick'
   }
-  const bus = await start({ schedules: [{ contract: remind, cron: '0 3 1 1 *', message }] })
+  const bus = await start({ schedules: [{ contract: remind, cron: '0 3 1 1 *', missed: 'once', message }] })
   await bus.drain()
   isBroken = true
   expect((await cli('run-schedule', 'remind', '--again', ...yes())).out).toBe('1 run requested.')

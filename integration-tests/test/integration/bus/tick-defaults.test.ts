@@ -1,5 +1,6 @@
-/* What schedules and recurring timers do without the option `overlap`. */
+/* What the ticks of schedules and recurring timers do while an earlier one has not ended. */
 import { describe, expect, it } from '@jest/globals'
+import { defineWorkflow } from '@litebus/bus'
 import { createTestBus, type TestBusOptions } from '@litebus/bus/testing'
 import { defineContract, defineHandler, postpone, reject, silentLogger as logger } from '@litebus/core'
 import { storageKinds, testStorage } from '../../../support/storages/tested-storages.ts'
@@ -25,7 +26,10 @@ describe.each(storageKinds)('in %s', (kind) => {
         },
       })
       const series = { cron: '0 * * * *', ...options }
-      const schedules = source === 'schedule' ? [{ contract: job, message: () => '', ...series }] : []
+      const schedules =
+        source === 'schedule'
+          ? [{ contract: job, message: () => '', missed: 'once' as const, ...series }]
+          : []
       const bus = await testBus(scope, { handlers: [handler], schedules })
       if (source !== 'schedule') await bus.scheduleRecurring(job, '', { key: 'k', ...series })
       await bus.advance(4 * hour)
@@ -38,6 +42,67 @@ describe.each(storageKinds)('in %s', (kind) => {
 
     it('overlap if that is allowed', async () => {
       expect(await runsOf({ overlap: 'allow' })).toEqual([0, 1, 0])
+    })
+  })
+
+  describe('behind a first tick that takes four and a half hours', () => {
+    type Source = 'all' | 'once' | 'series'
+    type Handlers = NonNullable<TestBusOptions<unknown>['handlers']>
+    const hourOf = (headers: Readonly<Record<string, string>>) =>
+      Number(headers['scheduled-at']?.slice(11, 13))
+    const runHours = async (source: Source, handlers: Handlers, overlap: 'wait' | 'allow' = 'wait') => {
+      await using scope = new AsyncDisposableStack()
+      // The first tick is at least an hour away, so that none comes during the setup.
+      const first = (new Date().getUTCHours() + 2) % 24
+      const series = { cron: `0 ${[0, 1, 2, 3, 4, 5].map((n) => (first + n) % 24).join()} * * *`, overlap }
+      const schedules =
+        source === 'series' ? [] : [{ contract: job, message: () => '', missed: source, ...series }]
+      const bus = await testBus(scope, { handlers, schedules })
+      if (source === 'series') await bus.scheduleRecurring(job, '', { key: 'k', ...series })
+      await bus.advance(12 * hour)
+      return (hours: number[]) => hours.map((one) => (one - first + 24) % 24)
+    }
+
+    it.each([
+      ['all', [0, 1, 2, 3, 4, 5]],
+      ['once', [0, 1, 5]],
+      ['series', [0, 1, 5]],
+    ] as const)('%s runs the ticks %j in the slow group, and each tick in another', async (source, ticks) => {
+      const [slow, quick]: [number[], number[]] = [[], []]
+      let hasWaited = false
+      const numbered = await runHours(source, [
+        defineHandler({
+          contract: job,
+          group: 'quick',
+          handle: (_, { headers }) => void quick.push(hourOf(headers)),
+        }),
+        defineHandler({
+          contract: job,
+          handle(_, { headers }) {
+            if (hasWaited) return void slow.push(hourOf(headers))
+            hasWaited = true
+            return postpone({ afterMs: 4.5 * hour })
+          },
+        }),
+      ])
+      expect([numbered(slow), numbered(quick)]).toEqual([ticks, [0, 1, 2, 3, 4, 5]])
+    })
+
+    it.each([
+      ['once', 'allow', [0, 1, 2, 3, 4, 5]],
+      ['series', 'allow', [0, 1, 2, 3, 4, 5]],
+      ['once', 'wait', [0, 1, 5]],
+      ['series', 'wait', [0, 1, 5]],
+    ] as const)('a sleeping workflow stands for no later tick: %s, %s', async (source, overlap, ticks) => {
+      const billed: number[] = []
+      const workflow = defineWorkflow({
+        contract: job,
+        async handle(_, { step, sleep, headers }) {
+          const count = await step('bill', () => billed.push(hourOf(headers)))
+          if (count === 1) await sleep('grace', 4.5 * hour)
+        },
+      })
+      expect((await runHours(source, [workflow], overlap))(billed)).toEqual(ticks)
     })
   })
 })

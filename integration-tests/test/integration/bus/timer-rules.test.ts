@@ -176,7 +176,7 @@ it.each([
   ['scheduleRecurring', {}, 'either cron'],
   ['scheduleRecurring', { everyMs: hour, timeZone: 'UTC' }, 'either cron'],
   ['scheduleRecurring', { everyMs: 999 }, 'from 1000'],
-  ['scheduleRecurring', { everyMs: hour, overlap: true }, "'allow' or 'skip'"],
+  ['scheduleRecurring', { everyMs: hour, overlap: true }, "'wait', 'allow' or 'skip'"],
   ['scheduleRecurring', { cron: 5 }, 'found number'],
   ['scheduleRecurring', { cron: '61 * * * *' }, 'expected a cron expression'],
   ['scheduleRecurring', { cron: '0 0 30 2 *' }, 'a next tick'],

@@ -23,7 +23,7 @@ const placed = defineContract<string>({ name: 'placed', version: 1, stream: 'ord
 const recorder = (seen: string[], group = 'default') =>
   defineHandler({ contract: remind, group, handle: (text) => void seen.push(text) })
 const ticking = (cron: string, more: Partial<Schedule> = {}) => [
-  { contract: remind, cron, message: (at: Date) => at.toISOString(), ...more },
+  { contract: remind, cron, missed: 'all' as const, message: (at: Date) => at.toISOString(), ...more },
 ]
 
 describe.each(storageKinds)('in %s', (kind) => {

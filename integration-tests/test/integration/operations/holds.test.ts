@@ -188,7 +188,9 @@ it.each([
 ] as const)('warns of the ticks that a pause collects: %j', async ({ scope, overlap, warns }) => {
   await using service = await inMemory({
     handlers: [idle, workflow(waiting)],
-    schedules: [{ name: 'report', contract: job, cron: '* * * * *', overlap, message: () => '' }],
+    schedules: [
+      { name: 'report', contract: job, cron: '* * * * *', missed: 'all', overlap, message: () => '' },
+    ],
   })
   await service.operations.pause({ ...by, ...scope })
   await service.clock.advance(4 * minute)

@@ -100,7 +100,7 @@ it('says that a list is cut off, and continues it across inbox and outbox', asyn
 it('lists timers and schedules', async () => {
   await using billing = await openBilling(databaseKind)
   const bus = await billing.start({
-    schedules: [{ contract: job, cron: '0 3 1 1 *', message: () => 'tick' }],
+    schedules: [{ contract: job, cron: '0 3 1 1 *', missed: 'once', message: () => 'tick' }],
   })
   await bus.schedule(job, 'later', { key: 'order-123', at: new Date('2090-01-01') })
   await bus.drain()

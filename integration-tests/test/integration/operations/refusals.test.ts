@@ -138,7 +138,13 @@ it('repeats a run of a schedule only with --again', async () => {
   await using service = await open({
     handlers: [defineHandler({ contract: payout, handle: () => undefined })],
     // Half a year from now, so that no tick comes during the test.
-    schedules: [{ contract: payout, cron: `0 0 1 ${String(((new Date().getUTCMonth() + 6) % 12) + 1)} *` }],
+    schedules: [
+      {
+        contract: payout,
+        cron: `0 0 1 ${String(((new Date().getUTCMonth() + 6) % 12) + 1)} *`,
+        missed: 'once',
+      },
+    ],
   })
   const request = (...more: string[]) => service.cli('run-schedule', 'payout', ...more, ...yes())
   await eventually(

@@ -139,7 +139,7 @@ it('reports a schedule that fails or skips, and overdue timers', async () => {
     handlers: [
       defineHandler({ contract: job, handle: () => retry({ code: 'LATER', afterMs: 60 * minute }) }),
     ],
-    schedules: [{ contract: job, cron: '* * * * *', overlap: 'skip', message }],
+    schedules: [{ contract: job, cron: '* * * * *', missed: 'once', overlap: 'skip', message }],
   })
   const { bus, clock, operations, causes } = service
   isBroken = true
@@ -265,7 +265,7 @@ it('frees the keys that a rolled-back handler holds, and runs a schedule once', 
   for (const contract of [added, job]) await withdrawn.send(contract, '', { orderingKey: 'k' })
   await withdrawn.stop()
   const bus = await billing.start({
-    schedules: [{ contract: job, cron: '0 3 1 1 *', message: () => 'tick' }],
+    schedules: [{ contract: job, cron: '0 3 1 1 *', missed: 'once', message: () => 'tick' }],
   })
   await bus.drain()
   const operations = createServiceOperations({ storage: billing.storage })

@@ -16,7 +16,7 @@ describe('the plan of an extra run of a schedule', () => {
   const notesOf = async ({ operations }: Awaited<ReturnType<typeof inMemory>>) =>
     (await operations.preview({ action: 'runSchedule', name: 'payout' })).notes.join('\n')
   const schedules = (cron: string) => [
-    { name: 'payout', contract: job, cron, timeZone: 'UTC', message: () => 'payout' },
+    { name: 'payout', contract: job, cron, missed: 'all' as const, timeZone: 'UTC', message: () => 'payout' },
   ]
 
   it('shows the last run, and is refused only on the day after it', async () => {

@@ -303,16 +303,3 @@ describe.each(storageKinds)('a workflow in %s', (kind) => {
     })
   })
 })
-
-it('refuses a function that tests for a class of its own, unless it has errors', () => {
-  class Declined extends Error {}
-  const handle = (n: unknown) => n instanceof Declined
-  expect(() => defineWorkflow({ contract: parent, handle })).toThrow('errors: { Declined }')
-  expect(() => defineWorkflow({ contract: parent, handle, errors: {} })).not.toThrow()
-  expect(() =>
-    defineWorkflow({
-      contract: parent,
-      handle: (n: unknown) => n instanceof TypeError && 'no instanceof Declined',
-    }),
-  ).not.toThrow()
-})

@@ -70,7 +70,13 @@ await describeWithServices('an operator in the console', ['chromium', 'postgres'
       handlers,
       groups: { reports: { rateLimit: { max: 1, perMs: 3_600_000 } } },
       schedules: [
-        { name: 'annual-fee', contract: charge, cron: '0 0 1 7 *', message: () => ({ card: 'fee' }) },
+        {
+          name: 'annual-fee',
+          contract: charge,
+          cron: '0 0 1 7 *',
+          missed: 'once',
+          message: () => ({ card: 'fee' }),
+        },
       ],
     })
     const server = await serveConsole({

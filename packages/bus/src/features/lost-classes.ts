@@ -2,8 +2,7 @@
  * Notices when a workflow tests the copy of a step's error for a class that the original had, but the copy lacks.
  *
  * The copy has only the classes that the workflow lists in `errors`. A test for any other class of the original would be false, and
- * the workflow would skip its compensation. `defineWorkflow` refuses such a test if it stands in the function's own source, but cannot
- * see into the functions that it calls. Nor can the test be answered from the stored names, since two classes can have one name.
+ * the workflow would skip its compensation. The test cannot be answered from the stored names, since two classes can have one name.
  *
  * `value instanceof Class` calls `Class[Symbol.hasInstance]`, which each class that extends `Error` inherits from it. So when a copy
  * first lacks a class, `Error` gets such a method. It answers as before for all values, and reports a false answer for a watched copy.

@@ -130,7 +130,7 @@ it('links to every page within its service, and shows text as text on each', asy
   await using bus = createBus({
     storage,
     handlers: [defineHandler({ contract, handle: () => reject({ code: 'REFUSED', reason: text }) })],
-    schedules: [{ name: text, contract, cron: '0 0 1 1 *', message: () => ({}) }],
+    schedules: [{ name: text, contract, cron: '0 0 1 1 *', missed: 'once', message: () => ({}) }],
     logger: silentLogger,
   })
   await bus.start()

@@ -94,7 +94,7 @@ test('the plan of an extra run of a schedule has its last run, and refuses a rep
   await using bus = createBus({
     storage: storage.another(),
     handlers: [defineHandler({ contract: order, handle: () => undefined })],
-    schedules: [{ name: 'payout', contract: order, cron: '0 0 1 1 *', message: () => ({}) }],
+    schedules: [{ name: 'payout', contract: order, cron: '0 0 1 1 *', missed: 'once', message: () => ({}) }],
     logger: silentLogger,
   })
   await bus.start()

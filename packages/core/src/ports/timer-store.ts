@@ -35,6 +35,8 @@ export interface ScheduleRow {
     | {
         /** Id of its last message. */
         readonly messageId?: string | undefined
+        /** The id of its latest inbox row in each handler group. Absent if its ticks are never merged. */
+        readonly rowIds?: readonly string[] | undefined
         /** The last `requestedAt` for which a message was written. */
         readonly servedAt?: number | undefined
         /** The first of the ticks that are being skipped because the last message is unfinished. */
@@ -45,6 +47,14 @@ export interface ScheduleRow {
         readonly isFailing?: boolean | undefined
       }
     | undefined
+}
+
+/** An inbox row that is waiting for its first run. A row that has postponed itself, as a sleeping workflow does, has had that run. */
+export interface UnstartedRow {
+  /** Its id. */
+  readonly id: string
+  /** Its handler group, or `default`. */
+  readonly group: string
 }
 
 /** Timers and schedules at one moment. Times are milliseconds since the epoch, by the store's clock. */
@@ -149,7 +159,10 @@ export interface TimerSeries {
   readonly recurrence: string
   /** The nominal time of its next tick, in milliseconds since the epoch. Moving the timer does not change it. */
   readonly tickAt: number
-  /** True omits a tick while a row of the previous one is waiting or leased. False lets ticks overlap, and differs from absent. */
+  /**
+   * True omits a tick while a row of the previous one is waiting or leased. False lets ticks overlap, and differs from absent.
+   * In any case, a group gets no row of a tick while its latest row is an {@link UnstartedRow}.
+   */
   readonly skipsOverlap?: boolean
 }
 
@@ -231,6 +244,8 @@ export interface TimerStore<TTransaction = unknown> {
   state(): Promise<TimerState>
   /** Atomically moves one batch of due timers to the inbox, by due time and then in the order in which they were set, and returns their number. */
   fire(rowsOf: (message: NewMessage) => readonly NewMessage[], options?: FireOptions): Promise<number>
+  /** Selects the rows with these ids that are waiting for their first run. */
+  findUnstarted(rowIds: readonly string[]): Promise<readonly UnstartedRow[]>
   /** The number of pending timers by contract name. Reads all of them. */
   countPending(): Promise<ReadonlyMap<string, number>>
   /** Deletes one batch of expired records of fired timers and of calls. Returns whether more may be left. */

@@ -131,6 +131,7 @@ export const storageMembers: Members<{
     fire: true,
     hasKey: true,
     countPending: true,
+    findUnstarted: true,
     prune: true,
     advance: true,
   },

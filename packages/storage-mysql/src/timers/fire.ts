@@ -1,6 +1,6 @@
 /* Moves due timers to the inbox. */
 import type { FireOptions, NewMessage, TimerStore } from '@litebus/core/adapter'
-import { uuidV7, appendTimers, timerLimits } from '@litebus/core/internal'
+import { uuidV7, appendTimers, mergeTick, timerLimits } from '@litebus/core/internal'
 import { findDuplicates } from '../append/find-duplicates.ts'
 import { lockCell } from '../database/cells.ts'
 import { readerOf, type Context } from '../database/context.ts'
@@ -95,13 +95,15 @@ export function createFire(context: Context): TimerStore['fire'] {
       )
       .filter(({ timer }) => timer.series === undefined || options.tickOf !== undefined)
       .sort((a, b) => a.timer.at - b.timer.at || a.timer.setAt - b.timer.setAt)
+    const tickRows = new Map<string, readonly NewMessage[]>()
     const messages = due.flatMap(
-      ({ name, doc, timer }) => take(doc, timer, { name, time, rowsOf, states, ...options }) ?? [],
+      ({ name, doc, timer }) => take(doc, timer, { name, time, rowsOf, states, tickRows, ...options }) ?? [],
     )
     ;(await savingOf(context, documents)).forEach(unit.own.defer)
     await appendTimers(messages, {
       ...options,
       rowsOf,
+      tickRows,
       async append(rows) {
         await appendIn(
           unit,
@@ -133,11 +135,13 @@ interface Taking extends FireOptions {
   readonly time: number
   readonly rowsOf: RowsOf
   readonly states: RowStates
+  /** Collects the rows of the ticks, for `appendTimers`. */
+  readonly tickRows: Map<string, readonly NewMessage[]>
 }
 
 /** Marks a timer as fired, or advances its series. Returns the message to append, unless a tick is skipped. */
 function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | undefined {
-  const { name, time, rowsOf, states, tickOf, isCancellable = false } = taking
+  const { name, time, rowsOf, states, tickRows, tickOf, isCancellable = false } = taking
   const { key, series } = timer
   // `startTimers` finds the document by the first part of this id.
   const firingId = `${name}.${uuidV7()}`
@@ -150,14 +154,16 @@ function take(doc: TimerDocument, timer: Timer, taking: Taking): NewMessage | un
     const tick = tickOf({ ...series, key, message })
     message =
       series.skipsOverlap === true && timer.tickIds?.some(states.isQueued) === true ? undefined : tick.message
-    const tickIds = message === undefined ? timer.tickIds : idsOf(message)
+    const merged = message && mergeTick(rowsOf(message), states.findUnstarted(timer.tickIds ?? []))
+    if (message !== undefined && merged?.rows.length) tickRows.set(message.id, merged.rows)
+    else message = undefined
     doc.timer = {
       key,
       setAt: timer.setAt,
       message: timer.message,
       at: tick.dueAt,
       series: { ...series, tickAt: tick.tickAt },
-      tickIds,
+      tickIds: merged?.rowIds ?? timer.tickIds,
     }
   }
   doc.firings = doc.firings.filter(({ rowIds }) => rowIds.some(states.mayRun))

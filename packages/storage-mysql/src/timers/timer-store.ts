@@ -34,7 +34,7 @@ import { createFire, firingCell, readShares } from './fire.ts'
 import { hasKey } from './tenant-keys.ts'
 import { createTimerCalls, recordingCancel } from './timer-calls.ts'
 import { timerNamesOf } from './timer-document.ts'
-import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf } from './timer-table.ts'
+import { cellOf, lockDocuments, readDocuments, readRowStates, savingOf, readStatesOf } from './timer-table.ts'
 import { lockMerged, merge, mergeInto } from './triggers.ts'
 
 /** What timers add to a storage. */
@@ -102,6 +102,7 @@ export function createTimers<TTransaction>(
         hasTriggers: triggerAt !== null,
       }
     },
+    findUnstarted: async (rowIds) => (await readStatesOf(read, t, rowIds)).findUnstarted(rowIds),
     async countPending() {
       await context.ready()
       const rows = await maintenance.read(

@@ -1,5 +1,5 @@
 /* Reads and writes the table `timer`, and the cells that remember calls, reserved ids and ended jobs. */
-import type { JobRecord } from '@litebus/core/adapter'
+import type { JobRecord, UnstartedRow } from '@litebus/core/adapter'
 import { isUniqueJob, timerLimits, uniqueSendPrefix } from '@litebus/core/internal'
 import { assertFits } from '../append/write-batch.ts'
 import { rowsNamed } from '../database/cells.ts'
@@ -17,7 +17,7 @@ import {
   now,
 } from '../sql/literals.ts'
 import type { Tables } from '../sql/names.ts'
-import { integer, nameOrNull, parsed, uuid, type Read, type Row, type Run } from '../sql/rows.ts'
+import { integer, nameOrNull, parsed, text, uuid, type Read, type Row, type Run } from '../sql/rows.ts'
 import { rowIdsOf, type IsQueued, type Timer, type TimerDocument } from './timer-document.ts'
 
 /** Documents by the names of their timers. */
@@ -105,21 +105,31 @@ export interface RowStates {
   readonly isQueued: IsQueued
   /** Whether a handler may still start for a row, or for the row that replaces it. A dead letter can be redriven. */
   readonly mayRun: (rowId: string) => boolean
+  /** See `TimerStore.findUnstarted`. */
+  readonly findUnstarted: (rowIds: readonly string[]) => UnstartedRow[]
 }
 
-export async function readRowStates(
-  read: Read,
-  t: Tables,
-  documents: Iterable<TimerDocument>,
-): Promise<RowStates> {
+export function readRowStates(read: Read, t: Tables, documents: Iterable<TimerDocument>): Promise<RowStates> {
+  return readStatesOf(read, t, [...documents].flatMap(rowIdsOf))
+}
+
+export async function readStatesOf(read: Read, t: Tables, rowIds: readonly string[]): Promise<RowStates> {
   const [queued, open] = [new Set<string>(), new Set<string>()]
-  for (const some of inChunks([...documents].flatMap(rowIdsOf)))
-    for (const row of await read(`SELECT id, line <= ${literal(Line.leased)} AS is_queued FROM ${t.queue} FORCE INDEX (id)
+  const unstarted = new Map<string, UnstartedRow>()
+  for (const some of inChunks(rowIds))
+    for (const row of await read(`SELECT id, grp, generation, line <= ${literal(Line.leased)} AS is_queued FROM ${t.queue} FORCE INDEX (id)
       WHERE ${isAmong('id', some, binary)} AND (line <= ${literal(Line.dead)} OR LOCATE('"movedTo"', ending) > 0 AND line = ${literal(Line.done)}) LIMIT 500`)) {
-      open.add(uuid(row.id))
-      if (integer(row.is_queued) === 1) queued.add(uuid(row.id))
+      const id = uuid(row.id)
+      open.add(id)
+      if (integer(row.is_queued) !== 1) continue
+      queued.add(id)
+      if (integer(row.generation) === 0) unstarted.set(id, { id, group: text(row.grp) })
     }
-  return { isQueued: (id) => queued.has(id), mayRun: (id) => open.has(id) }
+  return {
+    isQueued: (id) => queued.has(id),
+    mayRun: (id) => open.has(id),
+    findUnstarted: (ids) => ids.flatMap((id) => unstarted.get(id) ?? []),
+  }
 }
 
 /** The server's time in milliseconds. */

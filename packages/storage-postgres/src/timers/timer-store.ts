@@ -1,5 +1,5 @@
 import type { CancelOutcome } from '@litebus/core'
-import type { NewMessage, NewTimer, ScheduleRow, TimerStore } from '@litebus/core/adapter'
+import type { NewMessage, NewTimer, ScheduleRow, TimerStore, UnstartedRow } from '@litebus/core/adapter'
 import {
   uniqueSendPrefix,
   andThen,
@@ -13,7 +13,7 @@ import type { Database } from '../database/database.ts'
 import { withPlannerSettings } from '../database/planner-settings.ts'
 import type { PartitionBinding, Tenanted } from '../partition/binding.ts'
 import { failureRecord, rowByRow } from '../schema/current/function-parts.ts'
-import { isPending, isTrigger, standsForTimer } from '../schema/current/timer-tables.ts'
+import { isPending, isTrigger, standsForTimer, unstartedAmong } from '../schema/current/timer-tables.ts'
 import type { SchemaCheck } from '../schema/schema-check.ts'
 import type { Names } from '../sql/names.ts'
 import type { PostgresTransaction } from '../sql/postgres-client.ts'
@@ -211,6 +211,10 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     },
     prune: async () =>
       Number((await withPlannerSettings(database, 'prune timers')(pruneSql, []))[0]?.[0]) === pruneBatch,
+    async findUnstarted(rowIds) {
+      const [[rows] = []] = await read(`select ${unstartedAmong(names, '$1::uuid[]')}`, [rowIds])
+      return JSON.parse(rows ?? '[]') as UnstartedRow[]
+    },
     async countPending() {
       await migrated()
       const rows = await read(
@@ -239,10 +243,11 @@ export function createTimerStore(parts: TimerParts): TimerStore<PostgresTransact
     async fire(rowsOf, options = {}) {
       if (options.isMerged !== true) await merge()
       const fired = await database.transaction('fire timers', async (run) => {
-        const { count, messages } = await takeDue(run, rowsOf, options, fronts.text)
+        const { count, messages, tickRows } = await takeDue(run, rowsOf, options, fronts.text)
         await appendTimers(messages, {
           ...options,
           rowsOf,
+          tickRows,
           append: (batch) => append(run, batch),
           park: (ids, { category, code, text }) => run(parkSql, [ids, category, code, text]),
         })

@@ -223,4 +223,25 @@ export const timerTriggerCases: readonly BusCase[] = [
       only(await leaseAll(inbox))
     },
   },
+  {
+    concern,
+    needs,
+    title: 'a tick that has not started stands for the later ticks of its series',
+    async run(fixture) {
+      const timers = timersOf(fixture)
+      const { inbox } = fixture.storage
+      const tick = async (): Promise<void> => {
+        await timers.set(aTimer({ series }))
+        await timers.fire(unchanged, ticking)
+      }
+      await tick()
+      await tick()
+      const id = only((await inbox.query({})).records).message.id
+      deepStrictEqual(await timers.findUnstarted([id]), [{ id, group: 'default' }])
+      await inbox.release([only(await leaseAll(inbox)).lease], { delayMs: 60_000 })
+      deepStrictEqual(await timers.findUnstarted([id]), [])
+      await tick()
+      deepStrictEqual((await inbox.query({})).records.length, 2)
+    },
+  },
 ]

@@ -1,6 +1,7 @@
 /* The decisions about timers that every store makes in the same way. Times are milliseconds since the epoch. */
+import { defaultGroup } from '../../api/messages/group-copy.ts'
 import type { NewMessage } from '../../api/messages/new-message.ts'
-import type { TimerCall, TimerSeries } from '../../ports/timer-store.ts'
+import type { TimerCall, TimerSeries, UnstartedRow } from '../../ports/timer-store.ts'
 
 /** The members of a timer that decide when it fires. */
 export interface TimerTimes {
@@ -68,4 +69,19 @@ export function isOutdatedCall(
   const { order = 0, position = 0 } = changed ?? {}
   if (rerunMark === undefined || order <= known.order) return false
   return position < rerunMark.position || (position === rerunMark.position && known.position === undefined)
+}
+
+/**
+ * Merges a tick into the earlier ones that have not started. Such a row will run after the time of this tick, and so stands for it in
+ * its group. Returns the rows of the tick that are left to append, and the id of the latest row of each group.
+ */
+export function mergeTick(
+  rows: readonly NewMessage[],
+  unstarted: readonly UnstartedRow[],
+): { readonly rows: readonly NewMessage[]; readonly rowIds: string[] } {
+  const waiting = new Map(unstarted.map(({ group, id }) => [group, id]))
+  return {
+    rows: rows.filter(({ group = defaultGroup }) => !waiting.has(group)),
+    rowIds: rows.map(({ id, group = defaultGroup }) => waiting.get(group) ?? id),
+  }
 }

@@ -8,6 +8,8 @@ import type { FireOptions } from '../../ports/timer-store.ts'
 interface FiringInbox extends Pick<FireOptions, 'onDeadLetter'> {
   /** The rows of a message, one for each handler group. */
   readonly rowsOf: (message: NewMessage) => readonly NewMessage[]
+  /** By the id of a tick, the rows that `mergeTick` has left of it. */
+  readonly tickRows: ReadonlyMap<string, readonly NewMessage[]>
   /** Appends rows. After a conflict, the transaction has to be usable. */
   readonly append: (rows: readonly NewMessage[]) => Promise<unknown>
   /** Turns rows that were just appended into dead letters. */
@@ -22,7 +24,7 @@ export async function appendTimers(messages: readonly NewMessage[], inbox: Firin
   const [first] = messages
   if (first === undefined) return
   try {
-    await inbox.append(messages.flatMap((message) => inbox.rowsOf(message)))
+    await inbox.append(messages.flatMap((message) => inbox.tickRows.get(message.id) ?? inbox.rowsOf(message)))
   } catch (error) {
     if (!isConflict(error)) throw error
     if (messages.length > 1) {

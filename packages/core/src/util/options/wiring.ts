@@ -20,8 +20,6 @@ export interface Wiring {
    * the step's context.
    */
   readonly busSendsAsStep?: true
-  /** The application's method that the `handle` of a workflow calls. */
-  readonly implementation?: object | undefined
 }
 
 /**

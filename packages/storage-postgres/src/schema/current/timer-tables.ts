@@ -1,4 +1,4 @@
-import { uniqueSendPrefix } from '@litebus/core/internal'
+import { defaultGroup, uniqueSendPrefix } from '@litebus/core/internal'
 import { literal, type Names } from '../../sql/names.ts'
 
 /** The `fired_at` of a recurring timer. Packages of version 3 neither fire nor delete such a row, so they cannot end its series. */
@@ -73,4 +73,11 @@ export function countQueued({ inbox }: Names, ids: string): string {
 /** True if none of them has left the queue. */
 export function areAllQueued(names: Names, ids: string): string {
   return `cardinality(${ids}) = ${countQueued(names, ids)}`
+}
+
+/** A JSON list of the `id` and `group` of each inbox row among an array of ids that is waiting for its first run, or null. */
+export function unstartedAmong({ inbox }: Names, ids: string): string {
+  return `(select json_agg(json_build_object('id', m.id, 'group', coalesce(nullif(q.group_name, ''), ${literal(defaultGroup)})))::text
+    from ${inbox.message} m, lateral (select group_name from ${inbox.queue} q
+      where q.seq = m.seq and q.attempts = 0 and q.was_released is not true offset 0) q where m.id = any (${ids}))`
 }
